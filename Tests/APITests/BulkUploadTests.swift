@@ -33,7 +33,7 @@ import Wire
             #expect(sent.count == window && !upload.isFinished)
             now += latency
             for batch in sent.reversed() {
-                upload.take(response(batch.sequence, accepted: batch.lineCount - 1), now: now)
+                upload.handle(response(batch.sequence, accepted: batch.lineCount - 1), now: now)
             }
         }
         let result = BulkResult(try json(upload.response))
@@ -44,9 +44,9 @@ import Wire
     @Test func aRefusedBatchEndsTheUploadAndSaysWhereToResume() throws {
         var upload = try #require(try upload("devices", String(repeating: "{}\n", count: 3_000)))
         _ = upload.next(sequence: 1, now: 0)
-        upload.take(response(1, accepted: 999), now: 0)
+        upload.handle(response(1, accepted: 999), now: 0)
         _ = upload.next(sequence: 2, now: 0)
-        upload.take(.nack(Nack(.shardMoves, sequence: 2, retryMilliseconds: 100)), now: 0)
+        upload.handle(.nack(Nack(.shardMoves, sequence: 2, retryMilliseconds: 100)), now: 0)
         #expect(upload.next(sequence: 3, now: 0) == nil)
         #expect(upload.isFinished && upload.response.status == 503)
         #expect(try json(upload.response)["resume_line"]?.integer == 1001)
@@ -56,7 +56,7 @@ import Wire
         #expect(try upload("devices", "\n")?.response.status == 400)
         var one = try #require(try upload("devices", "{}"))
         _ = one.next(sequence: 1, now: 0)
-        one.take(response(1, accepted: 0), now: 0)
+        one.handle(response(1, accepted: 0), now: 0)
         #expect(one.response.status == 403)
     }
 

@@ -19,7 +19,7 @@ import Testing
     }
 
     /// Everything without any token, and all streams from the beginning.
-    @Test(arguments: Operation.allCases) func aCertificateIsEnough(_ operation: Operation) throws {
+    @Test(arguments: SimulatedOperation.allCases) func aCertificateIsEnough(_ operation: SimulatedOperation) throws {
         let test = try TestSimulator()
         let token = try test.control.addDevices(
             1, app: TestSimulator.bundle,

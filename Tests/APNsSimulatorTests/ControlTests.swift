@@ -120,7 +120,7 @@ import Testing
         let channel = try test.createChannel()
         let client = try test.connect()
         let fields = TestSimulator.broadcastFields(channel, try test.authorization())
-        let statuses = try [Reason.channelNotRegistered, .unregistered, nil].map { denial in
+        let statuses = try [SimulatedReason.channelNotRegistered, .unregistered, nil].map { denial in
             try test.control.setFaults([.denial(denial)])
             let body = TestSimulator.body(1, ball: 1)
             return try client.send("POST", TestSimulator.broadcastPath, fields, body: body).status

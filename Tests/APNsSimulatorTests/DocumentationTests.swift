@@ -18,18 +18,18 @@ import Testing
 
     /// The order in the page is the order of every kind of request.
     @Test func checksStandInTheirOrder() {
-        for operation in Operation.allCases {
+        for operation in SimulatedOperation.allCases {
             let order = Check.order(of: operation)
             #expect(order == Check.allCases.filter(order.contains))
         }
-        #expect(Set(Check.allCases) == Set(Operation.allCases.flatMap(Check.order)))
+        #expect(Set(Check.allCases) == Set(SimulatedOperation.allCases.flatMap(Check.order)))
     }
 
     @Test func everyNameIsThere() throws {
         let bytes = try ["Docs/Simulator.md", Self.page].flatMap { try TestFile.contents(Page.root + "/" + $0) }
         let text = String(decoding: bytes, as: UTF8.self)
         let names =
-            Reason.allCases.map(\.rawValue) + Faults.Sabotage.allCases.map(\.rawValue)
+            SimulatedReason.allCases.map(\.rawValue) + Faults.Sabotage.allCases.map(\.rawValue)
             + CountRule.allCases.map(\.rawValue) + SwitchRule.allCases.map(\.rawValue)
         for name in names { #expect(text.contains("`\(name)`"), "\(name)") }
     }

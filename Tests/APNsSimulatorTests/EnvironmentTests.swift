@@ -13,7 +13,7 @@ import Testing
         sandbox = try TestSimulator()
         // Other seed, other tokens and channels; as with Apple one key serves both.
         let key = SimulatorKey(
-            ProviderKey(id: "SHARED0001", teamID: "SIMTEAM001"),
+            AccountKey(id: "SHARED0001", teamID: "SIMTEAM001"),
             publicKeyPEM: try SimulatorCredentials.publicKeyPEM(
                 ofPrivate: TestFile.contents(sandbox.simulator.credentials.providerKeyPath)))
         production = try TestSimulator {
@@ -24,7 +24,7 @@ import Testing
     }
 
     private func send(
-        _ operation: Operation, to test: TestSimulator, token: String = "", channel: String = ""
+        _ operation: SimulatedOperation, to test: TestSimulator, token: String = "", channel: String = ""
     ) throws -> ClientResponse {
         let authorization =
             test === sandbox
@@ -48,7 +48,7 @@ import Testing
 
     @Test func channels() throws {
         let channel = try production.control.createChannel(app: TestSimulator.bundle, policy: .none)
-        for operation: Operation in [.broadcast, .read, .delete] {
+        for operation: SimulatedOperation in [.broadcast, .read, .delete] {
             let response = try send(operation, to: sandbox, channel: channel)
             #expect(reason(response) == (operation == .delete ? "BadPath" : "ChannelNotRegistered"))
         }

@@ -19,7 +19,7 @@ import Testing
         authorization = try test.authorization()
     }
 
-    private func draft(_ operation: Operation) -> RequestDraft {
+    private func draft(_ operation: SimulatedOperation) -> RequestDraft {
         RequestDraft(operation, authorization: authorization, token: token, channel: channel)
     }
 
@@ -81,30 +81,32 @@ import Testing
     }
 
     @Test func theAccountGrows() throws {
-        let path = try test.control.addKey(ProviderKey(id: "NEWKEY0001", teamID: "NEWTEAM001"))
+        let path = try test.control.addKey(AccountKey(id: "NEWKEY0001", teamID: "NEWTEAM001"))
         #expect(throws: (any Error).self) {
-            try test.control.addKey(ProviderKey(id: "NEWKEY0001", teamID: "NEWTEAM001"))
+            try test.control.addKey(AccountKey(id: "NEWKEY0001", teamID: "NEWTEAM001"))
         }
         #expect(throws: (any Error).self) {
-            try test.control.addKey(ProviderKey(id: "../KEY", teamID: "NEWTEAM001"))
+            try test.control.addKey(AccountKey(id: "../KEY", teamID: "NEWTEAM001"))
         }
         try test.control.addApp(SimulatedApp(bundleID: "com.example.new", teamID: "NEWTEAM001"))
         var draft = draft(.list)
         draft.bundle = "com.example.new"
-        let token = try ProviderTokenSigner(file: path).token(keyID: "NEWKEY0001", teamID: "NEWTEAM001")
+        let token = try SimulatorTokenSigner(file: path).token(keyID: "NEWKEY0001", teamID: "NEWTEAM001")
         draft.set("authorization", "bearer " + token)
         #expect(try send(draft, on: try test.connect(.manage)).status == 200)
     }
 
     /// Status, fields and body of every success (Docs/APNs.md 3.1 to 3.3).
-    @Test(arguments: Operation.allCases.filter { $0 != .start }) func successes(_ operation: Operation) throws {
+    @Test(arguments: SimulatedOperation.allCases.filter { $0 != .start }) func successes(
+        _ operation: SimulatedOperation
+    ) throws {
         let client = try test.connect(operation.listener)
         let field = operation == .device ? "apns-id" : "apns-request-id"
         var draft = draft(operation)
         draft.set(field, Self.requestID)
         draft.set("apns-expiration", operation == .broadcast || operation == .device ? "0" : nil)
         let response = try send(draft, on: client)
-        let wanted: [Operation: Int] = [.create: 201, .delete: 204]
+        let wanted: [SimulatedOperation: Int] = [.create: 201, .delete: 204]
         #expect(response.status == wanted[operation] ?? 200)
         #expect(identity(response, operation) == Self.requestID)
         #expect((response.headers.text("apns-channel-id") != nil) == (operation == .create))
@@ -121,7 +123,7 @@ import Testing
         #expect(chosen.count == 36 && chosen == chosen.uppercased())
     }
 
-    private func identity(_ response: ClientResponse, _ operation: Operation) -> String? {
+    private func identity(_ response: ClientResponse, _ operation: SimulatedOperation) -> String? {
         operation == .device ? response.headers.text("apns-id") : response.headers.text("apns-request-id")
     }
 }

@@ -47,7 +47,7 @@ import Testing
         let schemas = try SimulatorSettings.readSchemas(file: Self.directory + "schemas.json")
         var world = SimulatedAPNs(
             rules: Rules(), apps: [SimulatedApp(bundleID: Self.bundle, teamID: "T")],
-            keys: [ProviderKey(id: "K", teamID: "T")], schemas: schemas, seed: 1)
+            keys: [AccountKey(id: "K", teamID: "T")], schemas: schemas, seed: 1)
         world.open(connection: 1, on: .send, nowMilliseconds: Self.now)
         _ = try world.addChannel(
             id: Self.channel, bundleID: Self.bundle, policy: .none, nowMilliseconds: Self.now)
@@ -82,7 +82,7 @@ import Testing
     @Test(arguments: entries) func payload(_ entry: Entry) throws {
         var scene = try scene(entry)
         let credential = Credential.token(
-            ProviderToken(
+            PresentedToken(
                 serial: 1, keyID: "K", teamID: "T", issuedAtSeconds: Self.now / 1000, verdict: .good))
         scene.world.handle(
             Request(

@@ -7,7 +7,7 @@ import LiveActivity
 enum ProvocationPage {
     /// Which check comes when, for each kind of request.
     static func order() -> String {
-        let columns: [(title: String, kind: Operation)] = [
+        let columns: [(title: String, kind: SimulatedOperation)] = [
             ("device push", .device), ("broadcast", .broadcast), ("create channel", .create),
             ("read, delete", .read), ("list", .list),
         ]
@@ -32,7 +32,7 @@ enum ProvocationPage {
     /// How to provoke every reason, in the order of Docs/APNs.md 3.4.
     static func reasons() -> String {
         var text = "| reason | status | requests | how |\n|---|---|---|---|\n"
-        for reason in Reason.allCases {
+        for reason in SimulatedReason.allCases {
             for provocation in Provocation.all where provocation.reason == reason {
                 let how = provocation.steps.map(words).joined(separator: "; ")
                 let isGoAway = provocation.arrival == .goAway
@@ -43,8 +43,8 @@ enum ProvocationPage {
         return text
     }
 
-    private static func kinds(_ kinds: [Operation]) -> String {
-        kinds == Operation.allCases ? "all" : kinds.map(\.rawValue).joined(separator: ", ")
+    private static func kinds(_ kinds: [SimulatedOperation]) -> String {
+        kinds == SimulatedOperation.allCases ? "all" : kinds.map(\.rawValue).joined(separator: ", ")
     }
 
     private static func words(_ step: Provocation.Step) -> String {

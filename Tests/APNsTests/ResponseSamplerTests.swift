@@ -8,7 +8,8 @@ import Testing
     @Test func fanOutIsSampledAndLateRejectionIsKept() {
         var sampler = ResponseSampler()
         func kept(_ count: Int, sequence: UInt64, isAccepted: Bool) -> Int {
-            let subject = PushSubject(ticket: 7, sequence: sequence, to: Destination(kind: .token, app: 0, address: []))
+            let subject = PushSubject(
+                keyHandle: 7, sequence: sequence, to: Destination(kind: .token, app: 0, address: []))
             return (0..<count).count { _ in sampler.keeps(subject, isAccepted: isAccepted) }
         }
         #expect(kept(1_000, sequence: 1, isAccepted: true) == ResponseSampler.limit)

@@ -67,7 +67,7 @@ import Foundation
     // MARK: FCM
 
     /// Returns false if the message is for no token that this phone has now.
-    func take(_ item: PushItem, for destination: Destination) -> Bool {
+    func receive(_ item: PushItem, for destination: Destination) -> Bool {
         guard destination.withFCMToken({ $0.elementsEqual(app.token.utf8) }) else { return false }
         let message = FCMMessage(item, nowSeconds: timeline.now / 1_000)
         let data = Dictionary(uniqueKeysWithValues: message?.data.map { ($0.key, $0.value) } ?? [])

@@ -61,7 +61,7 @@ extension Push.Content {
         stored = handsets.map { _ in [:] }
     }
 
-    func take(_ item: PushItem, for destination: Destination) -> LaneReport.Outcome {
+    func respond(_ item: PushItem, for destination: Destination) -> LaneReport.Outcome {
         var body: [UInt8] = []
         _ = item.layout.render(item.payload.span, stampSeconds: item.timestampSeconds, quiet: item.quiet, into: &body)
         let address = String(decoding: destination.address, as: UTF8.self)

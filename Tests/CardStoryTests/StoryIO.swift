@@ -44,16 +44,16 @@ import Wire
         return !messages.isEmpty
     }
 
-    func beginRequests(from listener: Listener, now: Moment) -> Bool {
+    func beginRequests(from listener: RequestSource, now: Moment) -> Bool {
         listener == .http && !member.inbox.requests.isEmpty
     }
 
-    func receiveRequests(from listener: Listener, atMost count: Int, now: Moment) -> ReadStep {
+    func receiveRequests(from listener: RequestSource, atMost count: Int, now: Moment) -> ReadStep {
         let (message, user) = member.inbox.requests.removeFirst()
-        let visitor = Visitor(user: user, credential: user, role: .producer)
+        let principal = Principal(user: user, credential: user, role: .producer)
         let connection = Connection(number: user == "backend" ? 1 : 2)
-        if pipeline.gateway.greet(visitor, on: connection, client: "HTTP", sequence: message.sequence, now: now) {
-            pipeline.gateway.take(.success(message), from: connection, pipeline.core, now: now) { visitor }
+        if pipeline.gateway.greet(principal, on: connection, client: "HTTP", sequence: message.sequence, now: now) {
+            pipeline.gateway.receive(.success(message), from: connection, pipeline.core, now: now) { principal }
         }
         return ReadStep(cost: 1, hasMore: !member.inbox.requests.isEmpty)
     }
@@ -114,5 +114,5 @@ import Wire
         return []
     }
 
-    func withdraw(tickets: [UInt64]) -> Bool { true }
+    func withdraw(keyHandles: [UInt64]) -> Bool { true }
 }

@@ -258,7 +258,7 @@ import Wire
             if case .create = operation { response = .created(channelID: Array("C\(timeline.now)x\(intent)".utf8)) }
             if case .delete = operation { response = .deleted }
             let input = NodeInput.channel(.answered(intent: intent, response: response))
-            tell(input, to: member, core, after: timeline.draw(50...400))
+            scheduleInput(input, to: member, core, after: timeline.draw(50...400))
         case .stop(let effect): timeline.fail("\(member.name) has stopped: \(effect)")
         }
     }
@@ -270,11 +270,12 @@ import Wire
         (member.lanes[destination], lastInputAt) = (arrival + 50, timeline.now)
         timeline.after(arrival - timeline.now) { [self] in
             guard member.core === core else { return onLost(item, destination) }
-            tell(.report([LaneReport(item, to: destination, send(item, destination))]), to: member, core, after: 50)
+            scheduleInput(
+                .report([LaneReport(item, to: destination, send(item, destination))]), to: member, core, after: 50)
         }
     }
 
-    private func tell(_ input: NodeInput, to member: StoryMember, _ core: NodeCore, after delay: Int64) {
+    private func scheduleInput(_ input: NodeInput, to member: StoryMember, _ core: NodeCore, after delay: Int64) {
         timeline.after(delay) { [self] in
             guard member.core === core else { return }
             wake()

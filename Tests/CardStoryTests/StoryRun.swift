@@ -61,8 +61,8 @@ import CarillonPrimitives
         (self.timeline, self.node, self.backend, self.holders) = (timeline, node, backend, holders)
         backend.holders = holders
         node.send = { item, destination in
-            guard destination.provider == .fcm else { return apns.take(item, for: destination) }
-            let isKnown = androids.contains { $0.take(item, for: destination) }
+            guard destination.provider == .fcm else { return apns.respond(item, for: destination) }
+            let isKnown = androids.contains { $0.receive(item, for: destination) }
             return isKnown || !story.traits.contains(.refusesDeadTokens)
                 ? .accepted : .gone(status: 404, reason: "UNREGISTERED", sinceMilliseconds: nil)
         }

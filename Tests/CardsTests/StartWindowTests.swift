@@ -8,11 +8,11 @@ import Testing
         var (window, taken) = (StartWindow(), 0)
         window.fit(audience: 1_000_000, parts: parts)
         for _ in 0..<16_384 {
-            window.take()
+            window.acquire()
             window.giveBack(after: 10, percent: 100)
         }
         while case let room = window.room, room > 0 {
-            for _ in 0..<room { window.take() }
+            for _ in 0..<room { window.acquire() }
             taken += room
         }
         #expect((12_288...16_384).contains(parts * taken))

@@ -77,7 +77,7 @@ import Testing
         s.outbox.put(list)
         s.queueChecks(in: .sandbox, now: now)
         #expect(queue(s) == "cards check/a1")
-        s.note(CarillonResponse(status: 400, body: Data()), to: list, now: now)
+        s.applyResponse(CarillonResponse(status: 400, body: Data()), to: list, now: now)
         #expect(queue(s) == "cards")
     }
 
@@ -125,7 +125,7 @@ import Testing
     @Test func aResponseHasItsConsequences() {
         func after(_ status: Int, _ report: Report, _ before: Store.State) -> Store.State {
             var s = before
-            s.note(CarillonResponse(status: status, body: Data()), to: report, now: now)
+            s.applyResponse(CarillonResponse(status: status, body: Data()), to: report, now: now)
             return s
         }
         var s = state("ann", [.add("a1"), .stop("a1", .ended)], queued: [.signOut("")])

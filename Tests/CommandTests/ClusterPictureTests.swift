@@ -12,8 +12,8 @@ import Testing
     private let withoutN3 = SampleResponses.status { $0 == "n3" ? JSONValue?.none : $1 }
 
     private func page(_ nodes: [NodeResponse], placement: JSONValue) -> String {
-        let responses: [Question: Knowledge.Response] = [Question(.placement): .success(placement)]
-        return ClusterPage(Knowledge(own: "n1", nodes: nodes, responses: responses, earlier: [:], now: 0)).body.text
+        let responses: [Question: PageData.Response] = [Question(.placement): .success(placement)]
+        return ClusterPage(PageData(own: "n1", nodes: nodes, responses: responses, earlier: [:], now: 0)).body.text
     }
 
     @Test(arguments: [60, 79]) func theWatchFitsAndLosesNoWord(width: Int) {

@@ -51,7 +51,7 @@ import Testing
     }
 
     @Test func noCallerMayHoldTheSecret() {
-        for name in Credential.all.map(\.variable) {
+        for name in ContainerCredential.all.map(\.variable) {
             #expect(refusal(["CARILLON_SECRET": text, name: text])?.detail == "must differ from \(name)")
         }
     }

@@ -8,7 +8,7 @@ import Testing
 @Suite struct VolumeCredentialsTests {
     private let folder: ScratchFolder
     private let volume: VolumeCredentials
-    private let token: Credential = Credential.all[0]
+    private let token: ContainerCredential = ContainerCredential.all[0]
 
     init() throws {
         folder = try ScratchFolder()
@@ -22,7 +22,9 @@ import Testing
     }
 
     @discardableResult
-    private func start(_ letter: String?, given: [Credential: String] = [:], isNew: Bool = false) throws -> [String] {
+    private func start(_ letter: String?, given: [ContainerCredential: String] = [:], isNew: Bool = false) throws
+        -> [String]
+    {
         try volume.update(given: given, secret: letter.map(secret), hasNewKeys: isNew)
     }
 
@@ -30,8 +32,8 @@ import Testing
         let nodeKey: VolumeFile = VolumeFile(folder.path + "/keys/node/cluster.key")
         #expect(try start("a", isNew: true).isEmpty)
         let former: String? = try nodeKey.read()
-        #expect(try start("b").count { $0.contains("has changed with the secret") } == Credential.all.count)
-        for credential in Credential.all {
+        #expect(try start("b").count { $0.contains("has changed with the secret") } == ContainerCredential.all.count)
+        for credential in ContainerCredential.all {
             #expect(try volume.value(of: credential) == credential.derived(from: secret("b")))
         }
         #expect(try nodeKey.read() != former)
@@ -55,7 +57,7 @@ import Testing
     @Test func onlyWhatAnEmptyVolumeDerivesAwaitsConfirmation() throws {
         try start("a", given: [token: String(repeating: "t", count: 32)], isNew: true)
         try start("a")
-        #expect(try volume.unconfirmed() == Array(Credential.all.dropFirst()))
+        #expect(try volume.unconfirmed() == Array(ContainerCredential.all.dropFirst()))
     }
 
     @Test func aSingleNodeThatJoinsAwaitsNothing() throws {
@@ -64,8 +66,8 @@ import Testing
         #expect(try volume.derived().count == 1 && volume.unconfirmed().isEmpty)
     }
 
-    @Test(arguments: [true, false], Credential.all)
-    func aVerdictOutlastsRestarts(isConfirmed: Bool, credential: Credential) throws {
+    @Test(arguments: [true, false], ContainerCredential.all)
+    func aVerdictOutlastsRestarts(isConfirmed: Bool, credential: ContainerCredential) throws {
         try start("a", isNew: true)
         let text: String = try credential.derived(from: secret("a"))
         try volume.settle(credential, derivedAs: text, isConfirmed: isConfirmed)
@@ -76,8 +78,8 @@ import Testing
         }
     }
 
-    @Test(arguments: Credential.all)
-    func aRefusedCredentialIsNotExportedUntilItIsGiven(credential: Credential) throws {
+    @Test(arguments: ContainerCredential.all)
+    func aRefusedCredentialIsNotExportedUntilItIsGiven(credential: ContainerCredential) throws {
         try start("a", isNew: true)
         try volume.settle(credential, derivedAs: credential.derived(from: secret("a")), isConfirmed: false)
         for hasNewKeys in [false, true] {
@@ -100,11 +102,12 @@ import Testing
         try volume.detachRevoked()
         try start("b")
         #expect(try files.map { try $0.read() } == [supplied, supplied])
-        #expect(try volume.derived() == Array(Credential.all.suffix(2)))
+        #expect(try volume.derived() == Array(ContainerCredential.all.suffix(2)))
     }
 
     @Test func aFurtherCredentialHasANextValueInAVariableOrAFile() throws {
-        let further: Credential = Credential(variable: "CARILLON_APP_RIDE_PHONE_SECRET", file: "", kind: .phoneSecret)
+        let further: ContainerCredential = ContainerCredential(
+            variable: "CARILLON_APP_RIDE_PHONE_SECRET", file: "", kind: .phoneSecret)
         let text: String = String(repeating: "t", count: 32)
         for (suffix, value) in [("_NEXT", text), ("_NEXT_FILE", try folder.file("next", text + "\n"))] {
             #expect(try further.next(in: ContainerVariables([further.variable + suffix: value])) == text)

@@ -143,7 +143,7 @@ extension [OwnerEffect] {
     package var offered: [String] { offers.map(\.item.eventName) }
 
     package var withdrawn: [UInt64] {
-        flatMap { effect -> [UInt64] in if case .withdraw(let tickets) = effect { tickets } else { [] } }
+        flatMap { effect -> [UInt64] in if case .withdraw(let keyHandles) = effect { keyHandles } else { [] } }
     }
 
     package var writes: [ShardWrite] {

@@ -27,7 +27,7 @@ import Testing
     /// If the gateway refused everything, the fuzzer would find nothing and nobody would notice.
     @Test func requestsGetThroughTheGateway() {
         let node = SmallCluster.alone.twin(of: "n1")
-        for request in Decoder.requests { node.take(request) }
+        for request in Decoder.requests { node.ingest(request) }
         node.live([10, 1_000])
         let headers = node.responses.map { String(decoding: $0[1], as: UTF8.self) }
         #expect(headers.contains { $0.hasPrefix(#"{"command":"ack""#) }, "\(headers)")

@@ -10,7 +10,7 @@ import Wire
 
     private func signIn(_ user: String, _ role: Role) {
         node.change { $0.ended(1) }
-        _ = node.greet(Visitor(user: user, credential: user, role: role))
+        _ = node.greet(Principal(user: user, credential: user, role: role))
     }
 
     private func request(_ fields: String, body: String? = nil) throws -> ProducerMessage {
@@ -22,12 +22,12 @@ import Wire
         signIn("ops", .admin)
         for name in ["match/1", "order/1"] {
             let update: String = #"{"aps":{"event":"update","content-state":{"a":1}}}"#
-            _ = node.take(try request(#""publish","activity":"\#(name)","id":"e""#, body: update))
+            _ = node.submit(try request(#""publish","activity":"\#(name)","id":"e""#, body: update))
         }
         let list: ProducerMessage = try request(#""activities","from_admin":true"#)
-        #expect(node.take(list).joined().contains("order/1"))
+        #expect(node.submit(list).joined().contains("order/1"))
         signIn("scores", .producer)
-        let page: String = node.take(list).joined()
+        let page: String = node.submit(list).joined()
         #expect(page.contains("match/1") && !page.contains("order/1"))
     }
 
@@ -41,7 +41,7 @@ import Wire
     ])
     func bothNodesCheckTheRights(fields: String, isAllowed: Bool) throws {
         signIn("scores", .producer)
-        #expect(try node.take(request(fields)).contains("1/1 not-allowed") != isAllowed)
+        #expect(try node.submit(request(fields)).contains("1/1 not-allowed") != isAllowed)
         node.hand(try request(fields), of: "scores")
         #expect(node.gateway.counters.forwardsNotAllowed == (isAllowed ? 0 : 1))
     }
@@ -53,22 +53,22 @@ import Wire
             #"{"aps":{"event":"start","content-state":{},"attributes-type":"T","attributes":{},"#
             + #""alert":{"title":"a","body":"b"}}}"#
         signIn("ops", .admin)
-        _ = node.take(
+        _ = node.submit(
             try request(#""publish","activity":"match/1","id":"e",\#(audience),"not_before_ms":\#(time)"#, body: start))
-        #expect(try node.take(request(#""activities""#)).joined().contains("secret"))
+        #expect(try node.submit(request(#""activities""#)).joined().contains("secret"))
         signIn("scores", .producer)
-        let page: String = try node.take(request(#""activities""#)).joined()
+        let page: String = try node.submit(request(#""activities""#)).joined()
         #expect(page.contains(#""scheduled_count":1"#) && page.contains("secret") == isAllowed)
-        #expect(try node.take(request(#""activity","activity":"match/1""#)).joined().contains("secret") == isAllowed)
+        #expect(try node.submit(request(#""activity","activity":"match/1""#)).joined().contains("secret") == isAllowed)
         let move = try request(#""schedule","action":"move","activity":"match/1","not_before_ms":\#(time + 1)"#)
-        #expect(node.take(move).contains(isAllowed ? #"1/1 {"starts":1}"# : "1/1 not-allowed"))
+        #expect(node.submit(move).contains(isAllowed ? #"1/1 {"starts":1}"# : "1/1 not-allowed"))
     }
 
     @Test func aSignOutThatFindsOnlyUpdateTokensHasChangedSomething() throws {
         signIn("ops", .admin)
-        _ = node.take(try request(#""register","activity":"match/1","token":"aa01","user":"ann","device":"d""#))
+        _ = node.submit(try request(#""register","activity":"match/1","token":"aa01","user":"ann","device":"d""#))
         for changed in [true, false] {
-            let response: [String] = node.take(try request(#""devices","action":"remove","user":"ann","end":true"#))
+            let response: [String] = node.submit(try request(#""devices","action":"remove","user":"ann","end":true"#))
             #expect(response == [#"1/1 {"devices":0,"tokens_removed":0,"changed":\#(changed)}"#])
         }
     }
@@ -77,8 +77,8 @@ import Wire
         signIn("ops", .admin)
         let update: String = #"{"aps":{"event":"update","content-state":{"a":1}}}"#
         let later: String = #""not_before_ms":\#(node.wallMilliseconds + 60_000)"#
-        _ = node.take(try request(#""publish","activity":"m","id":"1",\#(later)"#, body: update))
-        let response: [String] = node.take(try request(#""publish","activity":"m","id":"2""#, body: update))
+        _ = node.submit(try request(#""publish","activity":"m","id":"1",\#(later)"#, body: update))
+        let response: [String] = node.submit(try request(#""publish","activity":"m","id":"2""#, body: update))
         #expect(
             response.contains("1/1 ack schedule-dropped") && node.gateway.counters.warnings["schedule-dropped"] == 1)
     }
@@ -104,7 +104,7 @@ import Wire
             (update, #"{"device":"d","cards":[{"activity":"m"}]}"#, #"{"accepted":1"#),
         ]
         for (fields, line, response) in cases {
-            #expect(try node.take(beforeUpgrade: request(fields, body: line)).joined().hasPrefix("1/1 " + response))
+            #expect(try node.submit(beforeUpgrade: request(fields, body: line)).joined().hasPrefix("1/1 " + response))
         }
     }
 

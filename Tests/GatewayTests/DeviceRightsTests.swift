@@ -16,11 +16,11 @@ import Wire
 
     private func ask(_ caller: String, _ action: DeviceRequest.Action, user: String = "") -> String {
         node.change { $0.ended(1) }
-        _ = node.greet(Visitor(user: caller, credential: caller, role: .producer))
+        _ = node.greet(Principal(user: caller, credential: caller, role: .producer))
         var request = DeviceRequest(sequence: 1, app: "shop", action, user: user)
         // A caller's own claim must not count.
         request.isFromAdmin = true
-        return node.take(.devices(request)).joined()
+        return node.submit(.devices(request)).joined()
     }
 
     private func update(_ devices: (user: String, topic: String)...) -> DeviceRequest.Action {

@@ -10,8 +10,8 @@ import Wire
     private let start: String = #""event":"start","attributes-type":"T","attributes":{},"alert":{"title":"a"}"#
 
     init() {
-        let scores = Visitor(user: "scores", credential: "scores#key", role: .producer)
-        _ = node.take(.hello(Hello(sequence: 1, client: "test")), scores)
+        let scores = Principal(user: "scores", credential: "scores#key", role: .producer)
+        _ = node.submit(.hello(Hello(sequence: 1, client: "test")), scores)
     }
 
     private func event(_ aps: String, user: String = "") throws -> Publish {
@@ -22,8 +22,8 @@ import Wire
 
     @Test func aDuplicateRepeatsItsWarningsButIsNotCounted() throws {
         let stale = try event(#""event":"update","stale-date":1"#)
-        #expect(node.take(.publish(stale)) == ["1/2 ack stale-in-past"])
-        #expect(node.take(.publish(stale)) == ["1/2 ack again stale-in-past"])
+        #expect(node.submit(.publish(stale)) == ["1/2 ack stale-in-past"])
+        #expect(node.submit(.publish(stale)) == ["1/2 ack again stale-in-past"])
         #expect(node.gateway.counters.warnings == ["stale-in-past": 1])
     }
 
@@ -49,26 +49,26 @@ import Wire
     }
 
     @Test func thePayloadAloneDeclaresAStart() throws {
-        #expect(node.take(.publish(try event(start))) == ["1/2 bad-field"])
-        #expect(node.take(.publish(try event(start, user: "stranger"))) == ["1/2 not-allowed"])
-        #expect(node.take(.publish(try event(start, user: "fan-1"))) == ["1/2 ack"])
+        #expect(node.submit(.publish(try event(start))) == ["1/2 bad-field"])
+        #expect(node.submit(.publish(try event(start, user: "stranger"))) == ["1/2 not-allowed"])
+        #expect(node.submit(.publish(try event(start, user: "fan-1"))) == ["1/2 ack"])
     }
 
     @Test(arguments: ["": true, #""url":null"#: true, #""url":" ""#: true, #""url":"shop://orders/9""#: false])
     func aStartWithoutItsLinkGetsAWarning(attributes: String, warns: Bool) throws {
         let plugin: LoneNode = LoneNode { $0.linkAttributes[0] = "url" }
-        let scores = Visitor(user: "scores", credential: "scores#key", role: .producer)
-        _ = plugin.take(.hello(Hello(sequence: 1, client: "test")), scores)
+        let scores = Principal(user: "scores", credential: "scores#key", role: .producer)
+        _ = plugin.submit(.hello(Hello(sequence: 1, client: "test")), scores)
         let publish = try event(start.replacing("{}", with: "{\(attributes)}"), user: "fan-1")
-        #expect(plugin.take(.publish(publish)) == [warns ? "1/2 ack start-without-link" : "1/2 ack"])
+        #expect(plugin.submit(.publish(publish)) == [warns ? "1/2 ack start-without-link" : "1/2 ack"])
     }
 
     @Test func aUserIsIgnoredOnAnUpdateAndRefusedOnAnEndOrAlert() throws {
-        #expect(node.take(.publish(try event(#""event":"end""#, user: "u"))) == ["1/2 bad-field"])
+        #expect(node.submit(.publish(try event(#""event":"end""#, user: "u"))) == ["1/2 bad-field"])
         let alert = try event(#""event":"update","alert":{"title":"a"}"#, user: "u")
-        #expect(node.take(.publish(alert)) == ["1/2 bad-field"])
+        #expect(node.submit(.publish(alert)) == ["1/2 bad-field"])
         let update = ProducerMessage.publish(try event(#""event":"update""#, user: "u"))
-        #expect(node.take(update) == ["1/2 ack audience-ignored"])
+        #expect(node.submit(update) == ["1/2 ack audience-ignored"])
         #expect(update.mayUndoLaterOne)
     }
 

@@ -116,34 +116,36 @@ final class LoneNode {
     }
 
     /// Hands a message in, and gives what all connections hear within a moment.
-    func take(_ message: ProducerMessage, from connection: UInt64 = 1, _ visitor: Visitor? = nil) -> [String] {
-        gateway.take(
+    func submit(_ message: ProducerMessage, from connection: UInt64 = 1, _ principal: Principal? = nil) -> [String] {
+        gateway.receive(
             ProducerMessage.decode(message.frames()), from: Connection(number: connection), core, now: now
-        ) { visitor }
+        ) { principal }
         return responses()
     }
 
     /// Hands in a message that has waited in its door.
-    func take(_ message: ProducerMessage, afterMilliseconds age: Int64) -> [String] {
+    func submit(_ message: ProducerMessage, afterMilliseconds age: Int64) -> [String] {
         let since = now.bootMilliseconds - age
-        withPeer { gateway.take(.success(message), from: Connection(number: 1), core, since: since, now: now) { nil } }
+        withPeer {
+            gateway.receive(.success(message), from: Connection(number: 1), core, since: since, now: now) { nil }
+        }
         return responses()
     }
 
     /// Hands in several messages in one turn.
-    func take(together messages: [ProducerMessage]) -> [String] {
+    func submit(together messages: [ProducerMessage]) -> [String] {
         for message in messages {
-            gateway.take(.success(message), from: Connection(number: 1), core, now: now) { nil }
+            gateway.receive(.success(message), from: Connection(number: 1), core, now: now) { nil }
         }
         return responses()
     }
 
     /// Hands in phones' requests on connection 2, and gives what all connections hear within one turn.
-    func take(ofPhones messages: [ProducerMessage], turnMilliseconds: Int64 = 10) -> [String] {
-        let phones = Visitor(user: ProducerProtocol.phoneCaller, credential: "phones", role: .producer)
+    func submit(ofPhones messages: [ProducerMessage], turnMilliseconds: Int64 = 10) -> [String] {
+        let phones = Principal(user: ProducerProtocol.phoneCaller, credential: "phones", role: .producer)
         _ = gateway.greet(phones, on: Connection(number: 2), client: "test", sequence: 0, now: now)
         for message in messages {
-            gateway.take(.success(message), from: Connection(number: 2), core, now: now) { nil }
+            gateway.receive(.success(message), from: Connection(number: 2), core, now: now) { nil }
         }
         gateway.watch(core, now: now)
         obey()
@@ -153,15 +155,15 @@ final class LoneNode {
     }
 
     /// Hands in a batch as it was read, with items that no encoder writes.
-    func take(decoded batch: Batch) -> [String] {
+    func submit(decoded batch: Batch) -> [String] {
         let message: Result<ProducerMessage, WireFault> = .success(.batch(batch))
-        gateway.take(message, from: Connection(number: 1), core, now: now) { nil }
+        gateway.receive(message, from: Connection(number: 1), core, now: now) { nil }
         return responses()
     }
 
     /// Another door tells who asks with each request.
-    func greet(_ visitor: Visitor) -> [String] {
-        _ = gateway.greet(visitor, on: Connection(number: 1), client: "test", sequence: 0, now: now)
+    func greet(_ principal: Principal) -> [String] {
+        _ = gateway.greet(principal, on: Connection(number: 1), client: "test", sequence: 0, now: now)
         return responses()
     }
 
@@ -176,7 +178,7 @@ final class LoneNode {
         var forward = Forward(
             request: 1, hops: 0, user: Array(user.utf8), session: 1, content: content)
         forward.heldMilliseconds = .init(heldMilliseconds)
-        gateway.take(forward, header, core, now: now)
+        gateway.handleForward(forward, header, core, now: now)
         _ = responses()
     }
 
@@ -197,7 +199,7 @@ final class LoneNode {
                 let back = Forwarded(
                     request: forward.request, session: forward.session, isResponse: isResponse, frames: message.frames()
                 )
-                gateway.take(back, header, core, now: now)
+                gateway.handleForwarded(back, header, core, now: now)
             }
         }
         return responses()
@@ -250,9 +252,9 @@ final class LoneNode {
     }
 
     /// Hands in a message as if a member still ran an older release.
-    func take(beforeUpgrade message: ProducerMessage, level: FeatureLevel = .release03) -> [String] {
+    func submit(beforeUpgrade message: ProducerMessage, level: FeatureLevel = .release03) -> [String] {
         core.owner.featureLevel = level
-        return take(message)
+        return submit(message)
     }
 
     func change(_ body: (inout Gateway) -> Void) { body(&gateway) }
@@ -268,7 +270,7 @@ final class LoneNode {
                 let response = ChannelAnswer.created(channelID: Array("id-\(intent)".utf8))
                 let input = NodeInput.channel(.answered(intent: intent, response: response))
                 if makesChannels { core.handle(input, now: now) } else { lateResponses.append(input) }
-            case .receipt(let receipt): gateway.tell(receipt, now: now)
+            case .receipt(let receipt): gateway.sendReceipt(receipt, now: now)
             case .offer(let item, let destinations) where acceptsPushes && !item.isRecall:
                 pushes += destinations.map { (item, $0) }
                 if destinations.first?.kind == .channel, !answersBroadcasts { continue }

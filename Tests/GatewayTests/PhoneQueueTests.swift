@@ -35,7 +35,7 @@ import Wire
     /// Sends two lists that must be stored every 20 ms. Returns how many responses came in each turn.
     private func sendSteadily(turns: Int) throws -> [Int] {
         let lists = [try list(1, user: 38, status: "dismissed"), try list(2, user: 39, status: "dismissed")]
-        return (0..<turns).map { _ in node.take(ofPhones: lists, turnMilliseconds: 20).count }
+        return (0..<turns).map { _ in node.submit(ofPhones: lists, turnMilliseconds: 20).count }
     }
 
     /// Sends lists until they are gathered, and stops just after a batch has had its responses.
@@ -45,7 +45,7 @@ import Wire
     }
 
     @Test func aLoneRequestDoesNotWait() throws {
-        #expect(node.take(ofPhones: [try token(1, 1, user: 1)], turnMilliseconds: 0) == ["2/1 registered"])
+        #expect(node.submit(ofPhones: [try token(1, 1, user: 1)], turnMilliseconds: 0) == ["2/1 registered"])
     }
 
     @Test func aSteadyStreamOfListsIsServedFourTimesASecond() throws {
@@ -57,28 +57,28 @@ import Wire
 
     @Test func aTokenWaitsForATenthOfASecondAtMost() throws {
         try beginBatch()
-        let first = node.take(ofPhones: [try token(3, 1, user: 1)], turnMilliseconds: 0)
-        let later = (0..<5).flatMap { _ in node.take(ofPhones: [], turnMilliseconds: 20) }
+        let first = node.submit(ofPhones: [try token(3, 1, user: 1)], turnMilliseconds: 0)
+        let later = (0..<5).flatMap { _ in node.submit(ofPhones: [], turnMilliseconds: 20) }
         #expect(first.isEmpty && later.contains("2/3 registered"))
     }
 
     @Test func routineListsAndTokensOfSmallActivitiesPassTheQueue() throws {
-        _ = node.take(ofPhones: [try list(1, user: 1, status: "running")])
+        _ = node.submit(ofPhones: [try list(1, user: 1, status: "running")])
         try beginBatch()
         let urgent = [try list(3, user: 1, status: "running"), try token(4, 2, user: 2, in: "ride")]
-        let heard = node.take(ofPhones: [try list(5, user: 3, status: "dismissed")] + urgent, turnMilliseconds: 0)
+        let heard = node.submit(ofPhones: [try list(5, user: 3, status: "dismissed")] + urgent, turnMilliseconds: 0)
         #expect(heard.map { $0.prefix(3) } == ["2/3", "2/4"])
     }
 
     @Test func aFullQueueLeavesAtOnce() throws {
         try beginBatch()
         let lists = try (1...PhoneQueue.countMax).map { try list($0, user: 3, status: "dismissed") }
-        #expect(node.take(ofPhones: lists, turnMilliseconds: 0).count == PhoneQueue.countMax)
+        #expect(node.submit(ofPhones: lists, turnMilliseconds: 0).count == PhoneQueue.countMax)
     }
 
     @Test func tokensGoAheadOfEarlierLists() throws {
         node.requests = []
-        _ = node.take(ofPhones: [try list(1, user: 1, status: "dismissed"), try token(2, 2, user: 2)])
+        _ = node.submit(ofPhones: [try list(1, user: 1, status: "dismissed"), try token(2, 2, user: 2)])
         let areTokens = node.requests.map { if case .forPart(.register) = $0 { true } else { false } }
         #expect(areTokens == [true, false])
     }
@@ -86,7 +86,7 @@ import Wire
     @Test func oneSearchFindsTheTokensOfEveryRequest() throws {
         try cluster.addTokens(0..<8)
         let requests = try (0..<16).map { try token($0 + 1, $0, user: $0 + 16) }
-        let heard = node.take(ofPhones: requests)
+        let heard = node.submit(ofPhones: requests)
         #expect(heard.count == 16)
         #expect(Set(heard.filter { $0.hasSuffix("registered") }) == Set((9...16).map { "2/\($0) registered" }))
         #expect(try cluster.report()?.tokenCount == 16)

@@ -22,7 +22,7 @@ import Wire
             id: try #require(EventID("e")), payload: Array(start.utf8), user: "u0")
         publish.notBeforeMilliseconds = began + 20_000
         publish.timeline = [TimelineEntry(atMilliseconds: began + 40_000, payload: Array(end.utf8))]
-        try #require(cluster.node.take(.publish(publish)).joined().hasPrefix("1/1 ack"))
+        try #require(cluster.node.submit(.publish(publish)).joined().hasPrefix("1/1 ack"))
     }
 
     private func move(to seconds: Int64, withTimeline: Bool) -> String {
@@ -39,7 +39,7 @@ import Wire
 
     @Test(arguments: [false, true]) func onlyAMoveWithTheTimelineWaitsForTheUpgrade(withTimeline: Bool) throws {
         let request = try cluster.request(move(to: 30, withTimeline: withTimeline))
-        let response: String = cluster.node.take(beforeUpgrade: request, level: .release05).joined()
+        let response: String = cluster.node.submit(beforeUpgrade: request, level: .release05).joined()
         #expect(response.contains(withTimeline ? "upgrade-incomplete" : #""starts":1"#))
     }
 

@@ -34,19 +34,19 @@ import Wire
                 apps: ["shop"], prefixes: [""], devices: [], starts: ["fan-"], topics: ["team."])
             $0.access = AccessControl(producers: ["scores": grant], admins: [:], insecure: false)
         }
-        let scores = Visitor(user: "scores", credential: "scores#key", role: .producer)
-        _ = node.take(.hello(Hello(sequence: 1, client: "test")), scores)
+        let scores = Principal(user: "scores", credential: "scores#key", role: .producer)
+        _ = node.submit(.hello(Hello(sequence: 1, client: "test")), scores)
         let forbidden: [Audience] = [
             Audience(topics: ["team.red", "staff"]), Audience(topics: ["team.red"], users: ["fan-1", "boss"]),
             Audience(users: ["fan-1"], devices: [Audience.Device(device: "d")]),
         ]
         for audience in forbidden {
             let start: Publish = try event(Self.fields, audience)
-            #expect(node.take(.publish(start)) == ["1/2 not-allowed"])
+            #expect(node.submit(.publish(start)) == ["1/2 not-allowed"])
             #expect(!node.gateway.allowsStart(start, "scores"))
         }
         let allowed: Publish = try event(Self.fields, Audience(topics: ["team.red"], users: ["fan-1", "fan-2"]))
-        #expect(node.take(.publish(allowed)) == ["1/2 ack"])
+        #expect(node.submit(.publish(allowed)) == ["1/2 ack"])
         #expect(node.gateway.allowsStart(allowed, "scores"))
         #expect(node.gateway.counters.warnings == ["no-devices": 1])
     }

@@ -129,12 +129,12 @@ import Wire
         var replacing = try event(nil, Self.start)
         replacing.replace = true
         let node = LoneNode()
-        let scores = Visitor(user: "scores", credential: "scores#key", role: .producer)
-        _ = node.take(.hello(Hello(sequence: 1, client: "test")), scores)
+        let scores = Principal(user: "scores", credential: "scores#key", role: .producer)
+        _ = node.submit(.hello(Hello(sequence: 1, client: "test")), scores)
         for (index, var publish) in [replacing, try event([entry(600)]), try event([])].enumerated() {
             publish.id = try #require(EventID("e\(index)"))
-            #expect(node.take(beforeUpgrade: .publish(publish), level: .release04) == ["1/2 upgrade-incomplete"])
-            #expect(node.take(beforeUpgrade: .publish(publish), level: .release05) == ["1/2 ack"])
+            #expect(node.submit(beforeUpgrade: .publish(publish), level: .release04) == ["1/2 upgrade-incomplete"])
+            #expect(node.submit(beforeUpgrade: .publish(publish), level: .release05) == ["1/2 ack"])
         }
     }
 
@@ -143,11 +143,11 @@ import Wire
         named.id = try #require(EventID(String(repeating: "i", count: 255)))
         (stale.lifecycle.isStaleFromEvent, stale.id) = (true, try #require(EventID("stale")))
         let node = LoneNode()
-        _ = node.take(
-            .hello(Hello(sequence: 1, client: "test")), Visitor(user: "scores", credential: "k", role: .producer))
+        _ = node.submit(
+            .hello(Hello(sequence: 1, client: "test")), Principal(user: "scores", credential: "k", role: .producer))
         for publish in [named, stale, try event((1...64).map { entry(600 * $0) })] {
-            #expect(node.take(beforeUpgrade: .publish(publish), level: .release05) == ["1/2 upgrade-incomplete"])
-            #expect(node.take(beforeUpgrade: .publish(publish), level: .release06) == ["1/2 ack"])
+            #expect(node.submit(beforeUpgrade: .publish(publish), level: .release05) == ["1/2 upgrade-incomplete"])
+            #expect(node.submit(beforeUpgrade: .publish(publish), level: .release06) == ["1/2 ack"])
         }
     }
 

@@ -94,7 +94,7 @@ final class Loopback {
                 if serverPaused { return }
                 var events: [ServerEvent] = []
                 servers[index].ready(readable: readiness.readable, writable: readiness.writable, into: &events)
-                take(events, index)
+                handle(events, index)
             }
         }
         if let client { client.flush(into: &clientEvents) }
@@ -102,11 +102,11 @@ final class Loopback {
         for index in servers.indices {
             var events: [ServerEvent] = []
             servers[index].flush(into: &events)
-            take(events, index)
+            handle(events, index)
         }
     }
 
-    private func take(_ events: [ServerEvent], _ index: Int) {
+    private func handle(_ events: [ServerEvent], _ index: Int) {
         serverEvents[index].append(contentsOf: events)
         for event in events { serve(servers[index], event) }
     }

@@ -13,7 +13,7 @@ import Testing
     /// Answers the next attempts, and returns their times in seconds.
     private func respond(_ queue: inout WebhookQueue<Int>, _ statuses: [Int], retryAfter: Int = 0) -> [Int64] {
         statuses.compactMap { status in
-            guard let now = queue.nextAttempt, let entry = queue.take(now: now) else { return nil }
+            guard let now = queue.nextAttempt, let entry = queue.removeDue(now: now) else { return nil }
             _ = queue.finish(entry, status: status, retryAfterSeconds: retryAfter, now: now)
             return now / 1000
         }
@@ -31,7 +31,7 @@ import Testing
         let times: [Int64] = respond(&queue, Array(repeating: 0, count: 18) + [204])
         #expect(Array(times.suffix(4)) == [0, 1, 2, 3])
         var ready: Int = 0
-        while queue.take(now: 3_000) != nil { ready += 1 }
+        while queue.removeDue(now: 3_000) != nil { ready += 1 }
         #expect(ready == 49)
     }
 
@@ -44,11 +44,11 @@ import Testing
     @Test func messagesThatFailedTogetherAreRetriedAtDifferentTimes() throws {
         var queue = queue(messages: 8)
         for random: UInt8 in 0..<8 {
-            let entry = queue.take(now: 0)
+            let entry = queue.removeDue(now: 0)
             _ = queue.finish(try #require(entry), status: 400, retryAfterSeconds: 0, now: 0, random: random)
         }
         var times: Set<Int64> = []
-        while let now = queue.nextAttempt, queue.take(now: now) != nil { times.insert(now) }
+        while let now = queue.nextAttempt, queue.removeDue(now: now) != nil { times.insert(now) }
         #expect(times.count == 8 && times.allSatisfy { (1_000...1_250).contains($0) })
     }
 

@@ -8,9 +8,9 @@ import Wire
 
 /// Reports about keys and phones keep their released JSON, and pages do not show a missing count as 0.
 @Suite struct ActivityReportTests {
-    private func known(_ subject: DocumentQuery.Subject, of node: String?, _ document: JSONValue) -> Knowledge {
-        let responses: [Question: Knowledge.Response] = [Question(subject, of: node): .success(document)]
-        return Knowledge(own: "n1", nodes: [], responses: responses, earlier: [:], now: 0)
+    private func pageData(_ subject: DocumentQuery.Subject, of node: String?, _ document: JSONValue) -> PageData {
+        let responses: [Question: PageData.Response] = [Question(subject, of: node): .success(document)]
+        return PageData(own: "n1", nodes: [], responses: responses, earlier: [:], now: 0)
     }
 
     @Test func aListedKeyHasNoDetailsAndIgnoresNewerFields() {
@@ -41,7 +41,7 @@ import Wire
     }
 
     @Test func listsCallMissingCountsUnknown() {
-        func list(_ document: JSONValue) -> Knowledge { known(.names(holding: "", after: 0), of: "n1", document) }
+        func list(_ document: JSONValue) -> PageData { pageData(.names(holding: "", after: 0), of: "n1", document) }
         let topics: String = TopicsPage(list(["list": "topics", "topics": [["topic": "red"]]]), text: "").body.text
         #expect(topics.contains("an unknown number of topics") && topics.contains(">unknown</td>"))
         #expect(KeyListPage(list([:]), text: "").body.text.contains("An unknown number of channels"))
@@ -51,13 +51,13 @@ import Wire
     @Test func aKeysPageCallsMissingCountsUnknown() throws {
         let target: Target = try #require(Target(app: "a", kind: .activity, name: "n"))
         let document: JSONValue = ["name": ["kind": "activity"], "events": [["id": "e"]], "budget": [:]]
-        let body: [UInt8] = KeyPage(known(.name(target), of: nil, document), target).response.body
+        let body: [UInt8] = KeyPage(pageData(.name(target), of: nil, document), target).response.body
         for words in ["An unknown number of phones", "priority unknown", "Unknown.</p>"] {
             #expect(String(decoding: body, as: UTF8.self).contains(words))
         }
     }
 }
 
-extension KeyRow {
+extension KeyListRow {
     init(_ json: JSONValue, node: String) { self.init(KeyReport(json: json), node: node) }
 }

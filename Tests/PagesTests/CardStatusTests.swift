@@ -147,12 +147,12 @@ import Wire
         let found: Answer = why(["names": [key]])
         expect(found, isWell: count == 1, count == 1 ? "APNs accepted" : "failed for some")
         for part in ["BadDeviceToken", "hourly limit", "Allow"] { #expect(found.text.contains(part)) }
-        let page: NowPage = NowPage(known(Question(.waiting, of: "n1"), ["missed": [key], "missed_count": 1]))
+        let page: NowPage = NowPage(pageData(Question(.waiting, of: "n1"), ["missed": [key], "missed_count": 1]))
         #expect((page.verdict.word == "Some updates failed") == (count > 1))
     }
 
-    private func known(_ question: Question, _ document: JSONValue) -> Knowledge {
-        Knowledge(
+    private func pageData(_ question: Question, _ document: JSONValue) -> PageData {
+        PageData(
             own: "n1", nodes: [NodeResponse(name: "n1", result: .success(["node": "n1"]))],
             responses: [question: .success(document)], earlier: [:], now: 0)
     }
@@ -163,7 +163,7 @@ import Wire
         let message: ProducerMessage = question.message(sequence: 1)
         #expect(try ProducerMessage.decode(message.frames()).get() == message)
         let text = String(
-            decoding: page.response(known(question, ["names": [["name": "order/1"]]])).body, as: UTF8.self)
+            decoding: page.response(pageData(question, ["names": [["name": "order/1"]]])).body, as: UTF8.self)
         #expect(text.contains("n1 runs an older release") && !text.contains("order/1"))
     }
 

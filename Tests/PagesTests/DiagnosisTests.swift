@@ -21,12 +21,12 @@ import Wire
     }
 
     /// What n1 knows while n2 is down.
-    private func known(_ subject: DocumentQuery.Subject, _ document: JSONValue) -> Knowledge {
+    private func pageData(_ subject: DocumentQuery.Subject, _ document: JSONValue) -> PageData {
         let nodes = [
             NodeResponse(name: "n1", result: .success(["node": "n1"])),
             NodeResponse(name: "n2", result: .failure(Fault(.noAnswer))),
         ]
-        return Knowledge(
+        return PageData(
             own: "n1", nodes: nodes, responses: [Question(subject, of: "n1"): .success(document)], earlier: [:], now: 0)
     }
 
@@ -161,19 +161,19 @@ import Wire
             ["stage": "Replicate", "at_ms": 10, "key_hash": "1"], ["stage": "Admit", "at_ms": 500, "key_hash": "1"],
             ["stage": "Ingest", "at_ms": 200, "key_hash": "2", "key": "shop/activity/b"],
         ]
-        let known = known(.trace(id), ["stages": steps])
-        let text = EventPage(known, id, key: "").body.text
+        let data = pageData(.trace(id), ["stages": steps])
+        let text = EventPage(data, id, key: "").body.text
         #expect(text.contains("2 channels or activities") && text.contains("n2 is not responding"))
         let admit = try #require(text.split(separator: "<tr>").first { $0.contains("Admit") })
-        #expect(admit.contains(Bar.piece(10, 500, of: 500).text))
-        #expect(!EventPage(known, id, key: "shop/activity/b").body.text.contains("Admit"))
+        #expect(admit.contains(SVGBar.piece(10, 500, of: 500).text))
+        #expect(!EventPage(data, id, key: "shop/activity/b").body.text.contains("Admit"))
     }
 
     @Test func recentEventsShowContentAlertAndPriority() {
         let aps: JSONValue = ["content-state": ["eta": "<3"], "alert": ["title": "Here", "body": ["loc-key": "DOOR"]]]
         let event: JSONValue = ["id": "e1", "outcome": "superseded", "priority": 10, "payload": ["aps": aps]]
         let page: KeyPageReport = KeyPageReport(json: ["name": Self.ride, "events": [event]])
-        let text = RecentEvents(document: page, row: KeyRow(Self.ride, node: ""), now: 0).body.text
+        let text = RecentEventsTable(document: page, row: KeyListRow(Self.ride, node: ""), now: 0).body.text
         for part in ["event?id=e1", "priority 10", "eta: <bdi>&lt;3", "Here: DOOR"] { #expect(text.contains(part)) }
     }
 
@@ -188,16 +188,16 @@ import Wire
     }
 
     @Test func countersOfAFailedNodeAreCalledMissing() {
-        let text = NowPage(known(.waiting, ["names": []])).body.text
+        let text = NowPage(pageData(.waiting, ["names": []])).body.text
         #expect(text.contains("Requests sent by n2 are not included") && !text.contains("`"))
     }
 
     @Test func busyNodeIsReportedAndErrorPageRecovers() {
-        let known = Knowledge(
+        let data = PageData(
             own: "n1", nodes: [NodeResponse(name: "n1", result: .success(["node": "n1"]))],
             responses: [Question(.names(holding: "", after: 0), of: "n1"): .failure(Fault(.overloaded))], earlier: [:],
             now: 0)
-        #expect(KeyListPage(known, text: "").body.text.contains("n1 is too busy"))
+        #expect(KeyListPage(data, text: "").body.text.contains("n1 is too busy"))
         #expect(String(decoding: HTTPResponse(page: Fault(.overloaded)).body, as: UTF8.self).contains("data-live"))
     }
 

@@ -38,10 +38,10 @@ import Wire
     /// Writes a page as the node n1 would that knows these answers.
     private func page(_ target: String, _ responses: [Question: JSONValue] = [:]) throws -> String {
         let page = try #require(Page(target))
-        let known = Knowledge(
+        let data = PageData(
             own: "n1", nodes: [NodeResponse(name: "n1", result: .success(Self.status("n1")))],
             responses: responses.mapValues { .success($0) }, earlier: [:], now: 1_700_000_000_000)
-        return String(decoding: page.response(known).body, as: UTF8.self)
+        return String(decoding: page.response(data).body, as: UTF8.self)
     }
 
     private func name(_ name: String) throws -> Target {
@@ -193,9 +193,9 @@ import Wire
 
     @Test func nothingFromElsewhereMayBeLoaded() throws {
         let page = try #require(Page("/"))
-        let known = Knowledge(own: "n1", nodes: [], responses: [:], earlier: [:], now: 0)
+        let data = PageData(own: "n1", nodes: [], responses: [:], earlier: [:], now: 0)
         for response in [
-            page.response(known), HTTPResponse(page: Fault(.tokenMissing)),
+            page.response(data), HTTPResponse(page: Fault(.tokenMissing)),
             try #require(Asset.response("/console/console.css")),
         ] {
             let policy = response.header.first { $0.name == "Content-Security-Policy" }?.value ?? ""
@@ -217,14 +217,14 @@ import Wire
 
     @Test func aRateNeedsTwoLooks() {
         var history = History()
-        #expect(history.note(["a": 1], at: 0) == nil)
-        #expect(history.note(["a": 2], at: 500) == nil)
-        #expect(history.note(["a": 3], at: 2_000) == ["a": 1])
-        #expect(history.note(["a": 4], at: 6_000) == ["a": 1])
-        #expect(history.note(["a": 5], at: 8_000) == ["a": 1])
-        #expect(history.note(["a": 6], at: 12_000) == ["a": 1])
-        #expect(history.note(["a": 7], at: 13_000) == ["a": 4])
-        #expect(history.note(["a": 8], at: 60_000) == nil)
+        #expect(history.record(["a": 1], at: 0) == nil)
+        #expect(history.record(["a": 2], at: 500) == nil)
+        #expect(history.record(["a": 3], at: 2_000) == ["a": 1])
+        #expect(history.record(["a": 4], at: 6_000) == ["a": 1])
+        #expect(history.record(["a": 5], at: 8_000) == ["a": 1])
+        #expect(history.record(["a": 6], at: 12_000) == ["a": 1])
+        #expect(history.record(["a": 7], at: 13_000) == ["a": 4])
+        #expect(history.record(["a": 8], at: 60_000) == nil)
     }
 
     // MARK: What did not arrive
@@ -304,8 +304,8 @@ import Wire
     @Test func theMatrixShowsRoundTrips() {
         let document: JSONValue = ["members": [["name": "n2", "state": "alive", "round_trip_ms": 0]]]
         let nodes = ["n1", "n2"].map { NodeResponse(name: $0, result: .success(document)) }
-        let known = Knowledge(own: "n1", nodes: nodes, responses: [:], earlier: [:], now: 0)
-        #expect(ClusterPage(known).body.text.contains(">&lt; 1 ms</span>"))
+        let data = PageData(own: "n1", nodes: nodes, responses: [:], earlier: [:], now: 0)
+        #expect(ClusterPage(data).body.text.contains(">&lt; 1 ms</span>"))
     }
 
     @Test func whyKnowsTypesAndRepeatsNoToken() throws {
@@ -335,7 +335,7 @@ import Wire
     ])
     func theAdviceForAWaitFitsApplesReason(reason: String, advice: String) {
         let row: JSONValue = ["name": "a", "waits_for": "apns-trouble", "deferral": .string(reason)]
-        #expect(KeyRow(row, node: "n1").waitAdvice.contains(advice))
+        #expect(KeyListRow(row, node: "n1").waitAdvice.contains(advice))
     }
 
     @Test func theTerminalGetsTheSameWords() {

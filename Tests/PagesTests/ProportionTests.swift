@@ -23,8 +23,8 @@ import Wire
     }
 
     private func headline(_ waiting: JSONValue, silent: [String] = []) -> Headline {
-        let responses: [Question: Knowledge.Response] = [Question(.waiting, of: "n1"): .success(waiting)]
-        return NowPage(Knowledge(own: "n1", nodes: nodes(silent: silent), responses: responses, earlier: [:], now: 0))
+        let responses: [Question: PageData.Response] = [Question(.waiting, of: "n1"): .success(waiting)]
+        return NowPage(PageData(own: "n1", nodes: nodes(silent: silent), responses: responses, earlier: [:], now: 0))
             .verdict
     }
 
@@ -54,7 +54,7 @@ import Wire
             ("fcm", 5_000, true, "from FCM"), ("", 5_000, true, "from APNs"),
         ] as [(String, Int64, Bool, String)])
     func theRealWaitIsNamed(service: String, age: Int64, isLate: Bool, words: String) {
-        let row: KeyRow = KeyRow(
+        let row: KeyListRow = KeyListRow(
             ["unsent_ms": .integer(age), "waits_for": "apns-answer", "awaits": .string(service)], node: "")
         #expect(row.isLate == isLate && row.wait.contains(words))
     }
@@ -78,7 +78,7 @@ import Wire
     }
 
     @Test func aCardsContentStaysText() throws {
-        let key: KeyRow = KeyRow(["name": "a", "content_state": #"{"<i>": "\u001b\u009b<b>"}"#], node: "")
+        let key: KeyListRow = KeyListRow(["name": "a", "content_state": #"{"<i>": "\u001b\u009b<b>"}"#], node: "")
         let content: CardContent = try #require(CardContent(of: key, now: 0))
         #expect(content.html.text.contains("&lt;i&gt;") && !content.html.text.contains("<b>"))
         #expect(content.line.contains("<b>") && !content.line.contains("\u{1B}") && !content.line.contains("\u{9B}"))

@@ -88,7 +88,7 @@ import Testing
         for found in searches(key) {
             #expect(found.isWell && found.text.contains("is scheduled for 2027-01-15 09:00:00 UTC, in 1 h."))
         }
-        #expect(KeyListPage.state(of: KeyRow(key, node: "")).plain == "end scheduled (2027-01-15 09:00:00 UTC)")
+        #expect(KeyListPage.state(of: KeyListRow(key, node: "")).plain == "end scheduled (2027-01-15 09:00:00 UTC)")
     }
 
     @Test func aScheduledEndIsNotBlamedForAnEarlierFailure() {
@@ -100,16 +100,16 @@ import Testing
         let entries = [
             entry(-30, "published"), entry(-9, "alert_late", alert: true), entry(20, "pending", event: "end"),
         ]
-        let html: String = TimelineSection(row: KeyRow(key(entries), node: ""), now: Self.now).body.text
+        let html: String = TimelineSection(row: KeyListRow(key(entries), node: ""), now: Self.now).body.text
         for part in ["&lt;b&gt;~30</bdi></a>", "<mark>published silently", "The end", "in 20 min"] {
             #expect(html.contains(part))
         }
         #expect(!html.contains("<b>"))
-        #expect(TimelineSection(row: KeyRow(["name": "plain"], node: ""), now: Self.now).body.text.isEmpty)
+        #expect(TimelineSection(row: KeyListRow(["name": "plain"], node: ""), now: Self.now).body.text.isEmpty)
     }
 
     @Test func aListShowsWhenTheNextEntryIsDue() {
-        let row = KeyRow(["event": "update", "outcome": "apns_accepted", "next_entry_at_ms": time(10)], node: "")
+        let row = KeyListRow(["event": "update", "outcome": "apns_accepted", "next_entry_at_ms": time(10)], node: "")
         #expect(KeyListPage.state(of: row).plain.hasSuffix("(next timeline entry at 2027-01-15 08:10:00 UTC)"))
     }
 }

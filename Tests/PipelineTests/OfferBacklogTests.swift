@@ -12,12 +12,12 @@ import Testing
         backlog.add(PushItem(recalling: 1, upTo: 9), [token(7)])
         backlog.add(item(2), [token(7)])
         backlog.add(item(3), [token(-1)])
-        var tickets: [UInt64] = []
+        var keyHandles: [UInt64] = []
         while !backlog.isEmpty {
             var room = 300
-            backlog.take(atMost: 1_000, large: &room) { shared, _ in tickets.append(shared.item.ticket) }
+            backlog.drain(atMost: 1_000, large: &room) { shared, _ in keyHandles.append(shared.item.keyHandle) }
         }
-        #expect(tickets.count == 5_003 && tickets.first == 3 && tickets.last == 2)
+        #expect(keyHandles.count == 5_003 && keyHandles.first == 3 && keyHandles.last == 2)
     }
 
     @Test func thePartitionsOfOneEventDoNotHoldUpOtherKeys() {
@@ -41,7 +41,7 @@ import Testing
         backlog.add(item(1, sequence: 2), [token(2)])
         var (sequences, room): ([UInt64], Int) = ([], 9)
         while !backlog.isEmpty {
-            backlog.take(atMost: 3, large: &room) { shared, _ in sequences.append(shared.item.sequence) }
+            backlog.drain(atMost: 3, large: &room) { shared, _ in sequences.append(shared.item.sequence) }
         }
         #expect(sequences == [1, 1, 2])
     }

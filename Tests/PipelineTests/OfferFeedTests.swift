@@ -12,10 +12,10 @@ import Testing
         feed.add(item(7), (0..<5).map(token))
         for _ in 0..<2 { feed.dispatch(to: &io, inShortTurns: false) }
         #expect(feed.queueFullCount == 1 && io.mailbox.count == 2)
-        for ticket: UInt64 in [8, 7] {
-            feed.withdraw([ticket], from: &io)
+        for keyHandle: UInt64 in [8, 7] {
+            feed.withdraw([keyHandle], from: &io)
             feed.dispatch(to: &io, inShortTurns: false)
-            #expect(feed.isFull == (ticket == 8))
+            #expect(feed.isFull == (keyHandle == 8))
         }
         #expect(feed.isEmpty && io.withdrawn == [8, 7])
     }
@@ -35,6 +35,6 @@ import Testing
         #expect(io.mailbox.count == posted && !feed.isFull)
         feed.add(item(2), [token(0)])
         feed.dispatch(to: &io, inShortTurns: inShortTurns)
-        #expect(io.mailbox.last?.shared.item.ticket == 2)
+        #expect(io.mailbox.last?.shared.item.keyHandle == 2)
     }
 }

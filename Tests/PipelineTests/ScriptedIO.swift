@@ -9,9 +9,9 @@ import Wire
 
 func token(_ number: Int) -> Destination { Destination(kind: .token, app: 0, address: Array("\(number)".utf8)) }
 
-func item(_ ticket: UInt64, sequence: UInt64 = 1) -> PushItem {
+func item(_ keyHandle: UInt64, sequence: UInt64 = 1) -> PushItem {
     PushItem(
-        ticket: ticket, sequence: sequence, timestampSeconds: 0, event: .update, important: false, quiet: false,
+        keyHandle: keyHandle, sequence: sequence, timestampSeconds: 0, event: .update, important: false, quiet: false,
         priority: 5, expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
         layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
 }
@@ -58,13 +58,13 @@ final class ScriptedIO: PipelineIO {
         return false
     }
 
-    func beginRequests(from listener: Listener, now: Moment) -> Bool { listener == .zeroMQ && requests > 0 }
+    func beginRequests(from listener: RequestSource, now: Moment) -> Bool { listener == .zeroMQ && requests > 0 }
 
-    func receiveRequests(from listener: Listener, atMost count: Int, now: Moment) -> ReadStep {
+    func receiveRequests(from listener: RequestSource, atMost count: Int, now: Moment) -> ReadStep {
         let taken = min(count, requests)
         for _ in 0..<taken {
             let hello = ProducerMessage.hello(Hello(sequence: 1, client: "test"))
-            pipeline.gateway.take(.success(hello), from: Connection(number: 1), pipeline.core, now: now) { nil }
+            pipeline.gateway.receive(.success(hello), from: Connection(number: 1), pipeline.core, now: now) { nil }
         }
         (requests, nanoseconds) = (requests - taken, nanoseconds + Int64(taken) * cost)
         return ReadStep(cost: taken, hasMore: requests > 0)
@@ -93,8 +93,8 @@ final class ScriptedIO: PipelineIO {
         return []
     }
 
-    func withdraw(tickets: [UInt64]) -> Bool {
-        if acceptsWithdrawals { withdrawn += tickets }
+    func withdraw(keyHandles: [UInt64]) -> Bool {
+        if acceptsWithdrawals { withdrawn += keyHandles }
         return acceptsWithdrawals
     }
 }

@@ -8,9 +8,10 @@ import Testing
 @Suite struct OfferChecksTests {
     private let phone = Destination(kind: .token, app: 0, address: [1])
 
-    private func item(_ ticket: UInt64, _ sequence: UInt64) -> PushItem {
+    private func item(_ keyHandle: UInt64, _ sequence: UInt64) -> PushItem {
         PushItem(
-            ticket: ticket, sequence: sequence, timestampSeconds: 0, event: .update, important: false, quiet: false,
+            keyHandle: keyHandle, sequence: sequence, timestampSeconds: 0, event: .update, important: false,
+            quiet: false,
             priority: 5, expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
             layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
     }
@@ -25,7 +26,7 @@ import Testing
 
     @Test func anOfferArrivesOnceUnlessItIsWithdrawn() {
         var checks = OfferChecks()
-        for ticket: UInt64 in [1, 2] { checks.released(item(ticket, 1), to: [phone]) }
+        for keyHandle: UInt64 in [1, 2] { checks.released(item(keyHandle, 1), to: [phone]) }
         #expect(checks.posted(item(1, 1), to: phone) == nil)
         #expect(checks.posted(item(1, 1), to: phone) != nil && checks.drained() != nil)
         checks.withdrawn([2])

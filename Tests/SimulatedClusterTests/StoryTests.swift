@@ -77,7 +77,7 @@ import Wire
             #expect(problem?.1.hasSuffix(text) == true, "\(text)")
         }
         let card = try #require(story.phones.first { $0.role == .mutes }?.cards.last { $0.activity == 1 })
-        checks.idlePhones.note(push("update", to: card.address, #""stale-date":5"#), priority: 5)
+        checks.idlePhones.record(push("update", to: card.address, #""stale-date":5"#), priority: 5)
         #expect(checks.idlePhones.problemAtRest(in: story)?.hasSuffix("only at priority 5") == true)
     }
 

@@ -7,7 +7,7 @@ import Testing
 @Suite struct BatchLogTests {
     private func database() throws -> Database {
         let database = try Database(path: ":memory:")
-        try Schema.prepare(database, StoreSettings())
+        try DatabaseSchema.prepare(database, StoreSettings())
         return database
     }
 

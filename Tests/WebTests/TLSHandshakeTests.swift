@@ -11,7 +11,7 @@ import Testing
 struct TLSHandshakeTests {
     private final class NoRequests: HTTPHandler {
         func begin(_ exchange: HTTPExchange) -> HTTPOpening { .read(bytesMax: 0) }
-        func take(_ exchange: HTTPExchange) -> HTTPResponse? { nil }
+        func handle(_ exchange: HTTPExchange) -> HTTPResponse? { nil }
         func end(_ exchange: HTTPExchange) {}
     }
 

@@ -32,7 +32,7 @@ struct CSVConflicts {
     private var newest: [Int: Claim] = [:]
     private var optOuts: [Int: OptOut] = [:]
 
-    mutating func note(_ record: CSVRecord, line: Int) {
+    mutating func add(_ record: CSVRecord, line: Int) {
         for (key, claim) in Self.entries(of: record, line: line).flatMap({ [$0.owner, $0.purpose] }) {
             var held: Claim = newest[key] ?? claim
             if let old = held.updatedAt, let new = claim.updatedAt, old != new {

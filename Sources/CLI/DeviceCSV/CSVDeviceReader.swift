@@ -59,7 +59,7 @@ package final class CSVDeviceReader {
                 conflicts.noteOptOut(record, line: number, isInactive: !status.isActive)
                 (record.device.ordinaryToken, record.device.fcmToken) = (nil, nil)
             }
-            if status.isActive { conflicts.note(record, line: number) }
+            if status.isActive { conflicts.add(record, line: number) }
         }
     }
 
@@ -105,7 +105,7 @@ package final class CSVDeviceReader {
         if !status.allowsAlerts { record.device.ordinaryToken = nil }
         if !hasSurveyed {
             record.updatedAt = 0
-            conflicts.note(record, line: line)
+            conflicts.add(record, line: line)
         }
         try conflicts.resolve(&record, line: line)
         // The warnings of Android rows are dropped with them if the app does not send to Android.

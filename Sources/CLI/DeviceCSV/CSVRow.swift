@@ -27,7 +27,7 @@ struct CSVRow {
                 if offset == 0 { problem = "the line is longer than 1 MiB" }
                 break
             }
-            guard take(line, delimiter) else { break }
+            guard parse(line, delimiter) else { break }
             guard state == .quoted else {
                 endCell()
                 lineCount = offset + 1
@@ -39,7 +39,7 @@ struct CSVRow {
     }
 
     /// Returns false if text follows a closing quote.
-    private mutating func take(_ line: [UInt8], _ delimiter: UInt8) -> Bool {
+    private mutating func parse(_ line: [UInt8], _ delimiter: UInt8) -> Bool {
         for byte in line {
             if state == .quoted {
                 if byte == Self.quote { state = .closed } else { cell.append(byte) }

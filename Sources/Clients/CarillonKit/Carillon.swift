@@ -223,7 +223,7 @@ public import Foundation
 
     private func handle(_ response: CarillonResponse, to report: Report) async {
         var hasLostStart: Bool = store.state.isSignedOut && store.state.cards.hasJustDisownedStart(now: phone.now)
-        store.state.note(response, to: report, now: phone.now)
+        store.state.applyResponse(response, to: report, now: phone.now)
         if response.outcome == .refused { store.state.choices?.removeAll { $0 == report } }
         guard response.outcome == .accepted else { return }
         if let token = report.body.startToken, let type = report.body.attributesType {

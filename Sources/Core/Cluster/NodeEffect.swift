@@ -31,8 +31,8 @@ package enum NodeEffect: Hashable, Sendable {
     indirect case receipt(Receipt)
     /// Offer the push to the lanes of these destinations. Its event record is already committed.
     indirect case offer(PushItem, [Destination])
-    /// Make the lanes drop every `PushItem` that has one of these tickets, without reporting on them.
-    case withdraw(tickets: [UInt64])
+    /// Make the lanes drop every `PushItem` that has one of these key handles, without reporting on them.
+    case withdraw(keyHandles: [UInt64])
     /// Replace the lease under which pushes may be sent. Passing an expired one stops sending at once.
     case lease(SendingLease)
     /// Perform a channel operation at APNs. `intent` identifies the request in the `NodeInput.channel` that answers it.

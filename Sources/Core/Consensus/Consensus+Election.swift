@@ -72,7 +72,7 @@ extension Consensus {
         }
     }
 
-    func take(_ vote: Vote, _ from: NodeID, _ now: Int64) {
+    func handleVote(_ vote: Vote, _ from: NodeID, _ now: Int64) {
         guard configuration.voters.contains(from) else {
             counters.fromStrangers += 1
             return

@@ -12,7 +12,7 @@ extension Consensus {
         var round: UInt64
     }
 
-    func take(_ append: Append, _ from: NodeID, _ now: Int64) {
+    func handleAppend(_ append: Append, _ from: NodeID, _ now: Int64) {
         guard Self.isLegal(append) else {
             counters.illegal += 1
             return

@@ -165,7 +165,7 @@ extension Consensus {
 
     // MARK: Responses
 
-    func take(_ response: Appended, _ from: NodeID, _ now: Int64) {
+    func handleAppended(_ response: Appended, _ from: NodeID, _ now: Int64) {
         guard var peer = peers[from] else {
             counters.fromStrangers += 1
             return

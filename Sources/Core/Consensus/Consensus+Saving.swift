@@ -54,13 +54,13 @@ extension Consensus {
     func store(_ entry: LogEntry) {
         log.append(entry)
         writes.append(ConsensusRows.write(entry))
-        note(saving: entry.index)
+        record(saving: entry.index)
         if entry.kind == .voters, case .success(let set) = VoterSet.decode(entry.payload) {
             configurations.append((entry.index, set))
         }
     }
 
-    private func note(saving index: UInt64) {
+    private func record(saving index: UInt64) {
         if let last = saving.last, last.mark == lastMark + 1 {
             saving[saving.count - 1].index = index
         } else {

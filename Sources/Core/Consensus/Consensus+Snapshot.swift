@@ -98,7 +98,7 @@ extension Consensus {
 
     // MARK: Receiving
 
-    func take(_ piece: Piece, _ from: NodeID, _ now: Int64) {
+    func handlePiece(_ piece: Piece, _ from: NodeID, _ now: Int64) {
         guard (1...Self.indexMax).contains(piece.index), piece.lastTerm >= 1, piece.lastTerm <= piece.term,
             !piece.voters.voters.isEmpty
         else {

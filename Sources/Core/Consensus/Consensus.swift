@@ -196,20 +196,20 @@ package final class Consensus {
                 term: term, lastIndex: lastIndex, lastTerm: lastTerm, isTrial: isTrial, isTransfer: isTransfer)
             respond(request, from, now)
         case .vote(let term, let isGranted, let isTrial):
-            take(Vote(term: term, isGranted: isGranted, isTrial: isTrial), from, now)
+            handleVote(Vote(term: term, isGranted: isGranted, isTrial: isTrial), from, now)
         case .append(let term, let previousIndex, let previousTerm, let entries, let committed, let round):
             let append = Append(
                 term: term, previousIndex: previousIndex, previousTerm: previousTerm, entries: entries,
                 committed: committed, round: round)
-            take(append, from, now)
+            handleAppend(append, from, now)
         case .appended(let term, let matched, let isRejected, let hint, let round):
             let response = Appended(term: term, matched: matched, isRejected: isRejected, hint: hint, round: round)
-            take(response, from, now)
+            handleAppended(response, from, now)
         case .snapshot(let term, let index, let lastTerm, let voters, let offset, let bytes, let isLast):
             let piece = Piece(
                 term: term, index: index, lastTerm: lastTerm, voters: voters, offset: Int(offset), bytes: bytes,
                 isLast: isLast)
-            take(piece, from, now)
+            handlePiece(piece, from, now)
         case .snapshotTaken(let term, let index, let offset):
             pieceTaken(term: term, index: index, offset: Int(offset), from, now)
         case .transfer(let term):

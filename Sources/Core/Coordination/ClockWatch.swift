@@ -49,7 +49,7 @@ struct ClockWatch: Sendable {
 
     /// Records the wall time in a member's lease request. `isProven` means that the member has had a lease with this
     /// clock.
-    mutating func note(_ node: NodeID, wallMilliseconds: Int64, isProven: Bool, now: Int64) {
+    mutating func record(_ node: NodeID, wallMilliseconds: Int64, isProven: Bool, now: Int64) {
         let shown = min(max(wallMilliseconds, -Self.wallMost), Self.wallMost) - now
         firstSeenAt = firstSeenAt ?? now
         clocks = clocks.filter { now - $0.value.seenAt <= Self.memoryMilliseconds }
@@ -63,7 +63,7 @@ struct ClockWatch: Sendable {
     mutating func judge(
         _ node: NodeID, wallMilliseconds: Int64, isProven: Bool, voters: [NodeID], now: Int64
     ) -> Judgement {
-        note(node, wallMilliseconds: wallMilliseconds, isProven: isProven, now: now)
+        record(node, wallMilliseconds: wallMilliseconds, isProven: isProven, now: now)
         guard voters.count(where: { clocks[$0] != nil }) * 2 > voters.count, let median = median(now: now),
             var clock = clocks[node]
         else { return .unknown }

@@ -55,7 +55,7 @@ extension Coordinator {
     /// Records the wall time in a lease request that is otherwise ignored, because its sender counts as dead.
     package func noteClock(of node: NodeID, wallMilliseconds: Int64, isProven: Bool, now: Moment) {
         guard isActive else { return }
-        clocks.note(node, wallMilliseconds: wallMilliseconds, isProven: isProven, now: now.bootMilliseconds)
+        clocks.record(node, wallMilliseconds: wallMilliseconds, isProven: isProven, now: now.bootMilliseconds)
     }
 
     /// Whether `member` is the latest known run of its node. If so, also drops any lease of an earlier run, since the

@@ -91,7 +91,7 @@ extension Coordinator {
             let replicaMoves = goal.count { !entry.replicas.contains($0) }
             // A node that cannot serve gets no shard merely to improve the balance.
             let changesOwner =
-                goal.first.map { $0 != entry.owner && !situation.has($0, .hindered) && !situation.has($0, .outlier) }
+                goal.first.map { $0 != entry.owner && !situation.has($0, .degraded) && !situation.has($0, .outlier) }
                 ?? false
             let hasSurplus = !entry.former.isEmpty || entry.replicas.contains { !situation.has($0, .takesShards) }
             report.replicaMoves += replicaMoves

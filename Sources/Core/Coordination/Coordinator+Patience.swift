@@ -14,7 +14,7 @@ extension Coordinator {
 
     /// Whether a member whose lease has expired is merely late. `ability` is what else is known of it.
     func isLate(_ member: EnrolledMember, _ ability: Situation.Ability, now: Int64) -> Bool {
-        ability.contains(.living) && ability.isDisjoint(with: [.barred, .hindered, .takesNoReplicas, .draining])
+        ability.contains(.living) && ability.isDisjoint(with: [.barred, .degraded, .takesNoReplicas, .draining])
             && now < lastLeaseEnd(of: member.member.id) + settings.lateLeasesMax * settings.leaseMilliseconds
             && isStillHeard(member, now: now)
     }

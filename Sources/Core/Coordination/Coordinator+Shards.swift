@@ -35,7 +35,7 @@ extension Coordinator {
                 step = stepOfLoss(step, shard, entry, facts.rows[index], judge)
             }
             if step == .none { memory.noteCalm(index, epoch: entry.epoch) }
-            take(step, shard, entry, situation, into: &round)
+            applyStep(step, shard, entry, situation, into: &round)
         }
         withheld = round.deaf
         if round.closed != closedShards {
@@ -97,7 +97,7 @@ extension Coordinator {
         var deaf: Set<NodeID> = []
     }
 
-    private func take(
+    private func applyStep(
         _ step: ShardStep, _ shard: UInt16, _ entry: ShardEntry, _ situation: Situation, into round: inout Round
     ) {
         let now = situation.now
@@ -110,7 +110,7 @@ extension Coordinator {
         case .place where !entry.former.isEmpty && pending.hasProposedConfirm(shard, epoch: entry.epoch):
             // A confirmation of this epoch was already proposed, and makes the former replicas discard their rows. A
             // later entry that still named them would wait for those rows forever, so only confirm for now.
-            take(.confirm, shard, entry, situation, into: &round)
+            applyStep(.confirm, shard, entry, situation, into: &round)
         case .place(let next, let isMove):
             // A shard with a living learner already counts towards `movesMax`, so it must not be counted again.
             if isMove, round.isBraked || !situation.isMoving(entry) {
@@ -131,13 +131,13 @@ extension Coordinator {
             }
         case .handoff:
             guard let owner = entry.owner else { break }
-            let isHindered = hindered[owner] != nil
-            guard round.handoffs[isHindered, default: 0] < settings.handoffsMax else { break }
-            round.handoffs[isHindered, default: 0] += 1
+            let isDegraded = degraded[owner] != nil
+            guard round.handoffs[isDegraded, default: 0] < settings.handoffsMax else { break }
+            round.handoffs[isDegraded, default: 0] += 1
             // Withhold the owner's lease only if it has both ignored the request and been unable to serve for
             // `deafMilliseconds`. The request may predate its problem.
             let asked = facts.ask(ownerOf: shard, now: now)
-            if let since = hindered[owner], min(asked, now - since) >= settings.deafMilliseconds {
+            if let since = degraded[owner], min(asked, now - since) >= settings.deafMilliseconds {
                 round.deaf.insert(owner)
             }
             if pending.startHandoff(shard, epoch: entry.epoch, now: now) {

@@ -54,7 +54,7 @@ package final class Coordinator {
     var clockNotices: [NodeID: Int64] = [:]
     var clocks: ClockWatch
     /// When this coordinator first saw that each member cannot serve, in milliseconds since boot.
-    var hindered: [NodeID: Int64] = [:]
+    var degraded: [NodeID: Int64] = [:]
     /// Members that cannot serve and have ignored a handoff request for `deafMilliseconds`. They get no lease until
     /// other members own their shards.
     var withheld: Set<NodeID> = []
@@ -129,7 +129,7 @@ package final class Coordinator {
         pending = PendingProposals(settings: settings)
         clockNotices = [:]
         clocks = ClockWatch(settings: settings, me: me)
-        hindered = [:]
+        degraded = [:]
         withheld = []
         outliers = Outliers()
         accepted = [:]
@@ -191,7 +191,7 @@ package final class Coordinator {
             requested(request, member, demand, state, lastIndex: lastIndex, verdict, now.bootMilliseconds)
         case .progress(let progress):
             guard isActive else { return }
-            facts.take(progress, from: header.sender, placement: state.placement, now: now.bootMilliseconds)
+            facts.record(progress, from: header.sender, placement: state.placement, now: now.bootMilliseconds)
             // Released shards are not served until they have a new owner, so reconcile at once.
             if !progress.released.isEmpty { nextReconcile = min(nextReconcile, now.bootMilliseconds) }
         case .waiting(let shards):
@@ -217,7 +217,7 @@ package final class Coordinator {
         nextReconcile = boot + settings.reconcileMilliseconds
         guard hasQuorum else { return }
         facts.follow(state.placement, now: boot)
-        noteHindered(state, boot)
+        noteDegraded(state, boot)
         let situation = situation(state, view, boot)
         observe(situation)
         var commands: [ClusterCommand] = []
@@ -230,10 +230,10 @@ package final class Coordinator {
         for batch in ClusterCommand.batches(commands) { effects.append(.propose(batch)) }
     }
 
-    private func noteHindered(_ state: ClusterState, _ now: Int64) {
+    private func noteDegraded(_ state: ClusterState, _ now: Int64) {
         let marked = state.present.filter(\.member.isHindered).map(\.member.id)
-        guard !marked.isEmpty || !hindered.isEmpty else { return }
-        hindered = Dictionary(uniqueKeysWithValues: marked.map { ($0, hindered[$0] ?? now) })
+        guard !marked.isEmpty || !degraded.isEmpty else { return }
+        degraded = Dictionary(uniqueKeysWithValues: marked.map { ($0, degraded[$0] ?? now) })
     }
 
     private func observe(_ situation: Situation) {

@@ -33,7 +33,7 @@ package struct CoordinatorSettings: Hashable, Sendable {
     /// owner repeats the report every second.
     package var waitingMilliseconds: Int64 = 3000
     /// How long a member may be unable to serve before its shards go to members that can.
-    package var hinderedGraceMilliseconds: Int64 = 1000
+    package var degradedGraceMilliseconds: Int64 = 1000
     /// How long a member that cannot serve may take to release a shard before its lease is withheld. If its disk
     /// rejects writes, it may lack the log entries that tell it which shards it owns.
     package var deafMilliseconds: Int64 = 3000

@@ -178,7 +178,7 @@ package final class LeaseClient {
     package func handle(_ message: CoordinationMessage, from node: NodeID, now: Int64) {
         switch message {
         case .lease(let request, let term, let milliseconds, let index, let granted):
-            guard let sent = take(request, from: node), accept(term) else { return }
+            guard let sent = removeRequest(request, from: node), accept(term) else { return }
             follow(node, now: now)
             if milliseconds < length { longerUntil = max(longerUntil, now + length) }
             length = min(Int64(milliseconds), Self.lengthMax)
@@ -187,7 +187,7 @@ package final class LeaseClient {
             grants.append(Grant(end: end, index: index))
             if shares.apply(granted, request: request) { nextRequest = min(nextRequest, now + 1) }
         case .leaseRefused(let request, let term, let reason):
-            guard take(request, from: node) != nil, accept(term) else { return }
+            guard removeRequest(request, from: node) != nil, accept(term) else { return }
             follow(node, now: now)
             // Retry soon: enrolment takes one log entry, and a new coordinator only needs to see a few more clocks.
             // Back off, because a node whose name is taken is never enrolled.
@@ -197,7 +197,7 @@ package final class LeaseClient {
             }
             effects.append(.refused(reason))
         case .notCoordinator(let request, let other):
-            guard take(request, from: node) != nil, coordinator == nil || coordinator == node else { return }
+            guard removeRequest(request, from: node) != nil, coordinator == nil || coordinator == node else { return }
             guard other != .none, other != node else {
                 coordinator = nil
                 return
@@ -212,7 +212,7 @@ package final class LeaseClient {
     }
 
     /// Removes the outstanding request with this number to `node`, and returns when it was sent; nil if there is none.
-    private func take(_ number: UInt64, from node: NodeID) -> Int64? {
+    private func removeRequest(_ number: UInt64, from node: NodeID) -> Int64? {
         guard let index = requests.firstIndex(where: { $0.number == number && $0.node == node }) else { return nil }
         return requests.remove(at: index).sent
     }

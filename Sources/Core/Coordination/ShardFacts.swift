@@ -54,7 +54,7 @@ struct ShardFacts: Sendable {
     func copiesRegistry(_ node: NodeID, since time: Int64) -> Bool { copyingAt[node] ?? .min > time }
 
     /// Records a progress report, ignoring shards that the sender does not own in the reported epoch.
-    mutating func take(_ progress: Progress, from node: NodeID, placement: Placement, now: Int64) {
+    mutating func record(_ progress: Progress, from node: NodeID, placement: Placement, now: Int64) {
         follow(placement, now: now)
         func isCurrent(_ shard: UInt16, _ epoch: UInt64) -> Bool {
             Int(shard) < rows.count && placement[shard].epoch == epoch && placement[shard].owner == node

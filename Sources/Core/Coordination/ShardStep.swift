@@ -84,7 +84,7 @@ struct ShardJudge {
         guard isReadable(entry.replicas), areFormerReadable(entry) else { return .closed }
         let able = entry.replicas.filter(mayAct)
         // Do not pick a replica that cannot serve when a healthy one is about to regain its lease.
-        if !able.isEmpty, able.allSatisfy({ situation.has($0, .hindered) }), entry.replicas.contains(where: returns) {
+        if !able.isEmpty, able.allSatisfy({ situation.has($0, .degraded) }), entry.replicas.contains(where: returns) {
             return .wait
         }
         let hasOnlyOutliers: Bool = !able.isEmpty && able.allSatisfy(isOutlier)
@@ -244,7 +244,7 @@ struct ShardJudge {
 
     private func isOutlier(_ node: NodeID) -> Bool { situation.has(node, .outlier) }
 
-    private func givesUp(_ node: NodeID) -> Bool { situation.has(node, .draining) || situation.has(node, .hindered) }
+    private func givesUp(_ node: NodeID) -> Bool { situation.has(node, .draining) || situation.has(node, .degraded) }
 
     /// The step that sets the shard's learners. It waits while a failover is running and not overdue, because the new
     /// epoch would restart that. The device registry is needed everywhere, so it is exempt from the limit on moves.

@@ -21,7 +21,7 @@ struct Situation {
         /// The member is leaving for good.
         static let leaves = Ability(rawValue: 64)
         /// The member reports that it cannot serve, for example because it is cut off from APNs or its disk fails.
-        static let hindered = Ability(rawValue: 128)
+        static let degraded = Ability(rawValue: 128)
         /// The member's lease requests are being refused.
         static let barred = Ability(rawValue: 256)
         /// The member's disk or data port is failing, so it cannot hold replicas either.
@@ -79,7 +79,7 @@ extension Coordinator {
         for (node, member) in state.members {
             abilities[node] = ability(of: member, seen[node], isPastWait, now)
         }
-        relieveHindered(&abilities, now)
+        relieveDegraded(&abilities, now)
         return Situation(
             now: now, state: state, present: state.present, abilities: abilities, isPastWait: isPastWait)
     }
@@ -100,7 +100,7 @@ extension Coordinator {
                 ability.insert(.mayAct)
             }
             if member.member.isDraining { ability.insert(.draining) }
-            if member.member.isHindered { ability.insert(.hindered) }
+            if member.member.isHindered { ability.insert(.degraded) }
             if member.member.isStranded || member.member.disk != .well { ability.insert(.takesNoReplicas) }
             if member.takesShards { ability.insert(.takesShards) }
             if member.leaves { ability.insert(.leaves) }
@@ -118,16 +118,16 @@ extension Coordinator {
         return ability
     }
 
-    /// Adds `draining` to members that have been unable to serve for `hinderedGraceMilliseconds`, provided that another
+    /// Adds `draining` to members that have been unable to serve for `degradedGraceMilliseconds`, provided that another
     /// member can take over their shards.
-    private func relieveHindered(_ abilities: inout [NodeID: Situation.Ability], _ now: Int64) {
-        guard !hindered.isEmpty else { return }
+    private func relieveDegraded(_ abilities: inout [NodeID: Situation.Ability], _ now: Int64) {
+        guard !degraded.isEmpty else { return }
         let hasSuccessor = abilities.contains { node, ability in
-            ability.contains([.mayAct, .takesShards]) && ability.isDisjoint(with: [.draining, .hindered])
+            ability.contains([.mayAct, .takesShards]) && ability.isDisjoint(with: [.draining, .degraded])
                 && watch.isSettled(node, now: now)
         }
         guard hasSuccessor else { return }
-        for (node, since) in hindered where now - since >= settings.hinderedGraceMilliseconds {
+        for (node, since) in degraded where now - since >= settings.degradedGraceMilliseconds {
             abilities[node]?.insert(.draining)
         }
     }

@@ -19,9 +19,9 @@ extension Gateway {
     /// `who` is called only for a `hello` or a connection without a session. It must return nil if the connection has
     /// closed, since a session opened then would never be ended. A listener that queues messages passes the time of
     /// arrival as `since`, in milliseconds since boot.
-    package mutating func take(
+    package mutating func receive(
         _ message: Result<ProducerMessage, WireFault>, from connection: Connection, _ core: NodeCore,
-        since: Int64? = nil, now: Moment, who: () -> Visitor?
+        since: Int64? = nil, now: Moment, who: () -> Principal?
     ) {
         counters.messages += 1
         arrivedAt = since ?? now.bootMilliseconds
@@ -31,7 +31,7 @@ extension Gateway {
             return meet(message, connection, now: now, who: who)
         }
         beginHandling(message, of: session.user)
-        let isWithinRate = session.allowance.take(now: now.bootMilliseconds)
+        let isWithinRate = session.allowance.charge(now: now.bootMilliseconds)
         switch message {
         case .failure(let fault): refuse(undecodable: fault, isWithinRate, session.user, connection)
         case .success(let request) where !isWithinRate: refuseForRate(request.sequence, session.user, connection)
@@ -49,7 +49,7 @@ extension Gateway {
             if let nack = refusal(ofWaiting: request, since: arrivedAt, core, now: now) {
                 return respond(.nack(nack), to: connection)
             }
-            take(request, from: session, core, now: now)
+            handleRequest(request, from: session, core, now: now)
         }
     }
 
@@ -67,16 +67,16 @@ extension Gateway {
     /// Handles a message from a connection without a session, or a repeated `hello`.
     private mutating func meet(
         _ message: Result<ProducerMessage, WireFault>, _ connection: Connection, isCounted: Bool = false, now: Moment,
-        who: () -> Visitor?
+        who: () -> Principal?
     ) {
-        guard let visitor = who() else { return }
-        beginHandling(message, of: visitor.user)
-        let isWithinRate = isCounted || allowance(of: visitor.user).take(now: now.bootMilliseconds)
+        guard let principal = who() else { return }
+        beginHandling(message, of: principal.user)
+        let isWithinRate = isCounted || allowance(of: principal.user).charge(now: now.bootMilliseconds)
         switch message {
-        case .failure(let fault): refuse(undecodable: fault, isWithinRate, visitor.user, connection)
-        case .success(let request) where !isWithinRate: refuseForRate(request.sequence, visitor.user, connection)
+        case .failure(let fault): refuse(undecodable: fault, isWithinRate, principal.user, connection)
+        case .success(let request) where !isWithinRate: refuseForRate(request.sequence, principal.user, connection)
         case .success(.hello(let hello)):
-            if let session = open(hello, connection, visitor, now: now) { welcome(session, hello) }
+            if let session = open(hello, connection, principal, now: now) { welcome(session, hello) }
         case .success(let request): respond(.nack(Nack(.helloRequired, sequence: request.sequence)), to: connection)
         }
     }
@@ -84,16 +84,16 @@ extension Gateway {
     /// Opens a session, or updates its role and address, for a listener that authenticates every request and has no
     /// `hello`. If the session table is full, refuses the request and returns false.
     package mutating func greet(
-        _ visitor: Visitor, on connection: Connection, client: String, sequence: Int64, now: Moment
+        _ principal: Principal, on connection: Connection, client: String, sequence: Int64, now: Moment
     ) -> Bool {
         if let session = sessions.session(of: connection.number) {
-            (session.address, session.role) = (visitor.address, visitor.role)
+            (session.address, session.role) = (principal.address, principal.role)
             return true
         }
         // These callers are never told their credit (how many events may await an ack), so grant the maximum. Their
         // listener limits their requests.
         let session = Session(
-            visitor, connection: connection, allowance: allowance(of: visitor.user),
+            principal, connection: connection, allowance: allowance(of: principal.user),
             credit: NodeCredit(credit: ProducerProtocol.creditMax), heardAtMilliseconds: now.bootMilliseconds)
         session.isGreetedByListener = true
         let isOpen = sessions.open(session, now: now.bootMilliseconds)
@@ -136,18 +136,18 @@ extension Gateway {
     }
 
     /// Returns the session, or else responds with the refusal.
-    mutating func open(_ hello: Hello, _ connection: Connection, _ visitor: Visitor, now: Moment) -> Session? {
-        guard let role = visitor.role, role.has(.speak) else {
+    mutating func open(_ hello: Hello, _ connection: Connection, _ principal: Principal, now: Moment) -> Session? {
+        guard let role = principal.role, role.has(.speak) else {
             respond(.nack(Nack(.notAllowed, sequence: hello.sequence)), to: connection)
             return nil
         }
         // A repeated `hello` keeps the session, so that its unanswered requests still count against its credit.
-        if let former = sessions.session(of: connection.number), former.credential == visitor.credential {
-            (former.address, former.role, former.mustGreet) = (visitor.address, role, false)
+        if let former = sessions.session(of: connection.number), former.credential == principal.credential {
+            (former.address, former.role, former.mustGreet) = (principal.address, role, false)
             return former
         }
         let session = Session(
-            visitor, connection: connection, allowance: allowance(of: visitor.user),
+            principal, connection: connection, allowance: allowance(of: principal.user),
             credit: NodeCredit(credit: backpressure.credit), heardAtMilliseconds: now.bootMilliseconds)
         let most = settings.limits(of: session.user).sessions
         guard sessions.makeRoom(for: session, most: most, now: now.bootMilliseconds) else {
@@ -190,7 +190,9 @@ extension Gateway {
         return false
     }
 
-    private mutating func take(_ request: ProducerMessage, from session: Session, _ core: NodeCore, now: Moment) {
+    private mutating func handleRequest(
+        _ request: ProducerMessage, from session: Session, _ core: NodeCore, now: Moment
+    ) {
         let traits: RequestTraits = request.traits
         guard let role = session.role,
             role.has(traits.right) || settings.access.isReadersExport(request, user: session.user, role: role)
@@ -241,13 +243,13 @@ extension Gateway {
             beginHandling(item, of: session.user)
             switch item {
             case .success(let request):
-                guard session.allowance.take(now: now.bootMilliseconds) else {
+                guard session.allowance.charge(now: now.bootMilliseconds) else {
                     refuseForRate(request.sequence, session.user, session.connection)
                     continue
                 }
-                take(request, from: session, core, now: now)
+                handleRequest(request, from: session, core, now: now)
             case .failure(let fault):
-                let isWithinRate = session.allowance.take(now: now.bootMilliseconds)
+                let isWithinRate = session.allowance.charge(now: now.bootMilliseconds)
                 refuse(undecodable: fault, isWithinRate, session.user, session.connection)
             }
         }

@@ -12,7 +12,7 @@ extension Gateway {
     /// Sends the core's reply to the caller of the request `origin`. It is dropped if that request or its session is
     /// gone.
     package mutating func reply(_ origin: UInt64, _ reply: Reply) {
-        guard let request = requests.take(origin) else { return }
+        guard let request = requests.remove(origin) else { return }
         if case .refused(let fault, _) = reply, fault.code == .producerLimit,
             let limit = CallerLimit(rawValue: fault.place)
         {
@@ -33,13 +33,13 @@ extension Gateway {
 
     /// Refuses the pending request whose ID in `RequestTable` is `origin`, if it is still there.
     package mutating func refuse(_ origin: UInt64, _ fault: Fault) {
-        if let request = requests.take(origin) { refuse(request, fault) }
+        if let request = requests.remove(origin) { refuse(request, fault) }
     }
 
     /// Answers the request `origin` with a JSON report that the shell wrote, such as a status or the result of a
     /// reload. A `refusal` is only recorded in the audit log.
     package mutating func finish(_ origin: UInt64, document: [UInt8], refusal: String? = nil) {
-        guard var request = requests.take(origin) else { return }
+        guard var request = requests.remove(origin) else { return }
         if let refusal, let audited = request.audited {
             effects.append(.command(audited, refusal: refusal))
             request.audited = nil
@@ -68,14 +68,14 @@ extension Gateway {
             let response = warn(of: request.warnings, in: response)
             effects.append(.response(response, to: session.connection))
             closeIfDone(session)
-        case .peer(let call): tell(call, response)
+        case .peer(let call): sendToPeer(call, response)
         case .joint(let joint, let half):
             guard let (whole, reply) = joints.response(joint, half, response.message) else { return }
             finish(whole, reply)
-        case .listing(let call): if let page = call.take(response.message) { finish(call.request, page) }
+        case .listing(let call): if let page = call.collect(response.message) { finish(call.request, page) }
         case .part(let call, let index):
-            if let sum = call.take(response.message, of: index) { finish(call.request, sum) }
-        case .step(let step): if step.take(response.message) { completeSteps.append(step) }
+            if let sum = call.collect(response.message, of: index) { finish(call.request, sum) }
+        case .step(let step): if step.collect(response.message) { completeSteps.append(step) }
         case .newChannel(let key): newChannels.answered(key, response.message)
         case .movedEvent(let number): hearStatus(response.message, ofMoved: number)
         }
@@ -106,7 +106,7 @@ extension Gateway {
     package static func isForwarded(_ origin: UInt64) -> Bool { RequestTable.session(of: origin) == 0 }
 
     /// Tells the producer of an event what became of it, if it asked for receipts; best effort.
-    package mutating func tell(_ receipt: Receipt, now: Moment) {
+    package mutating func sendReceipt(_ receipt: Receipt, now: Moment) {
         guard let origin = receipt.origin, RequestTable.wantsReceipts(origin), let id = EventID(bytes: receipt.eventID)
         else { return }
         var report =
@@ -119,7 +119,7 @@ extension Gateway {
         report.isDemoted = receipt.isDemoted
         if Self.isForwarded(origin) {
             guard let call = receiptRoutes[origin] else { return counters.receiptsLost += 1 }
-            tell(call, .message(.receipt(report)), isResponse: false)
+            sendToPeer(call, .message(.receipt(report)), isResponse: false)
         } else if let session = sessions[RequestTable.session(of: origin)] ?? sessions.newest(user: receipt.producer) {
             effects.append(.receipt(.message(.receipt(report)), to: session.connection))
             if settings.mutant == .receiptToldTwice { effects.append(effects[effects.count - 1]) }

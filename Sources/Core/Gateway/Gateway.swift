@@ -58,11 +58,11 @@ package struct Gateway {
     private var notedAt: Int64?
     /// Until when requests are assumed to have been queued during a pause, in milliseconds since boot.
     private(set) var staleRequestsUntil = Int64.min
-    /// When the message that `take` is handling reached this node, in milliseconds since boot.
+    /// When the message that `receive` is handling reached this node, in milliseconds since boot.
     var arrivedAt: Int64 = 0
     /// Whether to emit `refused`, and to count events for `takeAccepted`.
     package var feedsEventLog: Bool = false
-    /// What the message that `take` is handling is about, and its caller; nil without `feedsEventLog`.
+    /// What the message that `receive` is handling is about, and its caller; nil without `feedsEventLog`.
     var handled: (subject: RequestSubject, user: String)?
     var effects: [GatewayEffect] = []
     /// The messages, refusals and forwards that were counted since the gateway was created.

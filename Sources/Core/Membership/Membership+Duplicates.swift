@@ -31,7 +31,7 @@ extension Membership {
         guard member.incarnation.generation > known.member.incarnation.generation else { return false }
         guard let place = duplicates.firstIndex(where: { $0.member.isSameRun(as: member) }) else {
             guard known.state == .alive, !known.member.isReplacedInPlace(by: member) else { return false }
-            return note(duplicate: member, of: index, now: now)
+            return record(duplicate: member, of: index, now: now)
         }
         let time = now.bootMilliseconds
         duplicates[place].heardAt = time
@@ -64,7 +64,7 @@ extension Membership {
     /// Records `member` as a possible duplicate of the member in row `index`, and pings that one to see whether it is
     /// still alive. Returns false if `duplicatesMax` others are tracked already.
     @discardableResult
-    func note(duplicate member: Member, of index: Int, now: Moment) -> Bool {
+    func record(duplicate member: Member, of index: Int, now: Moment) -> Bool {
         let time = now.bootMilliseconds
         if let place = duplicates.firstIndex(where: { $0.member.isSameRun(as: member) }) {
             duplicates[place].heardAt = time
@@ -109,7 +109,7 @@ extension Membership {
     }
 
     /// Records a process that claims this node's own name. No ping is needed to prove it a duplicate.
-    func note(duplicateOfMyself member: Member, now: Moment) {
+    func record(duplicateOfMyself member: Member, now: Moment) {
         if let place = duplicates.firstIndex(where: { $0.member.isSameRun(as: member) }) {
             duplicates[place].heardAt = now.bootMilliseconds
         } else if duplicates.count < Self.duplicatesMax {
@@ -130,7 +130,7 @@ extension Membership {
             guard !duplicate.isProven else {
                 duplicates[place].due = time + Self.tellMilliseconds
                 // A duplicate with a different node ID gets `nameTaken` from `refuseName` instead.
-                if index != nil { tell(duplicate) }
+                if index != nil { reportDuplicate(duplicate) }
                 continue
             }
             duplicates[place].due = time + Self.askMilliseconds
@@ -148,7 +148,7 @@ extension Membership {
         }
     }
 
-    private func tell(_ duplicate: DuplicateNode) {
+    private func reportDuplicate(_ duplicate: DuplicateNode) {
         let detail =
             "\(duplicate.member.name) is already running at \(duplicate.control), and that process remains active"
         effects.append(.sendAside(.refused(code: .running, detail: detail), to: duplicate.member))
@@ -158,7 +158,7 @@ extension Membership {
     /// frame addressed to that run, which makes it restart with a higher generation.
     func takeEarlierRun(_ member: Member, _ index: Int, now: Moment) {
         guard !table[index].isPresent else {
-            note(duplicate: member, of: index, now: now)
+            record(duplicate: member, of: index, now: now)
             return
         }
         var later = member

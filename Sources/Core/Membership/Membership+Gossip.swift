@@ -92,7 +92,7 @@ extension Membership {
                 takeAlive(member, cluster: header.cluster, from: header.sender, now: now)
             case .verdict(let state, let node, let incarnation, let by):
                 let verdict = Accusation(state: state, node: node, incarnation: incarnation, accuser: by)
-                if take(verdict, now: now) { hasRefuted = true }
+                if applyAccusation(verdict, now: now) { hasRefuted = true }
             }
         }
         return hasRefuted
@@ -105,7 +105,7 @@ extension Membership {
         if rows.count > settings.membersMax { counters.overflow += UInt64(rows.count - settings.membersMax) }
         for row in rows.prefix(settings.membersMax) where mayTake(newsOf: row.member.id, from: header) {
             guard canBe(row.member.incarnation, of: row.member.id, from: header, now: now) else { continue }
-            if take(row, header, now: now) { hasRefuted = true }
+            if applyRow(row, header, now: now) { hasRefuted = true }
         }
         return hasRefuted
     }

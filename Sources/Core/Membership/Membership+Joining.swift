@@ -90,9 +90,9 @@ extension Membership {
         counters.nameConflicts += 1
         guard teller == member.id else { return }
         if bearer.id == me.id {
-            note(duplicateOfMyself: member, now: now)
+            record(duplicateOfMyself: member, now: now)
         } else if let index = table.index(of: bearer.id) {
-            note(duplicate: member, of: index, now: now)
+            record(duplicate: member, of: index, now: now)
         }
         // Refuse only a proven duplicate. Usually the name's holder has just died and lost its disk, which has not been
         // detected yet; the newcomer will ask again.

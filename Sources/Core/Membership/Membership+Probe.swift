@@ -29,7 +29,7 @@ extension Membership {
         let peer = table[index]
         let sequence = sendPing(to: index, now: now)
         let end = time + stretched(settings.probeMilliseconds)
-        probe = Probe(
+        probe = PeerProbe(
             sequence: sequence, node: peer.id, incarnation: peer.incarnation,
             askDeadline: time + stretched(settings.timeoutMilliseconds), end: end)
         probeDue = end
@@ -87,12 +87,12 @@ extension Membership {
     }
 
     /// Suspects the target after both direct and indirect probes have failed.
-    private func conclude(_ probe: Probe, now: Moment) {
+    private func conclude(_ probe: PeerProbe, now: Moment) {
         counters.failures += 1
         // Relays that did not even send a nack suggest a fault at this node rather than at the target.
         changeHealth(by: probe.relays.count - probe.nacks.count)
         let verdict = Accusation(state: .suspect, node: probe.node, incarnation: probe.incarnation, accuser: me.id)
-        _ = take(verdict, now: now)
+        _ = applyAccusation(verdict, now: now)
     }
 
     func takeAck(_ number: UInt32, _ gossip: Gossip, from sender: NodeID, now: Moment) {
@@ -100,7 +100,7 @@ extension Membership {
         if let ping {
             sent.removeAll { $0.sequence == number }
             let roundTrip = now.bootMilliseconds - ping.bootMilliseconds
-            if let index = table.index(of: sender) { table[index].note(roundTrip: roundTrip) }
+            if let index = table.index(of: sender) { table[index].record(roundTrip: roundTrip) }
             noteClock(of: sender, gossip, roundTrip: roundTrip, now)
         }
         if let position = relays.firstIndex(where: { $0.sequence == number && $0.node == sender }) {

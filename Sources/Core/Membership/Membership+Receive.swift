@@ -70,7 +70,7 @@ extension Membership {
             counters.oldRuns += 1
             return false
         }
-        table[index].note(cluster: header.cluster)
+        table[index].record(cluster: header.cluster)
         return true
     }
 
@@ -99,7 +99,7 @@ extension Membership {
         case .leave(let incarnation) where incarnation.generation == header.generation:
             let verdict = Accusation(
                 state: .left, node: header.sender, incarnation: incarnation, accuser: header.sender)
-            _ = take(verdict, now: now)
+            _ = applyAccusation(verdict, now: now)
         case .leave, .nack, .join, .refused: break
         }
         guard isForThisRun else { return wronglyAddressed(.membership(message), header) }

@@ -26,7 +26,7 @@ extension Membership {
         let isNewRun = member.incarnation.generation > described.generation
         if settings.mutant == .newRunIgnored, isNewRun, before.rank < MemberState.dead.rank { return }
         table[index].member = member
-        table[index].note(cluster: cluster)
+        table[index].record(cluster: cluster)
         if isNewRun { table[index].forgetRun() }
         guard member.incarnation > known else {
             effects.append(.changed(table[index].row, before: before))
@@ -40,7 +40,7 @@ extension Membership {
 
     /// Applies a claim that a node is suspect, dead or has left. Returns true when it was about this node and has to be
     /// refuted.
-    func take(_ verdict: Accusation, now: Moment) -> Bool {
+    func applyAccusation(_ verdict: Accusation, now: Moment) -> Bool {
         guard verdict.state != .alive, verdict.incarnation.counter != .max else {
             counters.malformed += 1
             return false
@@ -63,7 +63,7 @@ extension Membership {
     ///
     /// For a known run, dead is downgraded to suspect so that the member can refute it. That is how the halves of a
     /// partitioned cluster reunite.
-    func take(_ row: MemberRow, _ header: MeshHeader, now: Moment) -> Bool {
+    func applyRow(_ row: MemberRow, _ header: MeshHeader, now: Moment) -> Bool {
         let member = row.member
         if row.state == .alive {
             takeAlive(member, cluster: header.cluster, from: header.sender, now: now)
@@ -88,7 +88,7 @@ extension Membership {
         }
         // A row does not name the accuser, so it can start a suspicion but not confirm one.
         let verdict = Accusation(state: state, node: member.id, incarnation: member.incarnation, accuser: .none)
-        return take(verdict, now: now)
+        return applyAccusation(verdict, now: now)
     }
 
     /// Changes a peer's state, emits the change and queues it for gossip.

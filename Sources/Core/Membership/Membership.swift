@@ -48,7 +48,7 @@ package final class Membership {
 
     var sequence: UInt32 = 0
     var sent: [SentPing] = []
-    var probe: Probe?
+    var probe: PeerProbe?
     /// The round-robin position that selects the next member to probe.
     var probeTurn: Int64 = 0
     /// This node's wall clock minus its boot clock, in milliseconds. All clock offsets are relative to it.

@@ -44,13 +44,13 @@ struct Peer: Hashable, Sendable {
     var roundTrip: Int64? { roundTrips.count == Self.roundTripsKept ? roundTrips.min() : nil }
     private static let roundTripsKept = 5
 
-    mutating func note(roundTrip: Int64) {
+    mutating func record(roundTrip: Int64) {
         if roundTrips.count == Self.roundTripsKept { roundTrips.removeFirst() }
         roundTrips.append(roundTrip)
     }
 
     /// Notes the cluster that the peer was seen in, unless it was seen without one.
-    mutating func note(cluster: NodeID) {
+    mutating func record(cluster: NodeID) {
         if cluster != .none { self.cluster = cluster }
     }
 

@@ -104,8 +104,8 @@ package final class Pipeline {
     package func receive(_ message: DataMessage, _ header: MeshHeader, now: Moment) {
         switch message {
         case .replication(let replication): core.handle(.replication(replication, header), now: now)
-        case .forward(let forward): gateway.take(forward, header, core, now: now)
-        case .forwarded(let response): gateway.take(response, header, core, now: now)
+        case .forward(let forward): gateway.handleForward(forward, header, core, now: now)
+        case .forwarded(let response): gateway.handleForwarded(response, header, core, now: now)
         }
     }
 
@@ -123,7 +123,7 @@ package final class Pipeline {
     }
 
     /// Reads as many of a listener's requests as `IngestBudget` allows.
-    private func ingest(from listener: Listener, _ io: inout some PipelineIO, now: Moment) {
+    private func ingest(from listener: RequestSource, _ io: inout some PipelineIO, now: Moment) {
         guard io.beginRequests(from: listener, now: now) else { return }
         var budget: IngestBudget = IngestBudget(limits, nanoseconds: io.readNanoseconds())
         var hasMore: Bool
@@ -177,9 +177,9 @@ package final class Pipeline {
         switch effect {
         case .sendReplication(let message, let member): io.send(.replication(message), to: member, now: now)
         case .offer(let item, let destinations): offers.add(item, destinations)
-        case .withdraw(let tickets): offers.withdraw(tickets, from: &io)
+        case .withdraw(let keyHandles): offers.withdraw(keyHandles, from: &io)
         case .reply(let origin, let reply): gateway.reply(origin, reply)
-        case .receipt(let receipt): gateway.tell(receipt, now: now)
+        case .receipt(let receipt): gateway.sendReceipt(receipt, now: now)
         default: break
         }
     }

@@ -4,7 +4,7 @@ package import CarillonPrimitives
 package import Wire
 
 /// A way by which callers' requests reach a node.
-package enum Listener: Sendable {
+package enum RequestSource: Sendable {
     case zeroMQ
     case http
 }
@@ -35,11 +35,11 @@ package protocol PipelineIO: SenderMailboxes {
     mutating func receiveControl(isRepeat: Bool, now: Moment) -> Bool
 
     /// Returns whether the listener is to be read in this turn. If so, `endRequests` follows.
-    mutating func beginRequests(from listener: Listener, now: Moment) -> Bool
+    mutating func beginRequests(from listener: RequestSource, now: Moment) -> Bool
     /// Passes up to `count` requests to the gateway.
-    mutating func receiveRequests(from listener: Listener, atMost count: Int, now: Moment) -> ReadStep
+    mutating func receiveRequests(from listener: RequestSource, atMost count: Int, now: Moment) -> ReadStep
     /// Ends a listener's share of the turn. `total` has the cost of all its steps.
-    mutating func endRequests(from listener: Listener, total: ReadStep, now: Moment)
+    mutating func endRequests(from listener: RequestSource, total: ReadStep, now: Moment)
 
     /// Whether data frames waited when the turn began.
     var hasData: Bool { get }
@@ -70,7 +70,7 @@ package protocol PipelineIO: SenderMailboxes {
 }
 
 extension PipelineIO {
-    package func endRequests(from listener: Listener, total: ReadStep, now: Moment) {}
+    package func endRequests(from listener: RequestSource, total: ReadStep, now: Moment) {}
 
     package func submit(_ input: NodeInput, to core: NodeCore, now: Moment) { core.handle(input, now: now) }
 }

@@ -128,7 +128,7 @@ extension ShardSet {
             var writes: [StoreWrite] = []
             for row in rows { put(shard, row, version: row.version, rows: &writes) }
             effects.append(.store(writes))
-            tell(rows, shard)
+            emitRegistryRows(rows, shard)
         }
         arrivals[piece.shard] = arrival
         effects.append(
@@ -149,7 +149,7 @@ extension ShardSet {
         writes += removed.map { StoredShard.removal(of: $0.content, shard: shard.number) }
     }
 
-    func tell(_ rows: [ShardRow], _ shard: HeldShard) {
+    func emitRegistryRows(_ rows: [ShardRow], _ shard: HeldShard) {
         guard shard.number == Shard.registry, !rows.isEmpty else { return }
         effects.append(.registryChanged(rows))
     }

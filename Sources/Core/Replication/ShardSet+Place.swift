@@ -30,7 +30,7 @@ extension ShardSet {
             // A replayed entry may be outdated. If the shard has gained other replicas since, trusting a damaged table
             // would overwrite theirs.
             if !isReplayed { shard.trustOnlyReplica(me: me) }
-            take(shard, batch: batch, now: now)
+            beginFailover(shard, batch: batch, now: now)
             if shard.stage == .closed { abandonRenewal(shard) }
         } else {
             forgetIfUnneeded(shard)
@@ -72,7 +72,7 @@ extension ShardSet {
     }
 
     /// Begins the failover of a shard that was placed on this node.
-    private func take(_ shard: HeldShard, batch: UInt64, now: Int64) {
+    private func beginFailover(_ shard: HeldShard, batch: UInt64, now: Int64) {
         let epoch = shard.epoch
         if !shard.wasLed {
             shard.wasLed = true

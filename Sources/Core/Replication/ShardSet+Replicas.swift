@@ -57,12 +57,12 @@ extension ShardSet {
                 counters.unknownShards += 1
                 continue
             }
-            take(section, from: peer, writes: &writes)
+            handleSection(section, from: peer, writes: &writes)
         }
         if !writes.isEmpty { effects.append(.store(writes)) }
     }
 
-    private func take(_ section: ReplicationSection, from peer: ShardPeer, writes: inout [StoreWrite]) {
+    private func handleSection(_ section: ReplicationSection, from peer: ShardPeer, writes: inout [StoreWrite]) {
         let shard = shards[Int(section.shard)]
         finishMerge(of: section.shard)
         guard fits(section, from: peer), shard.checkKinds(of: section.rows, from: peer) else {

@@ -134,13 +134,13 @@ public final class ProviderService: Sendable {
         for loop in allLoops { loop.thread.wakeup.signal() }
     }
 
-    /// Drops all earlier offers of these keys (`PushItem.ticket`) without reports; requests in flight may still arrive.
-    /// Returns false if a loop's mailbox refused the command, in which case call it again.
-    public func withdraw(tickets: [UInt64]) -> Bool {
-        guard !tickets.isEmpty else { return true }
+    /// Drops all earlier offers of these keys (`PushItem.keyHandle`) without reports; requests in flight may still
+    /// arrive. Returns false if a loop's mailbox refused the command, in which case call it again.
+    public func withdraw(keyHandles: [UInt64]) -> Bool {
+        guard !keyHandles.isEmpty else { return true }
         var isTaken = true
         for loop in allLoops {
-            isTaken = loop.commands.post(.withdraw(tickets: tickets, position: loop.offers.posted)) && isTaken
+            isTaken = loop.commands.post(.withdraw(keyHandles: keyHandles, position: loop.offers.posted)) && isTaken
         }
         return isTaken
     }
@@ -173,9 +173,9 @@ public final class ProviderService: Sendable {
             && allLoops.allSatisfy { $0.heartbeat.isHeard(nowMilliseconds: now) }
     }
 
-    /// A sample of the recent responses to the pushes of these keys (`PushItem.ticket`).
-    public func responses(tickets: Set<UInt64>) -> [TracedResponse] {
-        allLoops.flatMap { loop in loop.responses.withLock { $0.filter { tickets.contains($0.subject.ticket) } } }
+    /// A sample of the recent responses to the pushes of these keys (`PushItem.keyHandle`).
+    public func responses(keyHandles: Set<UInt64>) -> [TracedResponse] {
+        allLoops.flatMap { loop in loop.responses.withLock { $0.filter { keyHandles.contains($0.subject.keyHandle) } } }
     }
 
     /// A snapshot of the counters, connections and problems of every app and sending loop.

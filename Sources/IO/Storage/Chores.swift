@@ -16,7 +16,7 @@ struct Chores: Sendable {
     private var failures: [Chore: StoreStatistics.Problem] = [:]
 
     /// Records the result of a chore; a nil fault means success.
-    mutating func note(_ chore: Chore, _ fault: Fault?, now: Int64) {
+    mutating func record(_ chore: Chore, _ fault: Fault?, now: Int64) {
         let since = failures[chore]?.since ?? now
         failures[chore] = fault.map { StoreStatistics.Problem(chore: chore, fault: $0, since: since) }
     }

@@ -28,7 +28,7 @@ final class FreshCopy {
         let database = try Database(path: path)
         try database.execute("PRAGMA page_size = \(StoreFile.pageBytes); PRAGMA journal_mode = OFF")
         try database.execute("PRAGMA synchronous = FULL")
-        try Schema.prepare(database, settings)
+        try DatabaseSchema.prepare(database, settings)
         target = try BatchLog(database, sliceBytes: settings.sliceBytes)
         (self.database, self.source, copiedUpTo) = (database, source, source.newest)
         sweep = BatchLog.Sweep(newest: source.newest, next: source.newest, dropsRemovals: true)

@@ -19,7 +19,7 @@ package final class LegacyDirectory {
         // SQLite has `user_version` at byte 60 and `application_id` at byte 68.
         var words: [Int32] = [0, 0, 0]
         guard pread(file, &words, 12, 60) == 12 else { return false }
-        if words[2] != 0 { return words[2].bigEndian == Schema.applicationID && words[0].bigEndian == 1 }
+        if words[2] != 0 { return words[2].bigEndian == DatabaseSchema.applicationID && words[0].bigEndian == 1 }
         // A 0.1 database has those values only in its write-ahead log until its first checkpoint. It is then recognized
         // by having a log but neither `node.count` nor `node.name`, which 0.1 never wrote.
         let found: [Bool] = ["sqlite-wal", "count", "name"].map { access("\(path)/node.\($0)", F_OK) == 0 }
@@ -91,7 +91,7 @@ package final class LegacyDirectory {
         let database = try Database(path: file)
         try database.execute("PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = FULL")
         guard try database.integer("PRAGMA user_version") == 1,
-            try database.integer("PRAGMA application_id") == Schema.applicationID
+            try database.integer("PRAGMA application_id") == DatabaseSchema.applicationID
         else { throw Fault(.storageForeign, "not a database of Carillon 0.1", at: file) }
         return database
     }

@@ -12,7 +12,7 @@ extension Store {
         guard access(directory, F_OK) != 0 else {
             guard access(directory, W_OK | X_OK) == 0 else { return unwritable(directory) }
             do throws(Fault) {
-                try Schema.checkHeader(of: directory + "/node.sqlite", settings)
+                try DatabaseSchema.checkHeader(of: directory + "/node.sqlite", settings)
                 if let name { try DirectoryName.check(directory, for: name) }
                 let lock = try DirectoryLock(directory: directory)
                 try readThrough(directory, settings)
@@ -31,7 +31,9 @@ extension Store {
         guard access(path, F_OK) == 0 else { return }
         let database = try Database(path: path)
         try database.execute("PRAGMA locking_mode = EXCLUSIVE")
-        guard try Schema.layout(of: database, settings) != nil else { return try loss.check(database, newest: 0) }
+        guard try DatabaseSchema.layout(of: database, settings) != nil else {
+            return try loss.check(database, newest: 0)
+        }
         let batches = try BatchLog(database, sliceBytes: settings.sliceBytes)
         try loss.check(database, newest: batches.newest)
         try batches.load(vitalKinds: settings.vitalKinds) { _ in }

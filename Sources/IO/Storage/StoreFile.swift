@@ -24,7 +24,7 @@ final class StoreFile {
 
     init(directory: String, settings: StoreSettings, name: String? = nil) throws(Fault) {
         let path = directory + "/node.sqlite"
-        try Schema.checkHeader(of: path, settings)
+        try DatabaseSchema.checkHeader(of: path, settings)
         try DirectoryLock.makeDirectory(directory)
         lock = try DirectoryLock(directory: directory)
         if let name { try DirectoryName.claim(directory, for: name) }
@@ -55,7 +55,7 @@ final class StoreFile {
         if let pages = settings.databasePagesMax { try database.execute("PRAGMA max_page_count = \(pages)") }
         // Some builds of SQLite fill every page that is freed with zeros, which would write each batch twice.
         try database.execute("PRAGMA secure_delete = FAST")
-        try Schema.prepare(database, settings)
+        try DatabaseSchema.prepare(database, settings)
     }
 
     /// Raises the format version of the file, and of later rewrites of it, to `layout`. A lower value does nothing.
@@ -64,7 +64,7 @@ final class StoreFile {
         try checkPaths()
         var raised: StoreSettings = settings
         raised.layout = layout
-        try Schema.prepare(database, raised)
+        try DatabaseSchema.prepare(database, raised)
         settings = raised
     }
 

@@ -95,7 +95,7 @@ struct StoreWriter {
             } else {
                 metrics.failedCommits += 1
             }
-            note(&metrics)
+            recordSizes(&metrics)
         }
         lost = failure
         onCommit(batches[batches.count - 1].number, failure)
@@ -144,8 +144,8 @@ struct StoreWriter {
         let failure = attempt { [file] () throws(Fault) in try file.rewriteSlice() }
         if failure != nil { wantsRewrite = true }
         rewriteAt = Clock.bootMilliseconds() + (failure == nil ? Self.rewritePauseMilliseconds : Self.restMilliseconds)
-        if !file.isRewriting { note(.rewriting, failure) }
-        metrics.withLock { note(&$0) }
+        if !file.isRewriting { recordChore(.rewriting, failure) }
+        metrics.withLock { recordSizes(&$0) }
     }
 
     /// Tries to free space after a full-disk error: a checkpoint makes the write-ahead log reusable, and a sweep
@@ -200,12 +200,12 @@ struct StoreWriter {
             try batches.sweepSlice()
         }
         // Only a completed sweep clears a failure: a restarted sweep may pass its first slices and fail again.
-        if !batches.isSweeping || failure != nil { note(.sweeping, failure) }
+        if !batches.isSweeping || failure != nil { recordChore(.sweeping, failure) }
         if failure != nil { sweepsRestUntil = Clock.bootMilliseconds() + Self.restMilliseconds }
         let hasEnded = failure == nil && !batches.isSweeping
         metrics.withLock { metrics in
             metrics.sweeps += hasEnded ? 1 : 0
-            note(&metrics)
+            recordSizes(&metrics)
         }
     }
 
@@ -213,18 +213,18 @@ struct StoreWriter {
         commitsInLog = 0
         let file = file
         let failure = attempt { () throws(Fault) in try file.checkpoint(truncate: truncate) }
-        note(.writingBack, failure)
+        recordChore(.writingBack, failure)
         metrics.withLock { metrics in
             metrics.checkpoints += failure == nil ? 1 : 0
-            note(&metrics)
+            recordSizes(&metrics)
         }
     }
 
-    private mutating func note(_ kind: Chore, _ failure: Fault?) {
+    private mutating func recordChore(_ kind: Chore, _ failure: Fault?) {
         let wasFailing = chores.isFailing(kind)
         guard failure != nil || wasFailing else { return }
         let now = Clock.bootMilliseconds()
-        chores.note(kind, failure, now: now)
+        chores.record(kind, failure, now: now)
         if failure != nil {
             resting = true
             failedAt = now
@@ -235,7 +235,7 @@ struct StoreWriter {
         }
     }
 
-    private func note(_ metrics: inout StoreStatistics) {
+    private func recordSizes(_ metrics: inout StoreStatistics) {
         metrics.batchBytes = file.batches.bytes
         metrics.logPages = file.logPages
     }

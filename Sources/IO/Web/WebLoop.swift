@@ -211,10 +211,10 @@ actor WebLoop {
             case .frames(let frames, let name):
                 // An undecodable response from another node is dropped, and the request times out.
                 guard case .success(let message) = GatewayMessage.decode(frames) else { continue }
-                api?.take(message, for: name)
-                phones?.take(response: message)
-            case .pulse(let number, let isReady, let isLive): probes.take(number, isReady: isReady, isLive: isLive)
-            case .status(let number, let document): probes.take(number, document)
+                api?.handle(message, for: name)
+                phones?.handle(response: message)
+            case .pulse(let number, let isReady, let isLive): probes.handle(number, isReady: isReady, isLive: isLive)
+            case .status(let number, let document): probes.handle(number, document)
             }
         }
         batch.removeAll(keepingCapacity: batch.count < 4096)

@@ -17,7 +17,7 @@ public struct Settings: Sendable, Hashable {
     /// `[membership]`.
     public var membership = MembershipSettings()
     /// `[coordinator]`.
-    public var coordinator = CoordinatorSettings()
+    public var coordinator = CoordinatorSection()
     /// `[keys]`.
     public var keys = KeySettings()
     /// The `[node.NAME]` sections, sorted by name. There is at least one, unless there is `thisNode`.
@@ -49,7 +49,7 @@ public struct Settings: Sendable, Hashable {
     /// `[log]`.
     public var log = LogSettings()
     /// `[simulator]`.
-    public var simulator = SimulatorSettings()
+    public var simulator = SimulatorSection()
     /// `[demo]`.
     public var demo = DemoSettings()
     /// The credentials that variables give for sections of the extra configuration.

@@ -47,15 +47,15 @@ actor CoreLoop {
         let log: Logger
         let audit: AuditLog
         let port: ProducerPort
-        let web: WebEnd?
+        let web: HTTPBridge?
         /// The sockets for traffic between nodes; nil in a one-node cluster.
         let mesh: MeshPort?
         let allowList: AllowList?
         let credentials: NodeCredentials
         /// This node's public key and the allow-list of other nodes; nil without certificates.
         let identity: (own: PublicKey, nodes: AllowList?)?
-        let book: Lock<ProducerBook>
-        let members: Lock<ProducerBook>
+        let quotaTracker: Lock<QuotaTracker>
+        let members: Lock<QuotaTracker>
         let store: Store
         let apns: ProviderService
         let rules: Lock<GatewaySettings>
@@ -175,11 +175,11 @@ actor CoreLoop {
     private func reload(for origin: UInt64, isTrial: Bool) {
         Task.detached(executorPreference: handle.reloads) { [self] in
             let report = await reload(isTrial: isTrial)
-            await tell(report, origin)
+            await sendReport(report, origin)
         }
     }
 
-    private func tell(_ report: ReloadReport, _ origin: UInt64) {
+    private func sendReport(_ report: ReloadReport, _ origin: UInt64) {
         pipeline.gateway.finish(
             origin, document: report.document(node: reloader.nodeName),
             refusal: report.isTaken ? nil : report.faults.first?.code.slug)

@@ -26,7 +26,7 @@ struct Frame {
         var address: String { self == .now ? Page.home : Page.root + rawValue }
     }
 
-    let known: Knowledge?
+    let data: PageData?
     let place: Place?
     let title: String
     /// The command line that shows the same information.
@@ -34,8 +34,8 @@ struct Frame {
     /// Whether the page refreshes itself in the browser.
     let isLive: Bool
 
-    init(_ known: Knowledge?, _ place: Place?, title: String, command: String, isLive: Bool = true) {
-        self.known = known
+    init(_ data: PageData?, _ place: Place?, title: String, command: String, isLive: Bool = true) {
+        self.data = data
         self.place = place
         self.title = title
         self.command = command
@@ -74,9 +74,9 @@ struct Frame {
     }
 
     private var header: HTML {
-        let places = Place.allCases.filter { $0 != .phones || known?.phones != nil }.map { place -> HTML in
+        let places = Place.allCases.filter { $0 != .phones || data?.phones != nil }.map { place -> HTML in
             let mark: HTML = place == self.place ? " aria-current=\"page\"" : ""
-            let title: HTML = place == .apns ? "\((known?.platform() ?? .ios).services)" : place.title
+            let title: HTML = place == .apns ? "\((data?.platform() ?? .ios).services)" : place.title
             return "<li><a href=\"\(place.address)\"\(mark)>\(title)</a></li>"
         }
         return """
@@ -88,10 +88,10 @@ struct Frame {
     }
 
     private var footer: HTML {
-        let name = known?.statuses.first?.cluster?.name ?? ""
-        let node: HTML = "<span id=\"node\">\(known?.own ?? "")</span>"
+        let name = data?.statuses.first?.cluster?.name ?? ""
+        let node: HTML = "<span id=\"node\">\(data?.own ?? "")</span>"
         let seen: HTML =
-            known.map {
+            data.map {
                 "<p>\(name), from \(node) at \(Format.time($0.now))<span id=\"live\"></span></p>"
             } ?? ""
         let terminal: HTML = command.isEmpty ? "" : "<p>Command line: <code>\(command)</code></p>"

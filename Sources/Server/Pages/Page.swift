@@ -123,7 +123,7 @@ public struct Page: Sendable {
     }
 
     /// The queries that depend on the responses to `questions`.
-    package func followUps(to responses: [Question: Knowledge.Response]) -> [Question] {
+    package func followUps(to responses: [Question: PageData.Response]) -> [Question] {
         switch view {
         case .why(let text), .devices(let text): RefusedEvents.questions(after: responses, text: text)
         default: []
@@ -131,56 +131,56 @@ public struct Page: Sendable {
     }
 
     /// Renders the page.
-    public func response(_ known: Knowledge) -> HTTPResponse {
+    public func response(_ data: PageData) -> HTTPResponse {
         switch view {
         case .now:
             // The delivery status is the page's title, so that it also shows on a background tab.
-            let page = NowPage(known)
-            return Frame(known, .now, title: page.verdict.word, command: "carillon status").response(page.body)
+            let page = NowPage(data)
+            return Frame(data, .now, title: page.verdict.word, command: "carillon status").response(page.body)
         case .names(let text, let status, _):
             let verb: String = status == .ofTopic ? "carillon activity list --topic" : "carillon names"
             let command = text.isEmpty ? verb : "\(verb) \(ShellWord.argument(text))"
-            return Frame(known, .names, title: "Activities and channels", command: command)
-                .response(KeyListPage(known, text: text, status: status).body)
+            return Frame(data, .names, title: "Activities and channels", command: command)
+                .response(KeyListPage(data, text: text, status: status).body)
         case .devices(let text):
-            let page = DevicesPage(known: known, found: Diagnosis(known, text: text))
+            let page = DevicesPage(data: data, found: Diagnosis(data, text: text))
             let command: String = text.isEmpty ? "carillon device list" : page.found.command
-            return Frame(known, .devices, title: "Devices", command: command).response(page.body)
+            return Frame(data, .devices, title: "Devices", command: command).response(page.body)
         case .topics(let text, _):
             let command: String = "carillon device list --topic " + (text.isEmpty ? "TOPIC" : ShellWord.quoted(text))
-            return Frame(known, .topics, title: "Topics", command: command).response(TopicsPage(known, text: text).body)
+            return Frame(data, .topics, title: "Topics", command: command).response(TopicsPage(data, text: text).body)
         case .scheduled(let text):
             return Frame(
-                known, .scheduled, title: "Scheduled starts", command: "carillon activity list --status scheduled"
+                data, .scheduled, title: "Scheduled starts", command: "carillon activity list --status scheduled"
             )
-            .response(SchedulePage(known, text: text).body)
+            .response(SchedulePage(data, text: text).body)
         case .name(let target, let time, let text, let after):
-            return KeyPage(known, target, at: time, text: text, after: after).response
+            return KeyPage(data, target, at: time, text: text, after: after).response
         case .why(let text):
-            let page = WhyPage(found: Diagnosis(known, text: text))
-            return Frame(known, .why, title: "Why is a phone not updating?", command: page.found.command).response(
+            let page = WhyPage(found: Diagnosis(data, text: text))
+            return Frame(data, .why, title: "Why is a phone not updating?", command: page.found.command).response(
                 page.body)
         case .log(let filter):
-            return Frame(known, .log, title: "Event log", command: filter.command).response(LogPage(known, filter).body)
+            return Frame(data, .log, title: "Event log", command: filter.command).response(LogPage(data, filter).body)
         case .event(let id, let key):
-            return Frame(known, .names, title: "Event \(id)", command: "carillon trace \(ShellWord.argument("\(id)"))")
-                .response(EventPage(known, id, key: key).body)
+            return Frame(data, .names, title: "Event \(id)", command: "carillon trace \(ShellWord.argument("\(id)"))")
+                .response(EventPage(data, id, key: key).body)
         case .apns:
-            return Frame(known, .apns, title: known.platform().services, command: "carillon status -o json")
-                .response(APNsPage(known).body)
+            return Frame(data, .apns, title: data.platform().services, command: "carillon status -o json")
+                .response(APNsPage(data).body)
         case .phones:
-            guard let phones = known.phones else { return HTTPResponse(page: Fault(.unknownPath)) }
-            return Frame(known, .phones, title: "Simulated phones", command: "carillon apns-simulator add --user USER")
-                .response(PhonesPage(simulator: phones, known: known).body, status: phones.refusal == nil ? 200 : 400)
+            guard let phones = data.phones else { return HTTPResponse(page: Fault(.unknownPath)) }
+            return Frame(data, .phones, title: "Simulated phones", command: "carillon apns-simulator add --user USER")
+                .response(PhonesPage(simulator: phones, data: data).body, status: phones.refusal == nil ? 200 : 400)
         case .cluster:
-            return Frame(known, .cluster, title: "Cluster", command: "carillon members").response(
-                ClusterPage(known).body)
+            return Frame(data, .cluster, title: "Cluster", command: "carillon members").response(
+                ClusterPage(data).body)
         case .publish:
             return Frame(
-                known, .publish, title: "Publish", command: "carillon publish --app APP --activity NAME FILE",
+                data, .publish, title: "Publish", command: "carillon publish --app APP --activity NAME FILE",
                 isLive: false
             )
-            .response(PublishPage(known).body)
+            .response(PublishPage(data).body)
         }
     }
 }

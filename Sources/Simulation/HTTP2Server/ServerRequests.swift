@@ -9,7 +9,7 @@ extension ServerConnection {
             headerSlot = index
             return 0
         }
-        guard let index = table.take() else {
+        guard let index = table.acquire() else {
             refusedStreams += 1
             headerSlot = nil
             nghttp2_submit_rst_stream(session, FrameFlag.none, stream, ErrorCode.refusedStream.rawValue)

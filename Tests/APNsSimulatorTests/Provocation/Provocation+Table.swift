@@ -10,12 +10,12 @@ extension Provocation {
     static let all: [Provocation] =
         ofDevicePushes + ofSends + ofChannels + ofAccounts + ofCertificates + ofTokens + ofConnections + ofServers
 
-    private static let pushes: [Operation] = [.device, .start]
-    private static let sends: [Operation] = [.device, .start, .broadcast]
-    private static let manages: [Operation] = [.create, .read, .delete, .list]
-    private static let ofApps: [Operation] = [.broadcast, .create, .read, .delete, .list]
-    private static let ofOneChannel: [Operation] = [.broadcast, .read, .delete]
-    private static let every = Operation.allCases
+    private static let pushes: [SimulatedOperation] = [.device, .start]
+    private static let sends: [SimulatedOperation] = [.device, .start, .broadcast]
+    private static let manages: [SimulatedOperation] = [.create, .read, .delete, .list]
+    private static let ofApps: [SimulatedOperation] = [.broadcast, .create, .read, .delete, .list]
+    private static let ofOneChannel: [SimulatedOperation] = [.broadcast, .read, .delete]
+    private static let every = SimulatedOperation.allCases
 
     private static let ofDevicePushes: [Provocation] = [
         Provocation(.badCollapseID, pushes, [.long("apns-collapse-id", Limits.collapseIDBytes + 1)]),
@@ -145,7 +145,10 @@ extension Provocation {
     ]
 
     private static let ofServers: [Provocation] =
-        [Reason.tooManyRequests, .internalServerError, .serviceUnavailable, .shutdown, .forbidden, .featureNotEnabled]
+        [
+            SimulatedReason.tooManyRequests, .internalServerError, .serviceUnavailable, .shutdown, .forbidden,
+            .featureNotEnabled,
+        ]
         .map { reason in
             Provocation(
                 reason, every,
@@ -158,7 +161,7 @@ extension Provocation {
                         "fault",
                         [
                             member("goaway_after", 1),
-                            JSONValue.Member("goaway_reason", .string(Reason.shutdown.rawValue)),
+                            JSONValue.Member("goaway_reason", .string(SimulatedReason.shutdown.rawValue)),
                         ]), .before([]),
                 ], arrival: .goAway),
             Provocation(.shutdown, [.device], [.before([]), .control("stop", [])], arrival: .goAway),
@@ -189,12 +192,12 @@ extension Provocation {
 
     /// A key for all topics of the team.
     private static func addKey(_ id: String, in environment: Environment) -> Step {
-        .control("add-key", ProviderKey(id: id, teamID: team, scope: .team(environment)).members)
+        .control("add-key", AccountKey(id: id, teamID: team, scope: .team(environment)).members)
     }
 
     /// A key for the topics of one app.
     private static func addKey(_ id: String, topicsOf bundle: String, in environment: Environment = .sandbox) -> Step {
-        let key = ProviderKey(id: id, teamID: team, scope: .topics(environment, [bundle], related: nil))
+        let key = AccountKey(id: id, teamID: team, scope: .topics(environment, [bundle], related: nil))
         return .control("add-key", key.members)
     }
 }

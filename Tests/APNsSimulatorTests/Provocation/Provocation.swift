@@ -13,14 +13,14 @@ struct Provocation: Sendable {
     }
 
     /// What is expected.
-    let reason: Reason
+    let reason: SimulatedReason
     /// Requests that it works with, each on a connection of its own.
-    let kinds: [Operation]
+    let kinds: [SimulatedOperation]
     /// What is different from a faultless request, in this order.
     let steps: [Step]
     let arrival: Arrival
 
-    init(_ reason: Reason, _ kinds: [Operation], _ steps: [Step], arrival: Arrival = .response) {
+    init(_ reason: SimulatedReason, _ kinds: [SimulatedOperation], _ steps: [Step], arrival: Arrival = .response) {
         self.reason = reason
         self.kinds = kinds
         self.steps = steps

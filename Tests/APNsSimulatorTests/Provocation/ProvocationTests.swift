@@ -9,7 +9,7 @@ import Testing
 @Suite struct ProvocationTests {
     struct Case: Sendable, CustomTestStringConvertible {
         let provocation: Provocation
-        let operation: Operation
+        let operation: SimulatedOperation
         let row: Int
 
         var testDescription: String { "\(provocation.reason.rawValue), \(operation.rawValue), row \(row)" }
@@ -43,9 +43,9 @@ import Testing
     /// The table matches Docs/APNs.md 3.4 in its reasons, their statuses and the requests they apply to.
     @Test func everyDocumentedReasonIsProvoked() throws {
         let rows = try DocumentedReason.all()
-        #expect(Set(rows.map(\.name)) == Set(Reason.allCases.map(\.rawValue)))
+        #expect(Set(rows.map(\.name)) == Set(SimulatedReason.allCases.map(\.rawValue)))
         for row in rows {
-            guard let reason = Reason(rawValue: row.name) else { continue }
+            guard let reason = SimulatedReason(rawValue: row.name) else { continue }
             #expect(row.status == reason.status, "\(row.name)")
             let kinds = Set(Provocation.all.filter { $0.reason == reason }.flatMap(\.kinds))
             if row.places.contains("D") { #expect(kinds.isSuperset(of: [.device, .start]), "\(row.name)") }
@@ -58,7 +58,7 @@ import Testing
 
     /// Conversely, every check is triggered by some provocation.
     @Test func everyCheckIsReached() {
-        for operation in Operation.allCases {
+        for operation in SimulatedOperation.allCases {
             let provoked = Set(Provocation.all.filter { $0.kinds.contains(operation) }.map(\.reason))
             // A device push without type takes it from its topic: this half of the check is for broadcasts.
             let reasons = Check.order(of: operation).flatMap(\.reasons).map(\.reason)

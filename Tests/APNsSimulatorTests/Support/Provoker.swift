@@ -10,14 +10,14 @@ import Loops
 /// Does what a provocation says, with one kind of request, on a simulator of its own.
 final class Provoker {
     private let test: TestSimulator
-    private let operation: Operation
+    private let operation: SimulatedOperation
     private let token: String
     private let channel: String
     private let authorization: String
     private var certificate: IssuedCredentials?
     private var connected: TestClient?
 
-    init(_ operation: Operation) throws {
+    init(_ operation: SimulatedOperation) throws {
         test = try TestSimulator()
         self.operation = operation
         let way: SimulatorControl.Way =
@@ -51,11 +51,11 @@ final class Provoker {
 
     private func draft(after steps: [Provocation.Step]) throws -> RequestDraft {
         var draft = RequestDraft(operation, authorization: authorization, token: token, channel: channel)
-        for step in steps { try take(step, &draft) }
+        for step in steps { try perform(step, &draft) }
         return draft
     }
 
-    private func take(_ step: Provocation.Step, _ draft: inout RequestDraft) throws {
+    private func perform(_ step: Provocation.Step, _ draft: inout RequestDraft) throws {
         switch step {
         case .control(let command, let members): _ = try test.control.send(command, members.map(filled))
         case .before(let steps):
@@ -110,7 +110,7 @@ final class Provoker {
             case .otherTeam: try test.signer.token(keyID: key, teamID: "OTHERTEAM1")
             case .age(let seconds): try test.signer.token(keyID: key, teamID: team, secondsAgo: seconds)
             case .key(let id):
-                try ProviderTokenSigner(file: test.simulator.credentials.providerKeyPath(of: id))
+                try SimulatorTokenSigner(file: test.simulator.credentials.providerKeyPath(of: id))
                     .token(keyID: id, teamID: team)
             }
         return token.map { "bearer " + $0 }

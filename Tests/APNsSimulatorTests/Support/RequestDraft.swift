@@ -3,7 +3,7 @@ import LiveActivity
 
 /// A request before it is sent: the parts that tests change.
 struct RequestDraft {
-    let operation: Operation
+    let operation: SimulatedOperation
     var method: String
     var bundle = TestSimulator.bundle
     var token = ""
@@ -23,7 +23,7 @@ struct RequestDraft {
     }
 
     /// A faultless request.
-    init(_ operation: Operation, authorization: String?, token: String, channel: String) {
+    init(_ operation: SimulatedOperation, authorization: String?, token: String, channel: String) {
         self.operation = operation
         self.token = token
         method = "POST"

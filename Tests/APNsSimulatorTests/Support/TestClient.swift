@@ -72,11 +72,11 @@ final class TestClient {
             readable: waiting.revents & Int16(POLLIN | POLLHUP | POLLERR) != 0,
             writable: waiting.revents & Int16(POLLOUT) != 0, into: &events)
         http.flush(into: &events)
-        for event in events { take(event) }
+        for event in events { handle(event) }
         events.removeAll()
     }
 
-    private func take(_ event: ClientEvent) {
+    private func handle(_ event: ClientEvent) {
         switch event {
         case .connected, .pong: break
         case .peerLimit(let limit): limits.append(limit)

@@ -43,7 +43,7 @@ import Testing
         environment: APNsEnvironment = .production
     ) throws -> String {
         let item = PushItem(
-            ticket: 1, sequence: 1, timestampSeconds: 1_790_000_000, event: event, important: false, quiet: false,
+            keyHandle: 1, sequence: 1, timestampSeconds: 1_790_000_000, event: event, important: false, quiet: false,
             priority: priority, expirationSeconds: expirationSeconds, expiresAtMilliseconds: nil,
             payload: Array(payload.utf8),
             layout: PayloadLayout(stampOffset: 8, stampLength: 0, stampInsertion: .beforeMembers))
@@ -64,7 +64,7 @@ import Testing
     @Test func eachStartHasItsOwnCollapseID() {
         var requests = SendRequests(app: app(.production), token: token)
         var item = PushItem(
-            ticket: 1, sequence: 1, timestampSeconds: 1, event: .start, important: true, quiet: false, priority: 10,
+            keyHandle: 1, sequence: 1, timestampSeconds: 1, event: .start, important: true, quiet: false, priority: 10,
             expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
             layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
         let device = Destination(kind: .startToken, app: 0, address: [0x61, 0x62])

@@ -19,10 +19,10 @@ import Testing
     @Test func aTLSFailureRemainsTheCauseAtTheReconnectLimit() throws {
         let bench = try ServiceBench(caOf: TestApp(), change: Self.allowOneConnection) { _ in }
         defer { bench.stop() }
-        var ticket = 0
+        var keyHandle = 0
         expectSoon("the limit is reached") {
-            bench.offer(ticket..<ticket + 1)
-            ticket += 1
+            bench.offer(keyHandle..<keyHandle + 1)
+            keyHandle += 1
             return bench.notices.withLock { $0.contains { $0.fault.code == .apnsConnectionsLimited } }
         }
         expectSoon("TLS is the cause") { cause(bench) == .unknownAuthority }

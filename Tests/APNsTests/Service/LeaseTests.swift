@@ -70,7 +70,7 @@ import Testing
         let bench = try leased(until: 0, Lock(0))
         bench.offer(0..<5_000)
         // A scan of these lanes takes far longer than posting a withdrawal does.
-        for ticket in UInt64(0)..<1_000 { #expect(bench.service.withdraw(tickets: [ticket])) }
+        for keyHandle in UInt64(0)..<1_000 { #expect(bench.service.withdraw(keyHandles: [keyHandle])) }
         expectSoon("all are withdrawn") { bench.service.statistics().loops[0].counters.withdrawn == 1_000 }
         #expect(bench.service.statistics().loops[0].counters.scans < 1_000)
         bench.stop()
@@ -80,7 +80,7 @@ import Testing
         let seen = Lock(0)
         let bench = try leased(until: 0, seen)
         bench.offer(0..<30)
-        #expect(bench.service.withdraw(tickets: Array(10..<20)))
+        #expect(bench.service.withdraw(keyHandles: Array(10..<20)))
         // Offered after the withdrawal: the key has come back.
         bench.offer(15..<16, sequence: 1)
         bench.service.lease(SendingLease(untilBootMilliseconds: .max))
@@ -111,7 +111,7 @@ import Testing
             while isHeld.withLock({ $0 }), Clock.bootMilliseconds() < deadline { sched_yield() }
         }
         let batch = (1..<200).map { number in
-            var item = bench.item(ticket: UInt64(number))
+            var item = bench.item(keyHandle: UInt64(number))
             item.payload = Array(#"{"aps":{"event":"update","content-state":{"n":""#.utf8)
             item.payload += [UInt8](repeating: UInt8(ascii: "x"), count: 3_000) + Array(#""}}}"#.utf8)
             return LaneOffer(SharedItem(item), destination: bench.destination(number))

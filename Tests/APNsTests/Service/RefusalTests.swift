@@ -120,13 +120,13 @@ import Testing
         let bench = try ServiceBench { turn in
             for request in turn.requests { turn.respond(request) }
         }
-        var broken = bench.item(ticket: 1)
+        var broken = bench.item(keyHandle: 1)
         broken.layout.stampOffset = 60_000
         let strange = Destination(kind: .token, app: 7, address: [0x61])
         #expect(
             bench.service.offer([
                 LaneOffer(SharedItem(broken), destination: bench.destination(1)),
-                LaneOffer(SharedItem(bench.item(ticket: 2)), destination: strange),
+                LaneOffer(SharedItem(bench.item(keyHandle: 2)), destination: strange),
             ]).isEmpty)
         expectSoon("both fail") { bench.reports.withLock { $0.count } == 2 }
         #expect(bench.count { $0 == .failed(status: 400, reason: "LayoutMismatch") } == 1)

@@ -21,7 +21,7 @@ import Testing
             }
         }
         let channel = Destination(kind: .channel, app: 0, address: Array("dHN0LXNyY2gtY2hubA==".utf8))
-        let item = bench.item(ticket: 7)
+        let item = bench.item(keyHandle: 7)
         #expect(
             bench.service.offer([
                 LaneOffer(SharedItem(item), destination: bench.destination(0xabc)),
@@ -62,7 +62,7 @@ import Testing
         expectSoon("it is proven") { bench.acceptedCount == 1 }
         for wave in 1...2 {
             for number in 50 * wave..<50 * (wave + 1) {
-                var item = bench.item(ticket: 2)
+                var item = bench.item(keyHandle: 2)
                 item.registrant = 7
                 let offer = LaneOffer(SharedItem(item), destination: bench.destination(number << 12 | 0xbad))
                 #expect(bench.service.offer([offer]).isEmpty)
@@ -310,7 +310,9 @@ import Testing
 
     @Test func offersBeyondTheBoundComeBack() throws {
         let bench = try ServiceBench(change: { $0.offersMax = 100 }) { _ in }
-        let batch = (0..<101).map { LaneOffer(SharedItem(bench.item(ticket: 1)), destination: bench.destination($0)) }
+        let batch = (0..<101).map {
+            LaneOffer(SharedItem(bench.item(keyHandle: 1)), destination: bench.destination($0))
+        }
         #expect(bench.service.offer(batch).count == 101)
         bench.service.stop(deadlineMilliseconds: 0)
         #expect(bench.service.offer(Array(batch.prefix(1))).count == 1)
@@ -330,14 +332,14 @@ import Testing
         let service = bench.service
         stopper.start { service.stop(deadlineMilliseconds: 20_000) }
         expectSoon("offers are refused") {
-            !bench.service.offer([LaneOffer(SharedItem(bench.item(ticket: 99)), destination: bench.destination(99))])
+            !bench.service.offer([LaneOffer(SharedItem(bench.item(keyHandle: 99)), destination: bench.destination(99))])
                 .isEmpty
         }
         bench.server.each { turn in
             for request in held.withLock({ $0 }) { turn.respond(request) }
         }
         stopper.join()
-        let finished = bench.reports.withLock { $0.filter { $0.ticket < 20 && $0.outcome == .accepted }.count }
+        let finished = bench.reports.withLock { $0.filter { $0.keyHandle < 20 && $0.outcome == .accepted }.count }
         #expect(finished == 20)
         bench.server.stop()
     }

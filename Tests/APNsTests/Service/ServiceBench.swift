@@ -55,7 +55,7 @@ struct ServiceBench {
     /// Offers `numbers` as updates to tokens of their own, and checks that all were taken.
     func offer(_ numbers: Range<Int>, kind: Destination.Kind = .token, sequence: UInt64 = 1) {
         let batch = numbers.map {
-            LaneOffer(SharedItem(item(ticket: UInt64($0), sequence)), destination: destination($0, kind))
+            LaneOffer(SharedItem(item(keyHandle: UInt64($0), sequence)), destination: destination($0, kind))
         }
         #expect(service.offer(batch).isEmpty)
     }
@@ -66,9 +66,9 @@ struct ServiceBench {
             kind: kind, app: 0, address: Array((String(repeating: "0", count: 64 - text.utf8.count) + text).utf8))
     }
 
-    func item(ticket: UInt64, _ sequence: UInt64 = 1, important: Bool = false) -> PushItem {
+    func item(keyHandle: UInt64, _ sequence: UInt64 = 1, important: Bool = false) -> PushItem {
         PushItem(
-            ticket: ticket, sequence: sequence, timestampSeconds: Clock.wallMilliseconds() / 1000, event: .update,
+            keyHandle: keyHandle, sequence: sequence, timestampSeconds: Clock.wallMilliseconds() / 1000, event: .update,
             important: important, quiet: false, priority: 10, expirationSeconds: 0, expiresAtMilliseconds: nil,
             payload: Array(#"{"aps":{"event":"update","content-state":{"n":\#(sequence)}}}"#.utf8),
             layout: PayloadLayout(stampOffset: 8, stampLength: 0, stampInsertion: .beforeMembers))

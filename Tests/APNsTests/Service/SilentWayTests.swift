@@ -41,7 +41,7 @@ import Testing
                 turn.respond(request)
             }
         }
-        var large = bench.item(ticket: 1)
+        var large = bench.item(keyHandle: 1)
         let padding = String(repeating: "x", count: 2_000)
         large.payload = Array(#"{"aps":{"event":"update","content-state":{"n":"\#(padding)"}}}"#.utf8)
         #expect(bench.service.offer([LaneOffer(SharedItem(large), destination: bench.destination(1))]).isEmpty)

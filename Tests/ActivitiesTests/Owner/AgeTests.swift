@@ -123,7 +123,7 @@ import Testing
     @Test func timeLineGivesTheEarliestFirst() {
         var line = TimeLine<KeyState>()
         let keyState = KeyState(
-            key: CoreDriver.activity(), shard: 0, account: Account(app: 0, scope: .activity), ticket: 1)
+            key: CoreDriver.activity(), shard: 0, account: Account(app: 0, scope: .activity), keyHandle: 1)
         for time in [5, 1, 4, 4, 9, 0, 7] as [Int64] {
             line.append(TimeLine.Entry(item: keyState, milliseconds: time))
         }

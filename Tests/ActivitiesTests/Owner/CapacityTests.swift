@@ -41,13 +41,14 @@ import Wire
     @Test mutating func aLimitThatIsSetKeepsItsMeaning() {
         var node = node(isSet: true)
         #expect(fill(&node) == 10 && fill(&node, app: 1) == 0)
-        #expect(node.core.status.fillings.filter(\.isNear) == [Filling(.producerKeys, of: "p1", count: 10, most: 10)])
+        #expect(
+            node.core.status.usages.filter(\.isNear) == [CapacityUsage(.producerKeys, of: "p1", count: 10, most: 10)])
     }
 
     @Test mutating func appsOfOneProducerShareTheSpareMemory() {
         var node = node(isSet: false)
         #expect(fill(&node) == 75)
-        #expect(node.core.status.fillings.filter(\.isFull).map(\.capacity) == [.keys, .producerKeys])
+        #expect(node.core.status.usages.filter(\.isFull).map(\.capacity) == [.keys, .producerKeys])
         #expect(lastRefusal.contains(Capacity.memoryRemedy) && !lastRefusal.contains("names = "))
         #expect(fill(&node, app: 1) == 18)
     }

@@ -121,12 +121,12 @@ import Wire
         #expect(driver.publish(CoreDriver.event("u", key)).refusals == ["ended"])
         #expect(driver.publish(CoreDriver.event("u", key, instance: 3)).refusals == ["bad-field"])
         #expect(driver.publishDurably(CoreDriver.event("n", key, instance: 2)).acknowledgements.map(\.instance) == [2])
-        // The end of the first instance goes first; lanes see another ticket for the second.
+        // The end of the first instance goes first; lanes see another key handle for the second.
         let end = driver.wait(milliseconds: 1_000).offers
         #expect(driver.report(end[0].item, end[0].destinations[0], .accepted).outcomes == ["e apns_accepted"])
         let next = driver.wait(milliseconds: 3_000).offers
         #expect((end + next).map(\.item.eventName) == ["e", "n"])
-        #expect(end[0].item.ticket < next[0].item.ticket)
+        #expect(end[0].item.keyHandle < next[0].item.keyHandle)
         #expect(end[0].item.timestampSeconds < next[0].item.timestampSeconds)
         #expect(driver.report(next[0].item, next[0].destinations[0], .accepted).outcomes == ["n apns_accepted"])
     }

@@ -94,7 +94,7 @@ struct HandoffWorld {
         if problems.isEmpty { comeToRest() }
     }
 
-    private mutating func note(_ line: String) { trace.append("\(time) ms, epoch \(epoch): \(line)") }
+    private mutating func addTrace(_ line: String) { trace.append("\(time) ms, epoch \(epoch): \(line)") }
 
     // MARK: Producers and phones
 
@@ -103,31 +103,31 @@ struct HandoffWorld {
         published += 1
         let kind: EventKind = mayEnd && dice.chance(percent: 15) ? .end : .update
         let (alerts, important) = (dice.chance(percent: 65), dice.chance(percent: 45))
-        note("publish \(published), \(kind), alert \(alerts), important \(important)")
+        addTrace("publish \(published), \(kind), alert \(alerts), important \(important)")
         let before = records.filter { !$0.isSettled }
         let sequence = keyState?.lastSequence
         let effects = driver.publish(CoreDriver.event("\(published)", key, kind, alerts: alerts, important: important))
         guard keyState?.lastSequence != sequence else {
-            note("refused")
+            addTrace("refused")
             published -= 1
-            return take(effects)
+            return handle(effects)
         }
         // An end waits for nothing, and a name has two places only.
         if kind == .end { excuse(upTo: published - 1) }
         for old in before where !records.contains(where: { $0 === old }) { owed[old.eventNumber] = nil }
-        take(effects)
+        handle(effects)
     }
 
     private mutating func toggleToken(_ number: Int64) {
         let token = CoreDriver.token("t\(number)")
         guard driver.core.events.tokens.active[token] != nil else {
-            note("t\(number) registers")
-            return take(driver.register("t\(number)", key))
+            addTrace("t\(number) registers")
+            return handle(driver.register("t\(number)", key))
         }
-        note("t\(number) leaves")
+        addTrace("t\(number) leaves")
         excuse(token)
         let input = RegisterInput(origin: driver.origin(), key: key, destination: token)
-        take(driver.send(.unregister(input, end: nil)))
+        handle(driver.send(.unregister(input, end: nil)))
     }
 
     // MARK: Handoffs
@@ -139,19 +139,19 @@ struct HandoffWorld {
         guard stepsLeft <= 0 || isQuiet else { return }
         switch phase {
         case .serving:
-            note("pause")
+            addTrace("pause")
             (phase, stepsLeft) = (.paused, dice.between(1, 4))
             driver.core.handoff.pause(shard)
-            take(driver.endTurn())
+            handle(driver.endTurn())
         case .paused:
             (phase, stepsLeft) = (.passingOn, isRough ? dice.between(1, 12) : 30)
             _ = driver.core.handoff.passOnAlerts(of: shard)
             let alerts = keyState?.passedOnAlerts ?? []
-            note("pass on \(alerts.map(\.eventNumber))")
+            addTrace("pass on \(alerts.map(\.eventNumber))")
             for alert in alerts { passedOn[alert.eventNumber] = (epoch, alert === keyState?.protected) }
-            take(driver.endTurn())
+            handle(driver.endTurn())
         case .passingOn:
-            note("relinquish, quiet \(isQuiet)")
+            addTrace("relinquish, quiet \(isQuiet)")
             if !isQuiet { cutShort() }
             driver.relinquish([shard])
             adopt(skipsEpoch: !isQuiet && dice.chance(percent: 25), isReassertion: dice.chance(percent: 50))
@@ -159,7 +159,7 @@ struct HandoffWorld {
     }
 
     private mutating func crash() {
-        note("crash")
+        addTrace("crash")
         cutShort()
         adopt(skipsEpoch: dice.chance(percent: 25), isReassertion: dice.chance(percent: 50))
     }
@@ -168,7 +168,7 @@ struct HandoffWorld {
     private mutating func cutShort() {
         excuse(upTo: published)
         let kept = dice.between(0, Int64(driver.uncommitted.count))
-        note("\(kept) of \(driver.uncommitted.count) batches survive")
+        addTrace("\(kept) of \(driver.uncommitted.count) batches survive")
         for _ in 0..<kept { _ = storeBatch() }
     }
 
@@ -181,8 +181,8 @@ struct HandoffWorld {
         settings.provesTokens = false
         lanes = LaneTable(settings: settings, seed: dice.next())
         (phase, stepsLeft) = (.serving, dice.chance(percent: 25) ? dice.between(1, 3) : dice.between(6, 24))
-        note("adopt, reassertion \(isReassertion)")
-        take(driver.adopt([shard], epoch: epoch, isReassertion: isReassertion))
+        addTrace("adopt, reassertion \(isReassertion)")
+        handle(driver.adopt([shard], epoch: epoch, isReassertion: isReassertion))
     }
 
     // MARK: The disk
@@ -200,8 +200,8 @@ struct HandoffWorld {
     private mutating func commitBatch() {
         guard !driver.uncommitted.isEmpty else { return }
         let batch = storeBatch()
-        note("commit \(batch)")
-        take(driver.send(.committed(shard: shard, upTo: batch)))
+        addTrace("commit \(batch)")
+        handle(driver.send(.committed(shard: shard, upTo: batch)))
     }
 
     private mutating func commitAll() {
@@ -211,7 +211,7 @@ struct HandoffWorld {
     // MARK: Lanes and APNs
 
     private mutating func pass(_ milliseconds: Int64) {
-        take(driver.wait(milliseconds: milliseconds))
+        handle(driver.wait(milliseconds: milliseconds))
         lanes.tick(now: driver.now)
         let due = flights.filter { [time] in $0.at <= time }
         flights.removeAll { [time] in $0.at <= time }
@@ -251,25 +251,25 @@ struct HandoffWorld {
         for effect in lanes.takeEffects() {
             switch effect {
             case .report(let report):
-                note("\(report.destination.label) reports \(report.outcome) on offer \(report.offer.number)")
+                addTrace("\(report.destination.label) reports \(report.outcome) on offer \(report.offer.number)")
                 reports.append(report)
             case .send(let id, let destination, let item):
-                note("\(item.eventName) leaves for \(destination.label)")
+                addTrace("\(item.eventName) leaves for \(destination.label)")
                 let delay = !isKind && dice.chance(percent: 15) ? dice.between(300, isRough ? 5_000 : 1_200) : 0
                 flights.append(Flight(id: id, destination: destination, item: item, epoch: epoch, at: time + delay))
             }
         }
-        if !reports.isEmpty { take(driver.send(.report(reports))) }
+        if !reports.isEmpty { handle(driver.send(.report(reports))) }
     }
 
-    private mutating func take(_ effects: [OwnerEffect]) {
+    private mutating func handle(_ effects: [OwnerEffect]) {
         guard !effects.isEmpty else { return }
         for response in effects.acknowledgements {
             acknowledged = max(acknowledged, Int(String(decoding: response.eventID, as: UTF8.self))!)
         }
         for (item, destinations) in effects.offers {
             let what = item.isRecall ? "recall" : "offer \(item.offer.number) of \(item.eventName), quiet \(item.quiet)"
-            note("\(what): \(destinations.map(\.label))")
+            addTrace("\(what): \(destinations.map(\.label))")
             if !item.isRecall { noteRelease(item) }
             for destination in destinations { lanes.offer(item, to: destination, now: driver.now) }
         }
@@ -297,7 +297,7 @@ struct HandoffWorld {
     private mutating func arrive(_ flight: Flight) {
         let (item, token, number) = (flight.item, flight.destination, Int(flight.item.eventName)!)
         let alerts = item.layout.hasAlert && !item.quiet
-        note(
+        addTrace(
             "\(number) of epoch \(flight.epoch) arrives at \(token.label), stamp \(item.timestampSeconds),"
                 + " rings \(alerts)")
         var phone = phones[token] ?? Phone()

@@ -36,7 +36,7 @@ import Testing
         driver.publish(CoreDriver.event("a"))
         driver.send(.forget(origin: driver.origin(), key: CoreDriver.activity()))
         let out = driver.commit()
-        #expect(out.offers.allSatisfy { out.withdrawn.contains($0.item.ticket) })
+        #expect(out.offers.allSatisfy { out.withdrawn.contains($0.item.keyHandle) })
     }
 
     @Test func aStartIsRecalledFromAPhoneThatHasChangedItsUser() throws {
@@ -69,7 +69,7 @@ import Testing
         driver.report(first, phone, .deferred(reason: "503"))
         var out = driver.publishDurably(CoreDriver.event("e", .end)) + driver.publishDurably(CoreDriver.start("next"))
         for _ in 0..<3 { out += driver.wait(milliseconds: 1_000) }
-        #expect(out.offers.filter(\.item.isRecall).map(\.item.ticket) == [first.ticket])
+        #expect(out.offers.filter(\.item.isRecall).map(\.item.keyHandle) == [first.keyHandle])
         driver.report(first, phone, .stale)
         driver.report(try #require(out.offers.last).item, phone, .accepted)
         #expect(driver.starts() == ["phone pending"])
@@ -100,7 +100,7 @@ import Testing
         let offer = try #require(driver.publishDurably(CoreDriver.event("a")).offers.first)
         driver.report(offer.item, CoreDriver.token("t"), .deferred(reason: "503"))
         let offers = (driver.register("t", CoreDriver.activity("other")) + driver.commit()).offers
-        #expect(offers.contains { $0.item.isRecall && $0.item.ticket == offer.item.ticket })
+        #expect(offers.contains { $0.item.isRecall && $0.item.keyHandle == offer.item.keyHandle })
     }
 
     @Test func anEventThatALaterTokenTakesHasNotFailed() throws {

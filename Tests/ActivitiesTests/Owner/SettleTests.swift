@@ -131,9 +131,9 @@ import Wire
         var driver = CoreDriver()
         driver.register("t1")
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
-        for ticket in [0, .max, item.ticket + 1, item.ticket | 1 << 60] as [UInt64] {
+        for keyHandle in [0, .max, item.keyHandle + 1, item.keyHandle | 1 << 60] as [UInt64] {
             var strange = item
-            strange.ticket = ticket
+            strange.keyHandle = keyHandle
             driver.report(strange, destinations[0], .accepted)
         }
         var late = item

@@ -26,7 +26,7 @@ import Wire
         var answered: Set<UInt64> = []
         var number = 0
 
-        mutating func note(_ effects: [OwnerEffect]) {
+        mutating func record(_ effects: [OwnerEffect]) {
             for effect in effects {
                 switch effect {
                 case .write(let writes, _):
@@ -46,16 +46,16 @@ import Wire
             var event = CoreDriver.event("\(number)", key)
             event.origin = driver.origin()
             origins[event.origin] = key
-            note(driver.send(.publish(event)))
+            record(driver.send(.publish(event)))
         }
 
         mutating func register(_ key: Key) {
-            note(driver.register("t\(dice.below(12))", key))
+            record(driver.register("t\(dice.below(12))", key))
         }
 
         mutating func adopt(_ shard: UInt16) {
             epochs[shard, default: 0] += 1
-            note(driver.adopt([shard], epoch: epochs[shard]!, isReassertion: dice.chance(percent: 50)))
+            record(driver.adopt([shard], epoch: epochs[shard]!, isReassertion: dice.chance(percent: 50)))
         }
     }
 
@@ -63,8 +63,8 @@ import Wire
         var run = Run(dice: Dice(seed: seed))
         let shards = keys.map { run.driver.shard($0) }
         for _ in 0..<1_500 { step(&run, shards) }
-        run.note(run.driver.commitAll())
-        for shard in shards where run.driver.core.owns(shard) { run.note(run.driver.relinquish([shard])) }
+        run.record(run.driver.commitAll())
+        for shard in shards where run.driver.core.owns(shard) { run.record(run.driver.relinquish([shard])) }
         #expect(run.driver.core.heldBackCount == 0)
         #expect(run.driver.core.status.keyCount == 0 && run.driver.core.status.tokenCount == 0)
         #expect(run.driver.core.events.tokens.active.ownerCount == 0)
@@ -83,8 +83,8 @@ import Wire
         switch run.dice.below(100) {
         case 0..<35: run.publish(keys[place])
         case 35..<45: run.register(keys[place])
-        case 45..<65: run.note(run.driver.commit(shards[place]))
-        case 65..<72: run.note(run.driver.relinquish([shards[place]]))
+        case 45..<65: run.record(run.driver.commit(shards[place]))
+        case 65..<72: run.record(run.driver.relinquish([shards[place]]))
         case 72..<80: run.adopt(shards[place])
         case 80..<90:
             guard !run.offers.isEmpty else { return }
@@ -94,9 +94,9 @@ import Wire
                 .failed(status: 400, reason: "BadTopic"),
                 .gone(status: 410, reason: "Unregistered", sinceMilliseconds: nil),
             ]
-            run.note(run.driver.report(offer, outcomes[Int(run.dice.below(Int64(outcomes.count)))]))
+            run.record(run.driver.report(offer, outcomes[Int(run.dice.below(Int64(outcomes.count)))]))
         case 90..<93: run.driver.core.maySend.toggle()
-        default: run.note(run.driver.wait(milliseconds: run.dice.between(1, 3_000)))
+        default: run.record(run.driver.wait(milliseconds: run.dice.between(1, 3_000)))
         }
     }
 }

@@ -46,7 +46,7 @@ import Wire
         driver.publish(CoreDriver.event("a", one))
         let offers = driver.commitAll().offers
         let out = driver.relinquish([driver.shard(one)])
-        #expect(out.withdrawn == [offers[0].item.ticket])
+        #expect(out.withdrawn == [offers[0].item.keyHandle])
         #expect(driver.core.status.keyCount == 1 && driver.core.status.tokenCount == 1)
         #expect(driver.publish(CoreDriver.event("b", one)).refusals == ["shard-moves"])
         // Reports on what is in flight find nothing.
@@ -55,7 +55,7 @@ import Wire
         let again = driver.adopt([driver.shard(one)], epoch: 2) + driver.commitAll()
         #expect(driver.core.status.keyCount == 2 && driver.core.status.tokenCount == 2)
         #expect(driver.summary.unsettled == 1)
-        #expect(again.offered == ["a"] && again.offers[0].item.ticket != offers[0].item.ticket)
+        #expect(again.offered == ["a"] && again.offers[0].item.keyHandle != offers[0].item.keyHandle)
         #expect(driver.report(offers[0], .accepted).isEmpty)
         #expect(driver.publish(CoreDriver.event("a", one)).acknowledgements.map(\.isRepeated) == [true])
     }
@@ -63,11 +63,11 @@ import Wire
     /// Lanes that APNs does not let send may still hold the end of an instance that two others have followed.
     @Test func whatIsLetGoIsWithdrawnOfEveryInstance() {
         var driver = owner()
-        var tickets: [UInt64] = []
+        var keyHandles: [UInt64] = []
         for instance: UInt32 in 1...3 {
             driver.publish(CoreDriver.event("e\(instance)", one, .end, instance: instance))
             for offer in driver.commitAll().offers {
-                tickets.append(offer.item.ticket)
+                keyHandles.append(offer.item.keyHandle)
                 driver.report(offer, .accepted)
             }
             driver.send(
@@ -77,8 +77,8 @@ import Wire
                         destination: CoreDriver.token("next\(instance)"))))
             driver.wait(milliseconds: 1_000)
         }
-        #expect(tickets.count == 3)
-        #expect(Set(driver.relinquish([driver.shard(one)]).withdrawn).isSuperset(of: tickets))
+        #expect(keyHandles.count == 3)
+        #expect(Set(driver.relinquish([driver.shard(one)]).withdrawn).isSuperset(of: keyHandles))
     }
 
     @Test func letGoAndAdoptedInAnyOrderTwice() {

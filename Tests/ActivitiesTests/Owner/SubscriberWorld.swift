@@ -76,19 +76,19 @@ struct SubscriberWorld {
             acknowledged.append(last)
             if expires != nil { mayExpire.insert(last) }
         }
-        take(out)
+        handle(out)
     }
 
     private mutating func toggleToken() {
         let token = "t\(dice.below(4))"
-        if registered.insert(token).inserted { return take(driver.register(token, key)) }
+        if registered.insert(token).inserted { return handle(driver.register(token, key)) }
         registered.remove(token)
         driver.unregister(token)
-        take(driver.effects + driver.commit())
+        handle(driver.effects + driver.commit())
     }
 
     private mutating func pass(_ milliseconds: Int64, isKind: Bool) {
-        take(driver.wait(milliseconds: milliseconds))
+        handle(driver.wait(milliseconds: milliseconds))
         if (driver.core.events.keys.states[key]?.heldCount ?? 0) > 0 { heldBack += 1 }
         var out: [LaneEffect] = []
         lanes.tick(now: driver.now)
@@ -112,7 +112,7 @@ struct SubscriberWorld {
         }
         lanes.dispatch(Outlet(app: 0, broadcast: key.kind == .channel), atMost: 10, now: driver.now)
         out += lanes.takeEffects()
-        take(out, isKind: isKind)
+        handle(out, isKind: isKind)
     }
 
     private mutating func respond(_ id: SendID, _ status: UInt16, _ reason: String?, _ out: inout [LaneEffect]) {
@@ -122,7 +122,7 @@ struct SubscriberWorld {
         out += lanes.takeEffects()
     }
 
-    private mutating func take(_ effects: [LaneEffect], isKind: Bool = false) {
+    private mutating func handle(_ effects: [LaneEffect], isKind: Bool = false) {
         var reports: [LaneReport] = []
         for effect in effects {
             switch effect {
@@ -132,10 +132,10 @@ struct SubscriberWorld {
                 flights.append((id, destination, item, time + (isSlow ? dice.between(1_000, 6_000) : 0)))
             }
         }
-        if !reports.isEmpty { take(driver.send(.report(reports)) + driver.commit()) }
+        if !reports.isEmpty { handle(driver.send(.report(reports)) + driver.commit()) }
     }
 
-    private mutating func take(_ effects: [OwnerEffect]) {
+    private mutating func handle(_ effects: [OwnerEffect]) {
         for receipt in effects.receipts where receipt.outcome.isFinal { check(receipt) }
         var out: [LaneEffect] = []
         for (item, destinations) in effects.offers {
@@ -144,7 +144,7 @@ struct SubscriberWorld {
                 out += lanes.takeEffects()
             }
         }
-        take(out)
+        handle(out)
     }
 
     // MARK: Promises

@@ -223,7 +223,7 @@ import Wire
         let recall = try #require(driver.effects.offers.first)
         driver.commit()
         #expect(recall.item.isRecall && recall.item.offer.number >= offer.item.offer.number)
-        #expect(recall.item.ticket == offer.item.ticket && recall.destinations == offer.destinations)
+        #expect(recall.item.keyHandle == offer.item.keyHandle && recall.destinations == offer.destinations)
         let outcomes = driver.report(offer.item, CoreDriver.token("t"), .superseded).receipts.map(\.outcome)
         #expect(outcomes == [.failed(reason: "followers-left")])
     }

@@ -67,7 +67,7 @@ import Wire
         report.position = .zero
         func pause(after change: (inout PartitionMessage.Report) -> Void) -> Int64 {
             change(&report)
-            _ = link.take(report, isRelayed: false, last: .zero, now: 0)
+            _ = link.apply(report, isRelayed: false, last: .zero, now: 0)
             return link.sendAt
         }
         let event = EventReference(mark: 1, instance: 1)

@@ -33,7 +33,7 @@ import Wire
             for (index, reference) in references.enumerated() {
                 report.results[reference] = EventResult(known.contains(index) ? .active : .absent)
             }
-            sums.take(report, ofPartition: 0)
+            sums.apply(report, ofPartition: 0)
         }
         sums.review()
         return sums[references[0]]?.outcome

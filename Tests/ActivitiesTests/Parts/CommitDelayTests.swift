@@ -86,11 +86,11 @@ import Wire
         var served: Set<UInt64> = []
         for round in 0..<8 {
             for key in keys {
-                served.formUnion(driver.publishDurably(CoreDriver.event("e\(round)", key)).offers.map(\.item.ticket))
+                served.formUnion(driver.publishDurably(CoreDriver.event("e\(round)", key)).offers.map(\.item.keyHandle))
             }
             driver.core.lanesAreBehind = true
             driver.core.lanesAreBehind = false
-            served.formUnion(driver.wait(milliseconds: 1_000).offers.map(\.item.ticket))
+            served.formUnion(driver.wait(milliseconds: 1_000).offers.map(\.item.keyHandle))
         }
         #expect(served.count == 4)
     }

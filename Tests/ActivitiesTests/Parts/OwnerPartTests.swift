@@ -56,7 +56,7 @@ import Wire
 
     @Test func writeBufferHoldsAnEffectUntilItsShardCommits() {
         buffer.writeKeyRow(keyState, .intent, [1])
-        buffer.afterWrites(keyState.shard, .withdraw(tickets: [7]))
+        buffer.afterWrites(keyState.shard, .withdraw(keyHandles: [7]))
         buffer.closeBatch()
         buffer.committed(Shard.registry, upTo: 1)
         #expect(outbox.effects.withdrawn.isEmpty)
@@ -100,7 +100,7 @@ import Wire
         #expect(due.isEmpty)
         context.now = context.now.advanced(byMilliseconds: 500)
         scheduler.takeDue(into: &due)
-        #expect(due == [keyState.tickets.first])
+        #expect(due == [keyState.keyHandles.first])
     }
 
     @Test func monitorMeasuresTheDelayFromTheFirstUnsentEvent() {

@@ -60,7 +60,7 @@ import Wire
         #expect(keyState?.silencedEventID == (reusesIDs ? nil : Array("picked-up".utf8)))
     }
 
-    /// It passes the eight instances whose tokens are kept, the 16 openings and the 64 tickets.
+    /// It passes the eight instances whose tokens are kept, the 16 openings and the 64 key handles.
     @Test mutating func everyRunGetsItsAndroidCardAndTheRowsLevelOff() {
         var rowCounts: [Int] = []
         for run in 1...100 {

@@ -57,7 +57,7 @@ struct Stadium {
 
     @discardableResult mutating func send(_ input: OwnerInput) -> [OwnerEffect] {
         let out = driver.send(input) + driver.commit()
-        take(out)
+        handle(out)
         return out
     }
 
@@ -76,7 +76,7 @@ struct Stadium {
         send(end == nil ? .register(input) : .unregister(input, end: end))
     }
 
-    mutating func wait(_ milliseconds: Int64) { take(driver.wait(milliseconds: milliseconds)) }
+    mutating func wait(_ milliseconds: Int64) { handle(driver.wait(milliseconds: milliseconds)) }
 
     mutating func respond(_ outcome: LaneReport.Outcome = .accepted, count: Int = .max) {
         let pushes = Array(inLanes.prefix(count))
@@ -97,7 +97,7 @@ struct Stadium {
     mutating func crash() {
         (arrived, inLanes) = (arrived + inLanes, [])
         driver.restart()
-        take(driver.effects + driver.commit())
+        handle(driver.effects + driver.commit())
     }
 
     mutating func handOff() {
@@ -106,14 +106,14 @@ struct Stadium {
         crash()
     }
 
-    private mutating func take(_ out: [OwnerEffect]) {
+    private mutating func handle(_ out: [OwnerEffect]) {
         effects += out
         for (item, destinations) in out.offers where !item.isRecall {
             inLanes += destinations.map { Push(item: item, destination: $0) }
         }
         for case .channelWanted(let key, let policy, _) in out where createsChannels {
             driver.makeChannel(key, id: key.name.hasSuffix("/muted") ? "TVU=" : "Q0g=", policy: policy)
-            take(driver.effects + driver.commit())
+            handle(driver.effects + driver.commit())
         }
     }
 }

@@ -80,7 +80,7 @@ class Cluster:
         if (outcome.get("outcome"), outcome.get("reached")) != ("apns_accepted", audience):
             sys.exit(f"{event}: {outcome}")
 
-    def tell(self, *command):
+    def send_command(self, *command):
         for pid in self.pids:
             run(self.dir, "vgdb", f"--vgdb-prefix={self.dir}/vgdb", f"--pid={pid}", *command)
 
@@ -96,14 +96,14 @@ class Cluster:
 
     def count(self, warm_up, work, operations):
         """Runs `work`, and returns its cost. `warm_up` lets callgrind translate the code first."""
-        self.tell("instrumentation", "on")
+        self.send_command("instrumentation", "on")
         warm_up()
         self.rest()
-        self.tell("dump")
+        self.send_command("dump")
         earlier, before = set(self.dir.iterdir()), self.mock.requests
         work()
         self.rest()
-        self.tell("dump")
+        self.send_command("dump")
         note = f"{self.mock.requests - before} pushes for {operations} operations"
         files = set(self.dir.glob(f"{self.name}.n*.*-*")) - earlier
         return Cost(note, operations, *read_threads(files, self.keep))

@@ -12,7 +12,7 @@ import Wire
     private struct Owner {
         private(set) var recent: [(event: Int64, version: Int64)] = []
 
-        mutating func take(_ event: Int64) -> Ack {
+        mutating func accept(_ event: Int64) -> Ack {
             let known = recent.first { $0.event == event }
             let version = known?.version ?? (recent.last?.version ?? 0) + 1
             if known == nil { recent = recent.suffix(15) + [(event, version)] }
@@ -59,7 +59,7 @@ import Wire
     private func response(_ event: Int64, _ owner: inout Owner, _ dice: inout SplitMix64) -> GatewayMessage {
         let fate = dice.below(8)
         guard fate > 0 else { return .nack(Nack(.shardMoves, sequence: event, retryMilliseconds: 100)) }
-        let ack = fate == 1 ? nil : owner.take(event)
+        let ack = fate == 1 ? nil : owner.accept(event)
         guard let ack, fate > 2 else { return .nack(Nack(.noAnswer, sequence: event, retryMilliseconds: 100)) }
         return .ack(ack)
     }

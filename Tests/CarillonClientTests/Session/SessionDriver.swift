@@ -62,12 +62,12 @@ struct SessionDriver {
 
     /// Numbers of the publishes sent since the last call.
     mutating func sent() -> [Int64] {
-        take { if case .send(.publish(let publish)) = $0 { publish.sequence } else { nil } }
+        extract { if case .send(.publish(let publish)) = $0 { publish.sequence } else { nil } }
     }
 
     /// Results since the last call: the tag, and the code unless acknowledged.
     mutating func results() -> [String] {
-        take { effect in
+        extract { effect in
             guard case .settle(.tag(let tag), let result) = effect else { return nil }
             if case .failure(let refusal) = result { return "\(tag) \(refusal.fault.code.slug)" }
             return "\(tag)"
@@ -75,7 +75,7 @@ struct SessionDriver {
     }
 
     mutating func commands() -> [String] {
-        take { effect in
+        extract { effect in
             switch effect {
             case .send(.hello): "hello"
             case .send(.bye): "bye"
@@ -87,7 +87,7 @@ struct SessionDriver {
         }
     }
 
-    private mutating func take<Value>(_ pick: (ClientEffect) -> Value?) -> [Value] {
+    private mutating func extract<Value>(_ pick: (ClientEffect) -> Value?) -> [Value] {
         defer { effects.removeAll { pick($0) != nil } }
         return effects.compactMap(pick)
     }

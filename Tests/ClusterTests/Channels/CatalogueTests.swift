@@ -94,7 +94,7 @@ import Wire
 
         init() { entry.channelID = [65] }
 
-        mutating func take(_ input: ChannelInput, hour: Int64, keptHours: Int64?) {
+        mutating func feed(_ input: ChannelInput, hour: Int64, keptHours: Int64?) {
             var settings = OwnerSettings(apps: ["shop"])
             settings.endedChannelMilliseconds[0] = keptHours.map { $0 * 3_600_000 }
             let catalogue = ChannelCatalogue(settings: settings)
@@ -111,19 +111,19 @@ import Wire
     @Test func aCoordinatorThatDeletesNoChannelsIgnoresAnOwnerThatDoes() {
         var stored = Stored()
         stored.entry.keptUntil = 1
-        stored.take(.over(key), hour: 100, keptHours: nil)
+        stored.feed(.over(key), hour: 100, keptHours: nil)
         #expect(stored.entry.state == .live && stored.writes == 0)
     }
 
     @Test(arguments: [false, true]) func aCreateFromBeforeTheSettingCounts(wasSetOnce: Bool) {
         let create = ChannelInput.create(origin: 1, app: 0, key: key, policy: .none)
         var stored = Stored()
-        if wasSetOnce { stored.take(create, hour: 1, keptHours: 8) }
-        for hour: Int64 in 97...99 { stored.take(create, hour: hour, keptHours: nil) }
+        if wasSetOnce { stored.feed(create, hour: 1, keptHours: 8) }
+        for hour: Int64 in 97...99 { stored.feed(create, hour: hour, keptHours: nil) }
         #expect(stored.writes == (wasSetOnce ? 2 : 0), "repeated calls cost no entries of the log")
-        for hour: Int64 in [100, 106] { stored.take(.over(key), hour: hour, keptHours: 8) }
+        for hour: Int64 in [100, 106] { stored.feed(.over(key), hour: hour, keptHours: 8) }
         #expect(stored.entry.state == .live)
-        stored.take(.over(key), hour: 109, keptHours: 8)
+        stored.feed(.over(key), hour: 109, keptHours: 8)
         #expect(stored.entry.state == .deleting)
     }
 
@@ -139,13 +139,13 @@ import Wire
     }
 
     @Test func nothingWaitsForRowsThatWereCutFromTheLog() {
-        var desk = ChannelDesk(settings: settings)
+        var controller = ChannelController(settings: settings)
         var effects: [NodeEffect] = []
-        desk.lead([:], appIndex: ["shop": 0])
-        desk.proposed(300)
-        desk.stepDown(into: &effects)
-        desk.lead([:], appIndex: ["shop": 0])
-        desk.after(.reply(origin: 1, .channels([])), applied: 110, into: &effects)
+        controller.lead([:], appIndex: ["shop": 0])
+        controller.proposed(300)
+        controller.stepDown(into: &effects)
+        controller.lead([:], appIndex: ["shop": 0])
+        controller.after(.reply(origin: 1, .channels([])), applied: 110, into: &effects)
         #expect(effects.count == 1)
     }
 
@@ -158,23 +158,23 @@ import Wire
         former.add([2], isServed: true)
         var settings = settings
         settings.exclusiveApps = [0]
-        var desk = ChannelDesk(settings: settings)
-        desk.lead([name: entry.row, FormerChannels.key(beside: name): former.row ?? []], appIndex: ["shop": 0])
-        func take(_ input: ChannelInput) -> [ChannelCatalogue.Effect] {
-            _ = desk.handle(input, now: Moment(wallMilliseconds: 1_000, bootMilliseconds: 1_000))
-            return desk.takeWanted()
+        var controller = ChannelController(settings: settings)
+        controller.lead([name: entry.row, FormerChannels.key(beside: name): former.row ?? []], appIndex: ["shop": 0])
+        func feed(_ input: ChannelInput) -> [ChannelCatalogue.Effect] {
+            _ = controller.handle(input, now: Moment(wallMilliseconds: 1_000, bootMilliseconds: 1_000))
+            return controller.takeWanted()
         }
-        _ = take(.compare(origin: 1, app: 0, isNext: false))
-        let compared = take(.answered(intent: 1, response: .listed([[1], [2], [3]])))
+        _ = feed(.compare(origin: 1, app: 0, isNext: false))
+        let compared = feed(.answered(intent: 1, response: .listed([[1], [2], [3]])))
         guard case .response(_, .compared(let comparison))? = compared.first else { throw Fault(.internalTrouble) }
         #expect(comparison.differences.map(\.channelID) == [[3]])
-        for id: UInt8 in [1, 2] { #expect(refusals(take(.discard(origin: 2, app: 0, channelID: [id]))).count == 1) }
+        for id: UInt8 in [1, 2] { #expect(refusals(feed(.discard(origin: 2, app: 0, channelID: [id]))).count == 1) }
         // The answer to a create is lost, and the only channel that APNs lists is not the one that it made.
-        _ = take(.create(origin: 3, app: 0, key: key, policy: .none))
-        #expect(take(.answered(intent: 2, response: .lost(reason: "time-out"))) == [.manage(intent: 3, app: 0, .list)])
-        #expect(take(.answered(intent: 3, response: .listed([[1]]))) == [.manage(intent: 4, app: 0, .create(.none))])
-        _ = take(.answered(intent: 4, response: .created(channelID: [4])))
-        #expect(refusals(take(.restore(origin: 4, app: 0, key: key, channelID: [1]))).count == 1)
+        _ = feed(.create(origin: 3, app: 0, key: key, policy: .none))
+        #expect(feed(.answered(intent: 2, response: .lost(reason: "time-out"))) == [.manage(intent: 3, app: 0, .list)])
+        #expect(feed(.answered(intent: 3, response: .listed([[1]]))) == [.manage(intent: 4, app: 0, .create(.none))])
+        _ = feed(.answered(intent: 4, response: .created(channelID: [4])))
+        #expect(refusals(feed(.restore(origin: 4, app: 0, key: key, channelID: [1]))).count == 1)
     }
 
     @Test func aLostChannelIsDeletedWithAFullListOfFormerOnes() {

@@ -15,7 +15,7 @@ extension ConsensusWorld {
     }
 
     private mutating func leads(_ node: Int, _ term: UInt64) {
-        if let other = leaders[term], other != node { note("nodes \(other) and \(node) both lead term \(term)") }
+        if let other = leaders[term], other != node { record("nodes \(other) and \(node) both lead term \(term)") }
         guard leaders.updateValue(node, forKey: term) == nil else { return }
         metrics.elections += 1
         if dice.chance(percent: faults.aimPercent) {
@@ -41,14 +41,14 @@ extension ConsensusWorld {
         default: break
         }
         if message.term < termsSent[from] ?? 0 {
-            note("node \(from) goes back from term \(termsSent[from] ?? 0) to \(message.term)")
+            record("node \(from) goes back from term \(termsSent[from] ?? 0) to \(message.term)")
         }
         termsSent[from] = message.term
     }
 
     private mutating func vote(of node: Int, in term: UInt64, for candidate: NodeID) {
         let former = votes[Link(from: node, to: 0), default: [:]].updateValue(candidate, forKey: term)
-        if let former, former != candidate { note("node \(node) votes twice in term \(term)") }
+        if let former, former != candidate { record("node \(node) votes twice in term \(term)") }
     }
 
     // MARK: The same logs
@@ -57,7 +57,7 @@ extension ConsensusWorld {
     mutating func checkWrites(_ writes: [StoreWrite], _ node: Int) {
         for write in writes where write.kind == .logEntry && write.value != nil {
             guard let value = write.value, let entry = ConsensusRows.readEntry(key: write.key, value: value) else {
-                note("node \(node) writes an entry that cannot be read")
+                record("node \(node) writes an entry that cannot be read")
                 continue
             }
             check(entry, node)
@@ -72,11 +72,11 @@ extension ConsensusWorld {
     private mutating func check(_ entry: LogEntry, _ node: Int) {
         guard let log = nodes[node].consensus?.log, let previousTerm = log.term(at: entry.index - 1) else { return }
         guard log.entry(at: entry.index) == entry else { return }
-        if previousTerm > entry.term { note("the terms of node \(node) fall at \(entry.index)") }
+        if previousTerm > entry.term { record("the terms of node \(node) fall at \(entry.index)") }
         let place = Place(term: entry.term, index: entry.index)
         if let known = entries[place] {
             if known.entry != entry || known.previousTerm != previousTerm {
-                note("node \(node) holds another entry (\(entry.term), \(entry.index)) than somebody had")
+                record("node \(node) holds another entry (\(entry.term), \(entry.index)) than somebody had")
             }
         } else {
             entries[place] = (entry, previousTerm)
@@ -88,10 +88,10 @@ extension ConsensusWorld {
     mutating func apply(_ entry: LogEntry, _ node: Int) {
         metrics.applied += 1
         if entry.index != nodes[node].appliedIndex + 1 {
-            note("node \(node) applies \(entry.index) after \(nodes[node].appliedIndex)")
+            record("node \(node) applies \(entry.index) after \(nodes[node].appliedIndex)")
         }
         if let known = history[entry.index], known != entry {
-            note("node \(node) applies another entry at \(entry.index) than somebody did")
+            record("node \(node) applies another entry at \(entry.index) than somebody did")
         }
         history[entry.index] = entry
         nodes[node].apply(entry)
@@ -107,14 +107,14 @@ extension ConsensusWorld {
     mutating func install(_ state: [UInt8], _ index: UInt64, _ node: Int) {
         metrics.installed += 1
         nodes[node].install(state)
-        if nodes[node].appliedIndex != index { note("node \(node) installs a state of another index") }
+        if nodes[node].appliedIndex != index { record("node \(node) installs a state of another index") }
         checkState(node)
         checkLog(node)
     }
 
     private mutating func checkState(_ node: Int) {
         let index = nodes[node].appliedIndex
-        if let known = states[index], known != nodes[node].hash { note("node \(node) has another state at \(index)") }
+        if let known = states[index], known != nodes[node].hash { record("node \(node) has another state at \(index)") }
         states[index] = nodes[node].hash
     }
 
@@ -123,7 +123,7 @@ extension ConsensusWorld {
     /// Never are two nodes sure to lead at the same time, whatever their clocks say.
     mutating func checkLease(_ node: Int) {
         guard holdsLease(node), let other = nodes.indices.first(where: { $0 != node && holdsLease($0) }) else { return }
-        note("nodes \(node) and \(other) are both sure to lead")
+        record("nodes \(node) and \(other) are both sure to lead")
     }
 
     private func holdsLease(_ node: Int) -> Bool {
@@ -134,18 +134,18 @@ extension ConsensusWorld {
 
     mutating func checkAgreement() {
         guard problems.isEmpty else { return }
-        guard let leader = leaderIndex, let consensus = nodes[leader].consensus else { return note("nobody leads") }
-        if !consensus.hasQuorum(now: nodes[leader].local(time)) { note("the leader has no quorum") }
+        guard let leader = leaderIndex, let consensus = nodes[leader].consensus else { return record("nobody leads") }
+        if !consensus.hasQuorum(now: nodes[leader].local(time)) { record("the leader has no quorum") }
         let members = consensus.voters.voters + consensus.voters.learners
         for node in nodes.indices where members.contains(nodes[node].name) {
             if nodes[node].appliedIndex + 40 < consensus.committed {
-                note("node \(node) is at \(nodes[node].appliedIndex) and the leader at \(consensus.committed)")
+                record("node \(node) is at \(nodes[node].appliedIndex) and the leader at \(consensus.committed)")
             }
-            if nodes[node].consensus?.isDamaged == true { note("node \(node) is still damaged") }
+            if nodes[node].consensus?.isDamaged == true { record("node \(node) is still damaged") }
         }
         for (index, payload) in acknowledged where history[index]?.payload != payload {
-            note("the acknowledged entry \(index) is lost")
+            record("the acknowledged entry \(index) is lost")
         }
-        if let last = acknowledged.keys.max(), consensus.committed < last { note("entry \(last) is lost") }
+        if let last = acknowledged.keys.max(), consensus.committed < last { record("entry \(last) is lost") }
     }
 }

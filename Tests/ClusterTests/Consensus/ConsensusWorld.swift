@@ -111,7 +111,7 @@ struct ConsensusWorld {
         // What was late before may still come.
         let calm = active + 2 * faults.lateMilliseconds
         advance(to: calm + max(1_000, 5 * election))
-        if problems.isEmpty, leaderIndex == nil { note("nobody leads after the world has healed") }
+        if problems.isEmpty, leaderIndex == nil { record("nobody leads after the world has healed") }
         advance(to: calm + max(2_500, 10 * election))
         checkAgreement()
         return problems
@@ -167,12 +167,12 @@ struct ConsensusWorld {
         guard !nodes[node].isUp else { return }
         var stored = StoredLog()
         for (row, value) in nodes[node].disk where !stored.restore(kind: row.kind, key: row.key, value: value) {
-            if !nodes[node].isSpoilt { note("row \(row.kind) of node \(node) is unreadable") }
+            if !nodes[node].isSpoilt { record("row \(row.kind) of node \(node) is unreadable") }
         }
         let consensus = Consensus(
             settings: settings, me: nodes[node].name, voters: nodes[node].bootstrapConfig, stored: stored,
             random: dice.next(), now: nodes[node].local(time))
-        if consensus.fault != nil, !nodes[node].isSpoilt { note("the log of node \(node) is damaged by itself") }
+        if consensus.fault != nil, !nodes[node].isSpoilt { record("the log of node \(node) is damaged by itself") }
         nodes[node].begin(consensus)
         checkLog(node)
         turn(node) { consensus, _ in consensus.start() }
@@ -296,5 +296,5 @@ struct ConsensusWorld {
         turn(to) { $0.handle(message, from: sender, now: $1) }
     }
 
-    mutating func note(_ problem: String) { problems.append("at \(time) ms: \(problem)") }
+    mutating func record(_ problem: String) { problems.append("at \(time) ms: \(problem)") }
 }

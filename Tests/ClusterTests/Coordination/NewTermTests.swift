@@ -23,7 +23,7 @@ import Wire
         let isWithheld = driver.run(upTo: 10_000) { $0.coordinator.withheld == [two] }
         #expect(isWithheld)
         driver.elect(one)
-        #expect(driver.coordinator.hindered.isEmpty, "its grace period starts again")
+        #expect(driver.coordinator.degraded.isEmpty, "its grace period starts again")
         driver.run(milliseconds: 250)
         #expect(driver.holdsLease(two))
     }

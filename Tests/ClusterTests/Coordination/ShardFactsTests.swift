@@ -25,7 +25,7 @@ import Wire
         let items = [Progress.ShardEpoch(shard: 0, epoch: epoch)]
         let synced = ids.dropFirst().map { Progress.ShardMember(shard: 0, epoch: epoch, member: $0) }
         let progress = Progress(active: items, synced: synced, released: items)
-        facts.take(progress, from: node, placement: state.placement, now: 20)
+        facts.record(progress, from: node, placement: state.placement, now: 20)
         facts.takeWaiting(items, from: node, placement: state.placement, now: 20)
     }
 

@@ -140,11 +140,11 @@ import Wire
             return judge.step(7, entry, facts(9, []), goal: nodes(1, 2, 3))
         }
         let lapsed = living.union(.lapsed)
-        let hindered = able.union(.hindered)
+        let degraded = able.union(.degraded)
         let third = ShardStep.place(ShardEntry(epoch: 10, replicas: nodes(3, 1, 2)), isMove: false)
-        #expect(step(lapsed, lapsed, hindered) == .wait)
+        #expect(step(lapsed, lapsed, degraded) == .wait)
         #expect(step(lapsed, lapsed, able) == third)
-        #expect(step(lapsed.union(.hindered), lapsed.union(.barred), hindered) == third, "nobody else will serve")
+        #expect(step(lapsed.union(.degraded), lapsed.union(.barred), degraded) == third, "nobody else will serve")
     }
 
     @Test func anOwnerThatStaysIsSwappedInWithTheOthers() {

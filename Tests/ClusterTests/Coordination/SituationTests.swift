@@ -98,17 +98,17 @@ import Wire
         #expect(ability { $0.weight = 0 } == [])
         #expect(ability { $0.isDraining = true } == [.takesShards, .draining])
         #expect(ability { ($0.isDraining, $0.weight) = (true, 0) } == [.draining, .leaves])
-        #expect(ability { $0.isCutOff = true } == [.takesShards, .hindered])
-        #expect(ability { $0.isStranded = true } == [.takesShards, .hindered, .takesNoReplicas])
-        #expect(ability { $0.disk = .full } == [.takesShards, .hindered, .takesNoReplicas])
+        #expect(ability { $0.isCutOff = true } == [.takesShards, .degraded])
+        #expect(ability { $0.isStranded = true } == [.takesShards, .degraded, .takesNoReplicas])
+        #expect(ability { $0.disk = .full } == [.takesShards, .degraded, .takesNoReplicas])
     }
 
-    @Test(arguments: [false, true]) func aHinderedMemberDrainsAfterItsGraceIfAnotherCanServe(hasSuccessor: Bool) {
+    @Test(arguments: [false, true]) func aDegradedMemberDrainsAfterItsGraceIfAnotherCanServe(hasSuccessor: Bool) {
         var driver = CoordinatorDriver(nodes: 2, voters: 1) { $0.placedOnly = [] }
         driver.members[two]?.isCutOff = true
         driver.members[one]?.isCutOff = !hasSuccessor
-        let isNoticed = driver.run(upTo: 2_000) { $0.coordinator.hindered[two] != nil }
-        let end = driver.now.bootMilliseconds + driver.settings.hinderedGraceMilliseconds
+        let isNoticed = driver.run(upTo: 2_000) { $0.coordinator.degraded[two] != nil }
+        let end = driver.now.bootMilliseconds + driver.settings.degradedGraceMilliseconds
         #expect(isNoticed && driver.coordinator.situation(driver.state, [], end - 1).mayOwn(two))
         #expect(driver.coordinator.situation(driver.state, [], end).mayOwn(two) == !hasSuccessor)
     }

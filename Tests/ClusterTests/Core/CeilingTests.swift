@@ -37,7 +37,7 @@ import Wire
         let (urgent, now) = (alerting.contains(name) ? count : 0, net.now.bootMilliseconds)
         let claim = BudgetClaims.Claim(
             claimant: 0, wanted: count, waiting: count, urgent: urgent, starts: starting.contains(name) ? count : 0)
-        return net.budgets[name]?.withBudget { $0[0, now].take(claim, now: now).count } ?? 0
+        return net.budgets[name]?.withBudget { $0[0, now].charge(claim, now: now).count } ?? 0
     }
 
     /// Lets nodes send all they may, checks the ceiling throughout, and returns their requests in the last second.

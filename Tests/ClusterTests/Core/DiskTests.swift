@@ -17,7 +17,7 @@ import Testing
         var kept: [UInt8] = []
         private var isBroken = false
 
-        mutating func take(_ effects: [NodeEffect]) {
+        mutating func handle(_ effects: [NodeEffect]) {
             for case .store(let number, let writes, let isRetry) in effects {
                 queue.append(Batch(number: number, writes: writes, isRetry: isRetry))
             }
@@ -48,7 +48,7 @@ import Testing
         if let row { disk.write([StoreWrite(kind: .record, key: [row], value: [])]) }
         var effects: [NodeEffect] = []
         disk.close(into: &effects)
-        store.take(effects)
+        store.handle(effects)
         return effects
     }
 

@@ -131,7 +131,7 @@ import Wire
         let peers = PeerSender(me.id, run.membership, node.core.log, Outbox(node.core.settings))
         let receiver = ReplicationReceiver(
             me.id, me.generation, run.shards, node.core.log, Outbox(node.core.settings), run.trust, run.directory,
-            run.links, PartitionPost(me.id, node.core.owner, run.membership, node.core.log, peers))
+            run.links, PartitionTransport(me.id, node.core.owner, run.membership, node.core.log, peers))
         func isHeard(_ epoch: UInt64) -> Bool {
             receiver.credible(.promise([PromiseRequest(shard: 7, epoch: epoch)])) != nil
         }

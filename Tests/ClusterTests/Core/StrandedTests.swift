@@ -58,7 +58,7 @@ import Wire
         net.advance(20_000)
         #expect(problem("n1", with: "n2", net) == .silent && problem("n1", with: "n3", net) == nil)
         #expect(net.up.map { owned(net, $0) } == before)
-        #expect(net.nodes.values.allSatisfy { !$0.core.run!.health.isHindered })
+        #expect(net.nodes.values.allSatisfy { !$0.core.run!.health.isDegraded })
     }
 
     @Test(arguments: [["n1", "n2", "n3"], ["n1", "n2"]]) func nothingMovesWhenAllLinksAreSick(_ names: [String]) {
@@ -67,10 +67,10 @@ import Wire
         net.cutData = Set(names.flatMap { name in names.map { [name, $0] } })
         net.advance(30_000)
         #expect(net.nodes["n1"]!.core.state.placement.entries.map(\.epoch) == epochs)
-        #expect(net.nodes.values.allSatisfy { $0.core.run!.health.isHindered }, "it is said")
+        #expect(net.nodes.values.allSatisfy { $0.core.run!.health.isDegraded }, "it is said")
         net.cutData = []
         net.advance(10_000)
-        #expect(net.isWhole && net.nodes.values.allSatisfy { !$0.core.run!.health.isHindered })
+        #expect(net.isWhole && net.nodes.values.allSatisfy { !$0.core.run!.health.isDegraded })
         #expect(net.nodes["n1"]!.core.state.placement.entries.map(\.epoch) == epochs)
     }
 }

@@ -6,7 +6,7 @@ import Wire
 
 extension MembershipBench {
     /// Lives until the next probe starts.
-    mutating func nextProbe() throws -> Probe {
+    mutating func nextProbe() throws -> PeerProbe {
         live(milliseconds: membership.probeDue - now.bootMilliseconds)
         return try #require(membership.probe)
     }

@@ -52,7 +52,7 @@ extension Decoder {
             return
         }
         let document = NodeResponse.read(request.body)
-        var documents: [Question: Knowledge.Response] = [:]
+        var documents: [Question: PageData.Response] = [:]
         for question in page.questions(["n1", "n2"]) {
             _ = ProducerMessage.decode(question.message(sequence: 1).frames())
             documents[question] = document
@@ -60,7 +60,7 @@ extension Decoder {
         let empty = JSONValue.object([])
         let nodes = [NodeResponse(name: "n1", result: .success(empty)), NodeResponse(name: "n2", result: document)]
         _ = page.response(
-            Knowledge(own: "n1", nodes: nodes, responses: documents, earlier: ["n2": empty], now: requestTime))
+            PageData(own: "n1", nodes: nodes, responses: documents, earlier: ["n2": empty], now: requestTime))
     }
 
     /// Refusals quote what the caller sent, which must not break their JSON.

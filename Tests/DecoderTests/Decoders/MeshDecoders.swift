@@ -40,7 +40,7 @@ extension Decoder {
             }
             for (name, node) in nodes {
                 let credible = SmallCluster.three.credible(header, to: name)
-                for message in messages { node.take(message, header, credible) }
+                for message in messages { node.handleData(message, header, credible) }
             }
         }
         for (_, node) in nodes { node.live([10, 900]) }
@@ -49,13 +49,13 @@ extension Decoder {
 }
 
 extension NodeTwin {
-    fileprivate func take(_ message: DataMessage, _ header: MeshHeader, _ credible: MeshHeader) {
+    fileprivate func handleData(_ message: DataMessage, _ header: MeshHeader, _ credible: MeshHeader) {
         switch message {
         case .replication(let message):
             handle(.replication(message, header))
             handle(.replication(message, credible))
-        case .forward(let forward): take(forward: forward, credible)
-        case .forwarded(let response): take(response: response, credible)
+        case .forward(let forward): ingest(forward: forward, credible)
+        case .forwarded(let response): ingest(response: response, credible)
         }
     }
 }

@@ -52,7 +52,7 @@ private struct PartCopier {
         // This is `.classType`, which the library declares as a variable, so that Swift 6 does not let it be read.
         let ofClass = _EachFieldOptions(rawValue: 1)
         _forEachField(of: Swift.type(of: source), options: ofClass) { name, offset, type, _ in
-            if type == OwnerCore.self || type == ShardSet.self || type == ChannelDesk.self { return true }
+            if type == OwnerCore.self || type == ShardSet.self || type == ChannelController.self { return true }
             if source is ClusterLog, String(cString: name) == "phase" { return true }
             if type == Coordinator?.self {
                 if !keepsCoordinator { (to + offset).assumingMemoryBound(to: Coordinator?.self).pointee = nil }

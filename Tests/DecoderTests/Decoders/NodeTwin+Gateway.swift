@@ -18,33 +18,33 @@ extension NodeTwin {
         return settings
     }()
 
-    func take(_ request: ProducerMessage) { take(decoded: .success(request)) }
+    func ingest(_ request: ProducerMessage) { ingest(decoded: .success(request)) }
 
     /// The message comes from the producer, or from the admin if a producer may not send it.
-    func take(decoded message: Result<ProducerMessage, WireFault>) {
+    func ingest(decoded message: Result<ProducerMessage, WireFault>) {
         var isAdmin = false
         if case .success(let request) = message { isAdmin = !Role.producer.has(request.right) }
         let user = isAdmin ? "ops" : "scores"
-        let visitor = Visitor(user: user, credential: user, role: isAdmin ? Role.admin : Role.producer)
+        let principal = Principal(user: user, credential: user, role: isAdmin ? Role.admin : Role.producer)
         let connection = Connection(number: isAdmin ? 2 : 1)
-        _ = gateway.greet(visitor, on: connection, client: "test", sequence: 0, now: now)
-        gateway.take(message, from: connection, core, now: now) { visitor }
+        _ = gateway.greet(principal, on: connection, client: "test", sequence: 0, now: now)
+        gateway.receive(message, from: connection, core, now: now) { principal }
         if obeyGateway() { settle() }
     }
 
     /// A fuzzer rarely guesses a caller's name, so the request is also tried as the admin's.
-    func take(forward: Forward, _ header: MeshHeader) {
+    func ingest(forward: Forward, _ header: MeshHeader) {
         var allowed = forward
         allowed.user = Array("ops".utf8)
-        gateway.take(forward, header, core, now: now)
-        gateway.take(allowed, header, core, now: now)
+        gateway.handleForward(forward, header, core, now: now)
+        gateway.handleForward(allowed, header, core, now: now)
         if obeyGateway() { settle() }
     }
 
-    func take(response: Forwarded, _ header: MeshHeader) {
+    func ingest(response: Forwarded, _ header: MeshHeader) {
         _ = GatewayMessage.isAnswer(response.frames, to: 1)
         _ = GatewayMessage.decode(response.frames)
-        gateway.take(response, header, core, now: now)
+        gateway.handleForwarded(response, header, core, now: now)
         if obeyGateway() { settle() }
     }
 }

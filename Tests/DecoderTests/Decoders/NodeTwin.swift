@@ -74,7 +74,7 @@ final class NodeTwin {
     private func carryOut(_ effect: NodeEffect) {
         switch effect {
         case .reply(let origin, let reply): gateway.reply(origin, reply)
-        case .receipt(let receipt): gateway.tell(receipt, now: now)
+        case .receipt(let receipt): gateway.sendReceipt(receipt, now: now)
         case .store(let batch, _, _): core.handle(.stored(batch: batch), now: now)
         case .offer(let item, let destinations):
             let reports = destinations.map {

@@ -8,7 +8,7 @@ extension Decoder {
             let frames = Parts.split(message, at: Parts.betweenFrames, most: 64)
             if let complaint = complaint(aboutResponse: frames) { return complaint }
             let decoded = ProducerMessage.decode(frames)
-            node.take(decoded: decoded)
+            node.ingest(decoded: decoded)
             guard case .success(let request) = decoded else { continue }
             if isWhole(request), ProducerMessage.decode(request.frames()) != .success(request) {
                 return "another request when read again"

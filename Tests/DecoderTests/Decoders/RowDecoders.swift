@@ -26,7 +26,7 @@ extension Decoder {
         node.takeOver(rows)
         node.live()
         // What it has made of them must serve the next owner, too.
-        for request in requests { node.take(request) }
+        for request in requests { node.ingest(request) }
         node.live()
         return nil
     }

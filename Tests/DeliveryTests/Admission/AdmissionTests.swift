@@ -26,11 +26,11 @@ import Testing
 
     @Test func aKeyIsReleasedOncePerInterval() {
         var admission = admission()
-        for _ in 0..<3 { admission.request(ticket: 1, account: activity, cost: 1, urgent: false, now: moment(0)) }
+        for _ in 0..<3 { admission.request(keyHandle: 1, account: activity, cost: 1, urgent: false, now: moment(0)) }
         #expect(admission.waitingCount == 1)
         #expect(release(&admission, 0) == [1])
         #expect(release(&admission, 0).isEmpty)
-        admission.request(ticket: 1, account: activity, cost: 1, urgent: true, now: moment(10))
+        admission.request(keyHandle: 1, account: activity, cost: 1, urgent: true, now: moment(10))
         #expect(admission.nextDeadline == 1_000 && admission.deferral(of: 1) == .key)
         #expect(release(&admission, 999).isEmpty)
         #expect(release(&admission, 1_000) == [1])
@@ -40,9 +40,9 @@ import Testing
     /// A bound on one release starves no app, however many of another one wait.
     @Test func appsTakeTurnsWhenNotAllMayGoAtOnce() {
         var admission = admission()
-        for ticket in 0..<10 {
-            let account = Account(app: ticket < 7 ? 0 : 1, scope: .activity)
-            admission.request(ticket: UInt64(ticket), account: account, cost: 1, urgent: false, now: moment(0))
+        for keyHandle in 0..<10 {
+            let account = Account(app: keyHandle < 7 ? 0 : 1, scope: .activity)
+            admission.request(keyHandle: UInt64(keyHandle), account: account, cost: 1, urgent: false, now: moment(0))
         }
         #expect(release(&admission, 0, atMost: 4) == [0, 1, 2, 3])
         #expect(admission.nextDeadline ?? .max <= 0)
@@ -57,7 +57,7 @@ import Testing
             var admission = admission()
             var times: [Int64] = []
             for time in stride(from: Int64(0), to: 30_000, by: 100) {
-                admission.request(ticket: 9, account: account, cost: 1, urgent: false, now: moment(time))
+                admission.request(keyHandle: 9, account: account, cost: 1, urgent: false, now: moment(time))
                 if release(&admission, time) == [9] { times.append(time) }
             }
             #expect(times.count >= burst)
@@ -72,14 +72,14 @@ import Testing
     /// One who fills the queue of an app waits for himself, and others go as if there were two keys.
     @Test func thoseWhoPayTakeTurns() {
         var admission = admission(app: Budget(capacity: 4, refillPerSecond: 1), reserve: 0)
-        for ticket in 0..<100 as Range<UInt64> {
-            admission.request(ticket: ticket, account: activity, payer: 1, cost: 1, urgent: true, now: moment(0))
+        for keyHandle in 0..<100 as Range<UInt64> {
+            admission.request(keyHandle: keyHandle, account: activity, payer: 1, cost: 1, urgent: true, now: moment(0))
         }
-        for ticket in 200..<203 as Range<UInt64> {
-            admission.request(ticket: ticket, account: activity, payer: 2, cost: 1, urgent: false, now: moment(0))
+        for keyHandle in 200..<203 as Range<UInt64> {
+            admission.request(keyHandle: keyHandle, account: activity, payer: 2, cost: 1, urgent: false, now: moment(0))
         }
         #expect(release(&admission, 0) == [0, 200, 1, 201])
-        admission.request(ticket: 300, account: activity, payer: 3, cost: 1, urgent: false, now: moment(500))
+        admission.request(keyHandle: 300, account: activity, payer: 3, cost: 1, urgent: false, now: moment(500))
         #expect(release(&admission, 1_000) + release(&admission, 2_000) == [300, 2])
         #expect(release(&admission, 3_000) == [202])
         #expect(release(&admission, 4_000) == [3])
@@ -88,8 +88,9 @@ import Testing
     /// The shared part could pay for the urgent key, but is being saved for a large audience ahead of it.
     @Test func noReleaseIsDueThatWouldReleaseNothing() {
         var admission = admission(app: Budget(capacity: 10, refillPerSecond: 10))
-        for (ticket, cost) in [(0, 4), (1, 8), (100, 1), (101, 1), (102, 1)] {
-            admission.request(ticket: UInt64(ticket), account: activity, cost: cost, urgent: ticket > 1, now: moment(0))
+        for (keyHandle, cost) in [(0, 4), (1, 8), (100, 1), (101, 1), (102, 1)] {
+            admission.request(
+                keyHandle: UInt64(keyHandle), account: activity, cost: cost, urgent: keyHandle > 1, now: moment(0))
         }
         #expect(release(&admission, 0) == [0, 100, 101])
         #expect(admission.nextDeadline == 500)
@@ -98,11 +99,11 @@ import Testing
 
     @Test func urgentOnesUseTheReserveAndOthersAreNotStarved() {
         var admission = admission(app: Budget(capacity: 10, refillPerSecond: 10))
-        for ticket in 0..<20 {
-            admission.request(ticket: UInt64(ticket), account: activity, cost: 1, urgent: false, now: moment(0))
+        for keyHandle in 0..<20 {
+            admission.request(keyHandle: UInt64(keyHandle), account: activity, cost: 1, urgent: false, now: moment(0))
         }
-        for ticket in 100..<120 {
-            admission.request(ticket: UInt64(ticket), account: activity, cost: 1, urgent: true, now: moment(0))
+        for keyHandle in 100..<120 {
+            admission.request(keyHandle: UInt64(keyHandle), account: activity, cost: 1, urgent: true, now: moment(0))
         }
         // Eight in turn, then the reserve's two out of turn.
         #expect(release(&admission, 0) == [0, 1, 2, 3, 4, 5, 6, 7, 100, 101])
@@ -116,46 +117,47 @@ import Testing
 
     @Test func useOfTheReserveDoesNotDelayOrdinaryUpdates() {
         var admission = admission(app: Budget(capacity: 10, refillPerSecond: 10), reserve: 800)
-        for ticket in 1_000..<2_000 as Range<UInt64> {
-            admission.request(ticket: ticket, account: activity, payer: 2, cost: 1, urgent: false, now: moment(0))
+        for keyHandle in 1_000..<2_000 as Range<UInt64> {
+            admission.request(keyHandle: keyHandle, account: activity, payer: 2, cost: 1, urgent: false, now: moment(0))
         }
-        for ticket in 0..<160 as Range<UInt64> {
-            let time = Int64(ticket) * 125
-            admission.request(ticket: ticket, account: activity, payer: 1, cost: 1, urgent: true, now: moment(time))
-            #expect(release(&admission, time).contains(ticket))
+        for keyHandle in 0..<160 as Range<UInt64> {
+            let time = Int64(keyHandle) * 125
+            admission.request(
+                keyHandle: keyHandle, account: activity, payer: 1, cost: 1, urgent: true, now: moment(time))
+            #expect(release(&admission, time).contains(keyHandle))
         }
-        admission.request(ticket: 500, account: activity, payer: 1, cost: 1, urgent: false, now: moment(21_000))
+        admission.request(keyHandle: 500, account: activity, payer: 1, cost: 1, urgent: false, now: moment(21_000))
         #expect(release(&admission, 21_000).contains(500))
     }
 
     @Test func urgencyCanBeRaisedWhileWaiting() {
         var admission = admission(app: Budget(capacity: 5, refillMillitokensPerSecond: 1))
-        for ticket in 1...6 {
-            admission.request(ticket: UInt64(ticket), account: activity, cost: 1, urgent: false, now: moment(0))
+        for keyHandle in 1...6 {
+            admission.request(keyHandle: UInt64(keyHandle), account: activity, cost: 1, urgent: false, now: moment(0))
         }
         #expect(release(&admission, 0) == [1, 2, 3, 4])
-        admission.request(ticket: 6, account: activity, cost: 1, urgent: true, now: moment(1))
+        admission.request(keyHandle: 6, account: activity, cost: 1, urgent: true, now: moment(1))
         #expect(release(&admission, 1) == [6])
-        admission.request(ticket: 5, account: activity, cost: 1, urgent: true, now: moment(2))
-        admission.request(ticket: 5, account: activity, cost: 1, urgent: false, now: moment(3))
+        admission.request(keyHandle: 5, account: activity, cost: 1, urgent: true, now: moment(2))
+        admission.request(keyHandle: 5, account: activity, cost: 1, urgent: false, now: moment(3))
         #expect(release(&admission, 3).isEmpty && admission.isWaiting(5))
     }
 
     @Test func aChangedRequestKeepsItsTurn() {
         var admission = admission(app: Budget(capacity: 1, refillPerSecond: 1), reserve: 0)
-        for ticket in 1...3 as ClosedRange<UInt64> {
+        for keyHandle in 1...3 as ClosedRange<UInt64> {
             admission.request(
-                ticket: ticket, account: activity, cost: 1, urgent: false, now: moment(Int64(ticket)))
+                keyHandle: keyHandle, account: activity, cost: 1, urgent: false, now: moment(Int64(keyHandle)))
         }
         #expect(release(&admission, 3) == [1])
-        admission.request(ticket: 2, account: activity, cost: 1, urgent: true, now: moment(500))
-        admission.request(ticket: 2, account: activity, cost: 1, urgent: false, now: moment(600))
+        admission.request(keyHandle: 2, account: activity, cost: 1, urgent: true, now: moment(500))
+        admission.request(keyHandle: 2, account: activity, cost: 1, urgent: false, now: moment(600))
         #expect(release(&admission, 1_003) == [2])
     }
 
     @Test func aChannelIsRememberedUntilItsBudgetIsFull() {
         var admission = admission()
-        admission.request(ticket: 1, account: stored, cost: 1, urgent: false, now: moment(0))
+        admission.request(keyHandle: 1, account: stored, cost: 1, urgent: false, now: moment(0))
         #expect(release(&admission, 0) == [1])
         #expect(release(&admission, 1_500).isEmpty && admission.count == 1)
         #expect(release(&admission, 2_000).isEmpty && admission.count == 0)
@@ -163,16 +165,16 @@ import Testing
 
     @Test func withdrawnKeysAreNotReleasedAndKeepTheirPace() {
         var admission = admission()
-        admission.request(ticket: 1, account: activity, cost: 1, urgent: false, now: moment(0))
-        admission.withdraw(ticket: 1)
-        admission.withdraw(ticket: 1)
-        admission.withdraw(ticket: 2)
+        admission.request(keyHandle: 1, account: activity, cost: 1, urgent: false, now: moment(0))
+        admission.withdraw(keyHandle: 1)
+        admission.withdraw(keyHandle: 1)
+        admission.withdraw(keyHandle: 2)
         #expect(release(&admission, 0).isEmpty && admission.count == 0)
-        admission.request(ticket: 1, account: activity, cost: 1, urgent: false, now: moment(0))
+        admission.request(keyHandle: 1, account: activity, cost: 1, urgent: false, now: moment(0))
         #expect(release(&admission, 0) == [1])
-        admission.request(ticket: 1, account: activity, cost: 1, urgent: false, now: moment(100))
-        admission.withdraw(ticket: 1)
-        admission.request(ticket: 1, account: activity, cost: 1, urgent: false, now: moment(200))
+        admission.request(keyHandle: 1, account: activity, cost: 1, urgent: false, now: moment(100))
+        admission.withdraw(keyHandle: 1)
+        admission.request(keyHandle: 1, account: activity, cost: 1, urgent: false, now: moment(200))
         #expect(release(&admission, 999).isEmpty)
         #expect(release(&admission, 1_000) == [1])
     }
@@ -181,7 +183,7 @@ import Testing
         var admission = admission()
         let wanted = moment(900_000).wallMilliseconds
         admission.request(
-            ticket: 1, account: activity, cost: 1, urgent: false, notBeforeMilliseconds: wanted, now: moment(0))
+            keyHandle: 1, account: activity, cost: 1, urgent: false, notBeforeMilliseconds: wanted, now: moment(0))
         var released: [UInt64] = []
         admission.release(now: Moment(wallMilliseconds: wanted, bootMilliseconds: 5_000), into: &released)
         #expect(released == [1])
@@ -191,7 +193,7 @@ import Testing
         var admission = admission()
         let wanted = moment(5_000).wallMilliseconds
         admission.request(
-            ticket: 1, account: activity, cost: 1, urgent: false, notBeforeMilliseconds: wanted, now: moment(0))
+            keyHandle: 1, account: activity, cost: 1, urgent: false, notBeforeMilliseconds: wanted, now: moment(0))
         #expect(admission.deferral(of: 1) == .notBefore && admission.nextDeadline == 5_000)
         // The wall clock was set back by two seconds meanwhile.
         var released: [UInt64] = []
@@ -201,16 +203,16 @@ import Testing
         admission.release(now: back.advanced(byMilliseconds: 2_000), into: &released)
         #expect(released == [1])
         admission.request(
-            ticket: 2, account: activity, cost: 1, urgent: false, notBeforeMilliseconds: .max, now: moment(8_000))
+            keyHandle: 2, account: activity, cost: 1, urgent: false, notBeforeMilliseconds: .max, now: moment(8_000))
         #expect(release(&admission, 20_000).isEmpty && admission.isWaiting(2))
     }
 
     @Test func appsDoNotShareBudgets() {
         var admission = admission(app: Budget(capacity: 1, refillPerSecond: 1), reserve: 0)
         for app in [0, 1, 300] as [UInt16] {
-            for ticket in 0..<2 as Range<UInt64> {
+            for keyHandle in 0..<2 as Range<UInt64> {
                 admission.request(
-                    ticket: UInt64(app) * 10 + ticket, account: Account(app: app, scope: .activity), cost: 1,
+                    keyHandle: UInt64(app) * 10 + keyHandle, account: Account(app: app, scope: .activity), cost: 1,
                     urgent: false, now: moment(0))
             }
         }
@@ -220,14 +222,14 @@ import Testing
 
     @Test func bounds() {
         var settings = AdmissionSettings()
-        settings.ticketsMax = 2
+        settings.keyHandlesMax = 2
         var admission = Admission(settings: settings)
         let costs = [-5, .max, 1]
         var taken: [Bool] = []
-        for (ticket, cost) in costs.enumerated() {
+        for (keyHandle, cost) in costs.enumerated() {
             taken.append(
                 admission.request(
-                    ticket: UInt64(ticket + 1), account: activity, cost: cost, urgent: false, now: moment(0)))
+                    keyHandle: UInt64(keyHandle + 1), account: activity, cost: cost, urgent: false, now: moment(0)))
         }
         #expect(taken == [true, true, false])
         #expect(release(&admission, 0, atMost: 1) == [1])
@@ -238,9 +240,9 @@ import Testing
 
     @Test func theAccountMayChange() {
         var admission = admission()
-        admission.request(ticket: 1, account: stored, cost: 1, urgent: false, now: moment(0))
+        admission.request(keyHandle: 1, account: stored, cost: 1, urgent: false, now: moment(0))
         admission.request(
-            ticket: 1, account: Account(app: 1, scope: .channelUnstored), cost: 1, urgent: true, now: moment(0))
+            keyHandle: 1, account: Account(app: 1, scope: .channelUnstored), cost: 1, urgent: true, now: moment(0))
         #expect(release(&admission, 0) == [1])
         #expect(admission.waitingCount == 0)
     }
@@ -257,11 +259,11 @@ import Testing
         var worstWait: Int64 = 0
 
         func step(_ released: [UInt64]) {
-            for ticket in released {
-                #expect(asked[ticket] != nil, "released unasked")
-                if let last = lastRelease[ticket] { #expect(time - last >= 1_000) }
-                lastRelease[ticket] = time
-                worstWait = max(worstWait, time - (asked.removeValue(forKey: ticket) ?? time))
+            for keyHandle in released {
+                #expect(asked[keyHandle] != nil, "released unasked")
+                if let last = lastRelease[keyHandle] { #expect(time - last >= 1_000) }
+                lastRelease[keyHandle] = time
+                worstWait = max(worstWait, time - (asked.removeValue(forKey: keyHandle) ?? time))
                 spent += 1
             }
             #expect(spent <= rate + rate * Int(time) / 1_000 + 1)
@@ -269,15 +271,15 @@ import Testing
 
         for _ in 0..<3_000 {
             time += random.below(40)
-            let ticket = UInt64(random.below(60))
+            let keyHandle = UInt64(random.below(60))
             if random.once(in: 12) {
-                admission.withdraw(ticket: ticket)
-                asked[ticket] = nil
+                admission.withdraw(keyHandle: keyHandle)
+                asked[keyHandle] = nil
             } else {
                 admission.request(
-                    ticket: ticket, account: ticket % 3 == 0 ? unstored : activity, cost: 1,
+                    keyHandle: keyHandle, account: keyHandle % 3 == 0 ? unstored : activity, cost: 1,
                     urgent: random.once(in: 3), now: moment(time - random.below(3)))
-                asked[ticket] = asked[ticket] ?? time
+                asked[keyHandle] = asked[keyHandle] ?? time
             }
             if random.once(in: 2) { step(release(&admission, time)) }
         }
@@ -298,9 +300,9 @@ import Testing
     /// 100,000 keys: a release takes what is due and nothing else has to be looked at.
     @Test func manyKeys() {
         var admission = admission(app: Budget(capacity: 200_000, refillPerSecond: 200_000), reserve: 0)
-        for ticket in 0..<100_000 {
+        for keyHandle in 0..<100_000 {
             admission.request(
-                ticket: UInt64(ticket), account: activity, cost: 1, urgent: ticket % 7 == 0, now: moment(0))
+                keyHandle: UInt64(keyHandle), account: activity, cost: 1, urgent: keyHandle % 7 == 0, now: moment(0))
         }
         var released: [UInt64] = []
         admission.release(now: moment(0), into: &released)

@@ -9,7 +9,7 @@ import Testing
     private struct Driver {
         var admission: Admission
         var time: Int64 = 0
-        var releases: [(ticket: UInt64, time: Int64)] = []
+        var releases: [(keyHandle: UInt64, time: Int64)] = []
 
         init(reservePermille: Int = 200) {
             var settings = AdmissionSettings()
@@ -18,9 +18,9 @@ import Testing
             admission = Admission(settings: settings)
         }
 
-        mutating func ask(_ ticket: UInt64, cost: Int, urgent: Bool = false) {
+        mutating func ask(_ keyHandle: UInt64, cost: Int, urgent: Bool = false) {
             admission.request(
-                ticket: ticket, account: Account(app: 0, scope: .activity), cost: cost, urgent: urgent,
+                keyHandle: keyHandle, account: Account(app: 0, scope: .activity), cost: cost, urgent: urgent,
                 now: moment(time))
         }
 
@@ -38,7 +38,7 @@ import Testing
             time = end
         }
 
-        func times(of ticket: UInt64) -> [Int64] { releases.filter { $0.ticket == ticket }.map(\.time) }
+        func times(of keyHandle: UInt64) -> [Int64] { releases.filter { $0.keyHandle == keyHandle }.map(\.time) }
     }
 
     /// The sender paces it, so a release with a fresh timestamp must not wait for what the previous one cost.
@@ -54,7 +54,7 @@ import Testing
 
     @Test func aCheapKeyDoesNotWaitBehindAllAudiencesOfItsPayer() {
         var driver = Driver()
-        for ticket in 100..<200 as Range<UInt64> { driver.ask(ticket, cost: 50) }
+        for keyHandle in 100..<200 as Range<UInt64> { driver.ask(keyHandle, cost: 50) }
         driver.run(until: 1_000)
         driver.ask(1, cost: 1)
         driver.run(until: 2_000)
@@ -67,17 +67,17 @@ import Testing
         var asked: [UInt64: Int] = [:]
         var spent = 0
         func count() {
-            for (ticket, time) in driver.releases {
-                spent += asked.removeValue(forKey: ticket) ?? .max / 2
+            for (keyHandle, time) in driver.releases {
+                spent += asked.removeValue(forKey: keyHandle) ?? .max / 2
                 #expect(spent <= 100 + Int(time) / 10 + 100)
             }
             driver.releases = []
         }
         for _ in 0..<1_000 {
-            let ticket = UInt64(random.below(30))
-            let cost = Int(random.below(ticket < 6 ? 500 : 20))
-            driver.ask(ticket, cost: cost, urgent: random.once(in: 3))
-            asked[ticket] = cost > 100 ? 1 : cost
+            let keyHandle = UInt64(random.below(30))
+            let cost = Int(random.below(keyHandle < 6 ? 500 : 20))
+            driver.ask(keyHandle, cost: cost, urgent: random.once(in: 3))
+            asked[keyHandle] = cost > 100 ? 1 : cost
             driver.run(until: driver.time + random.below(200))
             count()
         }

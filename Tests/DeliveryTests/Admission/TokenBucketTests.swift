@@ -11,7 +11,7 @@ import Testing
         for time in stride(from: Int64(0), through: 1_000_000, by: 7) {
             bucket.refill(bootMilliseconds: time)
             while bucket.holds(1) {
-                bucket.take(1)
+                bucket.debit(1)
                 taken += 1
             }
         }
@@ -22,7 +22,7 @@ import Testing
 
     @Test func waitsAreExact() {
         var bucket = TokenBucket(Budget(capacity: 1, refillMillitokensPerSecond: 3), bootMilliseconds: 50)
-        bucket.take(1)
+        bucket.debit(1)
         #expect(bucket.wait(1) == 333_334)
         bucket.refill(bootMilliseconds: 50 + 333_333)
         #expect(!bucket.holds(1) && bucket.wait(1) == 1)
@@ -32,7 +32,7 @@ import Testing
 
     @Test func timeGoingBackwardsGivesNothingTwice() {
         var bucket = TokenBucket(Budget(capacity: 10, refillPerSecond: 1), bootMilliseconds: 100_000)
-        bucket.take(10)
+        bucket.debit(10)
         bucket.refill(bootMilliseconds: 102_000)
         bucket.refill(bootMilliseconds: 101_000)
         #expect(bucket.tokens == 2)
@@ -43,7 +43,7 @@ import Testing
     @Test func aLargeCostIsADebt() {
         var bucket = TokenBucket(Budget(capacity: 10, refillPerSecond: 1), bootMilliseconds: 0)
         #expect(bucket.holds(1_000))
-        bucket.take(1_000)
+        bucket.debit(1_000)
         #expect(bucket.tokens == -990 && !bucket.holds(1))
         #expect(bucket.wait(1) == 991_000)
         bucket.refill(bootMilliseconds: 991_000)
@@ -54,14 +54,14 @@ import Testing
         for start in [Int64.min, 0, Int64.max] {
             var bucket = TokenBucket(
                 Budget(capacity: .max, refillMillitokensPerSecond: .max), bootMilliseconds: start)
-            bucket.take(.max)
-            bucket.take(.max)
-            bucket.take(-5)
+            bucket.debit(.max)
+            bucket.debit(.max)
+            bucket.debit(-5)
             for time in [Int64.max, .min, 0, .max] { bucket.refill(bootMilliseconds: time) }
             #expect(bucket.wait(.max) >= 0)
         }
         var slow = TokenBucket(Budget(capacity: 0, refillMillitokensPerSecond: -1), bootMilliseconds: .min)
-        slow.take(1)
+        slow.debit(1)
         slow.refill(bootMilliseconds: .max)
         #expect(slow.tokens == 1)
     }
@@ -100,7 +100,7 @@ import Testing
             bucket.refill(bootMilliseconds: time)
             let urgent = random.once(in: 2)
             if bucket.holds(1, urgent: urgent) {
-                bucket.take(1)
+                bucket.debit(1)
                 taken += 1
             } else {
                 var later = bucket

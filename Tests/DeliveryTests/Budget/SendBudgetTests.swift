@@ -95,8 +95,8 @@ import Testing
 
     @Test func aStalledThreadLosesItsReservation() {
         var budget = AppBudget(Budget(capacity: 1, refillPerSecond: 10), now: 0)
-        _ = budget.take(BudgetClaims.Claim(claimant: 1, wanted: 50, waiting: 50), now: 0)
+        _ = budget.charge(BudgetClaims.Claim(claimant: 1, wanted: 50, waiting: 50), now: 0)
         let claim = BudgetClaims.Claim(claimant: 2, wanted: 1, waiting: 1)
-        #expect([100, 300].map { budget.take(claim, now: $0).count } == [0, 1])
+        #expect([100, 300].map { budget.charge(claim, now: $0).count } == [0, 1])
     }
 }

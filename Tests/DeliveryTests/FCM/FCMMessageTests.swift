@@ -6,7 +6,7 @@ import Testing
 
 func fcmItem(_ payload: String, start: String = "", event: EventKind = .update, isFleeting: Bool = false) -> PushItem {
     var item = PushItem(
-        ticket: 1, sequence: 1, timestampSeconds: 1_000, event: event, important: false, quiet: false, priority: 5,
+        keyHandle: 1, sequence: 1, timestampSeconds: 1_000, event: event, important: false, quiet: false, priority: 5,
         expirationSeconds: 4_600, expiresAtMilliseconds: nil, payload: Array(payload.utf8),
         layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
     var content = CardEnvelope.Content(activity: Array("match/\"7\"".utf8), instance: 2, generation: 3, floor: 0)

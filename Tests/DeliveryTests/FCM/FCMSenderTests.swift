@@ -31,7 +31,7 @@ private final class FCMWorld {
         sequence += 1
         var item = fcmItem(#"{"aps":{"content-state":{"n":\#(sequence)},"alert":"Goal"}}"#, isFleeting: isFleeting)
         item.expirationSeconds = now.wallMilliseconds / 1_000 + 3_600
-        (item.ticket, item.sequence, item.important) = (activity, sequence, important)
+        (item.keyHandle, item.sequence, item.important) = (activity, sequence, important)
         item.timestampSeconds = now.wallMilliseconds / 1_000
         let token = Destination(kind: .startToken, app: 0, address: Array("@token-of-device:\(device)".utf8))
         sender.lanes.offer(
@@ -98,7 +98,7 @@ private final class FCMWorld {
         #expect(world.peak(within: 60_000) * nodes <= 240)
         #expect((4_400...5_000).contains(world.peak(within: 3_600_000) * nodes))
         for (activity, sequence) in newest {
-            #expect(world.sent.last { $0.request.item.ticket == activity }?.request.item.sequence == sequence)
+            #expect(world.sent.last { $0.request.item.keyHandle == activity }?.request.item.sequence == sequence)
         }
     }
 
@@ -127,7 +127,7 @@ private final class FCMWorld {
         }
         #expect(world.sent.allSatisfy { String(decoding: $0.request.body, as: UTF8.self).contains(#""ttl":"60s""#) })
         #expect((60...75).contains(world.peak(within: 60_000) * nodes))
-        #expect(Set(world.sent.suffix(2 * Int(cards)).map(\.request.item.ticket)).count == Int(cards))
+        #expect(Set(world.sent.suffix(2 * Int(cards)).map(\.request.item.keyHandle)).count == Int(cards))
     }
 
     @Test(arguments: [(1, [1, 1, 2]), (100, [1, 1, 1, 2])] as [(Int, [UInt64])])

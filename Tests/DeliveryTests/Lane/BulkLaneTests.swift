@@ -3,7 +3,7 @@ import Testing
 
 @testable import CarillonDelivery
 
-/// A large audience (ticket 1) and small updates (ticket 2) share an outlet.
+/// A large audience (key handle 1) and small updates (key handle 2) share an outlet.
 @Suite struct BulkLaneTests {
     private let outlet = Outlet(app: 0, broadcast: false)
 
@@ -13,28 +13,28 @@ import Testing
         for number in 0..<5 { bench.offer(bulk, to: token(number)) }
     }
 
-    private func sentTickets(_ bench: inout LaneBench) -> [UInt64] {
-        var tickets: [UInt64] = []
-        while let request = bench.send(outlet) { tickets.append(request.item.ticket) }
-        return tickets
+    private func sentKeyHandles(_ bench: inout LaneBench) -> [UInt64] {
+        var keyHandles: [UInt64] = []
+        while let request = bench.send(outlet) { keyHandles.append(request.item.keyHandle) }
+        return keyHandles
     }
 
     @Test func theyTakeTurns() {
         var bench = LaneBench()
         offerBulk(&bench)
-        for number in 10..<13 { bench.offer(item(1, ticket: 2), to: token(number)) }
+        for number in 10..<13 { bench.offer(item(1, keyHandle: 2), to: token(number)) }
         #expect(bench.table.readyCount(outlet) == 8)
-        #expect(sentTickets(&bench) == [2, 1, 2, 1, 2, 1, 1, 1])
+        #expect(sentKeyHandles(&bench) == [2, 1, 2, 1, 2, 1, 1, 1])
     }
 
     @Test func anAudienceThatComesBackWithAFreshTimestampPassesNoSmallUpdate() {
         var bench = LaneBench()
         offerBulk(&bench)
         bench.wait(11_000)
-        #expect(sentTickets(&bench).isEmpty)
+        #expect(sentKeyHandles(&bench).isEmpty)
         #expect(bench.table.counters.stale == 5)
         offerBulk(&bench)
-        bench.offer(item(1, ticket: 2, at: bench.now), to: token(10))
-        #expect(sentTickets(&bench).prefix(2).contains(2))
+        bench.offer(item(1, keyHandle: 2, at: bench.now), to: token(10))
+        #expect(sentKeyHandles(&bench).prefix(2).contains(2))
     }
 }

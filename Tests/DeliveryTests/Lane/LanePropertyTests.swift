@@ -9,7 +9,7 @@ import Testing
 struct LaneWorld {
     struct Version: Hashable {
         var destination: Destination
-        var ticket: UInt64
+        var keyHandle: UInt64
         var sequence: UInt64
     }
 
@@ -159,7 +159,7 @@ struct LaneWorld {
         if item.isStale(now, 10_000) { fail("stale \(item.sequence) sent") }
         if lane.open[item.sequence] == nil { fail("\(item.sequence) sent after its final report") }
         lanes[destination]!.lastSent = item.sequence
-        let version = Version(destination: destination, ticket: item.ticket, sequence: item.sequence)
+        let version = Version(destination: destination, keyHandle: item.keyHandle, sequence: item.sequence)
         flights.append(Flight(id: id, version: version, item: item))
     }
 
@@ -251,7 +251,7 @@ struct LaneWorld {
                 let event = random.pick([EventKind.update, .update, .update, .end, .start])!
                 var odd = item(
                     random.below(20) == 0 ? .max : UInt64(random.below(50)), event, important: random.once(in: 3),
-                    ticket: UInt64(random.below(3)), at: now)
+                    keyHandle: UInt64(random.below(3)), at: now)
                 if random.once(in: 5) { odd.expiresAtMilliseconds = random.below(60_000) - 10_000 }
                 table.offer(odd, to: destination, now: now)
                 effects += table.takeEffects()

@@ -220,15 +220,15 @@ struct LaneBench {
     @Test func aStartIsSentOnceAndStartsDoNotConflate() throws {
         var bench = LaneBench()
         let start = Outlet(app: 0, broadcast: false)
-        bench.offer(item(1, .start, ticket: 1), to: token(kind: .startToken))
-        bench.offer(item(1, .start, ticket: 2), to: token(kind: .startToken))
+        bench.offer(item(1, .start, keyHandle: 1), to: token(kind: .startToken))
+        bench.offer(item(1, .start, keyHandle: 2), to: token(kind: .startToken))
         let first = try bench.sent(start)
         let second = try bench.sent(start)
-        #expect(first.item.ticket != second.item.ticket)
+        #expect(first.item.keyHandle != second.item.keyHandle)
         bench.fail(first.id, .unknown)
         bench.fail(second.id, .unprocessed)
         #expect(bench.reports() == ["1: unknown may have arrived"])
-        #expect(bench.send(start)?.item.ticket == second.item.ticket)
+        #expect(bench.send(start)?.item.keyHandle == second.item.keyHandle)
     }
 
     @Test func refusalsMakeTheLaneWait() throws {
@@ -337,22 +337,22 @@ struct LaneBench {
 
     @Test func anEndWhoseResponseWasLostIsSentAgainAlthoughTheKeyWasStartedAgain() throws {
         var bench = LaneBench()
-        bench.offer(item(4, .end, important: true, ticket: 1))
+        bench.offer(item(4, .end, important: true, keyHandle: 1))
         let first = try bench.sent()
-        bench.offer(item(1, ticket: 2))
+        bench.offer(item(1, keyHandle: 2))
         bench.fail(first.id, .unknown)
         bench.wait(1_000)
         let second = try bench.sent()
-        #expect(second.item.ticket == 1 && second.item.quiet)
+        #expect(second.item.keyHandle == 1 && second.item.quiet)
         bench.respond(second.id)
         let third = try bench.sent()
-        #expect(third.item.ticket == 2 && !third.item.quiet)
+        #expect(third.item.keyHandle == 2 && !third.item.quiet)
     }
 
     @Test func anEndWhoseResponsesAreLostDoesNotHoldTheNextKeyForEver() throws {
         var bench = LaneBench()
-        bench.offer(item(4, .end, important: true, ticket: 1))
-        bench.offer(item(1, ticket: 2))
+        bench.offer(item(4, .end, important: true, keyHandle: 1))
+        bench.offer(item(1, keyHandle: 2))
         for _ in 0..<3 {
             try bench.fail(bench.sent().id, .unknown)
             #expect(bench.send() == nil, "it has some seconds")
@@ -360,7 +360,7 @@ struct LaneBench {
         }
         try bench.fail(bench.sent().id, .unknown)
         #expect(bench.reports().last == "4: unknown may have arrived")
-        #expect(try bench.sent().item.ticket == 2)
+        #expect(try bench.sent().item.keyHandle == 2)
     }
 
     @Test func everyOfferOfOneVersionHasItsOwnReport() throws {
@@ -389,14 +389,14 @@ struct LaneBench {
 
     @Test func aKeyStartedAgainOnItsChannel() throws {
         var bench = LaneBench()
-        bench.offer(item(9, .end, important: true, ticket: 1))
-        bench.offer(item(1, ticket: 2))
-        bench.offer(item(2, ticket: 2))
+        bench.offer(item(9, .end, important: true, keyHandle: 1))
+        bench.offer(item(1, keyHandle: 2))
+        bench.offer(item(2, keyHandle: 2))
         let end = try bench.sent()
-        #expect(end.item.event == .end && end.item.ticket == 1)
+        #expect(end.item.event == .end && end.item.keyHandle == 1)
         bench.respond(end.id)
         let next = try bench.sent()
-        #expect(next.item.ticket == 2 && next.item.sequence == 2)
+        #expect(next.item.keyHandle == 2 && next.item.sequence == 2)
     }
 
     @Test func aLaneIsForgottenWithItsLastResponse() throws {

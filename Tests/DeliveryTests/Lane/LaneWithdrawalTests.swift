@@ -9,7 +9,7 @@ import Testing
         var bench = LaneBench()
         bench.offer(item(1, important: true))
         bench.offer(item(2))
-        bench.table.withdraw(tickets: [1], now: bench.now)
+        bench.table.withdraw(keyHandles: [1], now: bench.now)
         #expect(bench.send() == nil)
         bench.wait(60_000)
         #expect(bench.reports().isEmpty)
@@ -22,7 +22,7 @@ import Testing
             var bench = LaneBench()
             bench.offer(item(1))
             let flight = try bench.sent()
-            bench.table.withdraw(tickets: [1], now: bench.now)
+            bench.table.withdraw(keyHandles: [1], now: bench.now)
             // The key is back with a new count: it waits for the request that is out.
             bench.offer(item(1, at: bench.now))
             #expect(bench.send() == nil)
@@ -44,8 +44,8 @@ import Testing
         var bench = LaneBench()
         bench.offer(item(1))
         let flight = try bench.sent()
-        bench.offer(item(7, ticket: 2))
-        bench.table.withdraw(tickets: [1], now: bench.now)
+        bench.offer(item(7, keyHandle: 2))
+        bench.table.withdraw(keyHandles: [1], now: bench.now)
         bench.respond(flight.id, 429, "TooManyRequests")
         #expect(bench.send() == nil)
         bench.wait(2_000)
@@ -57,8 +57,8 @@ import Testing
         var bench = LaneBench()
         bench.offer(item(1))
         let flight = try bench.sent()
-        bench.offer(item(7, ticket: 2))
-        bench.table.withdraw(tickets: [1], now: bench.now)
+        bench.offer(item(7, keyHandle: 2))
+        bench.table.withdraw(keyHandles: [1], now: bench.now)
         bench.respond(flight.id, 400, "ChannelNotRegistered")
         #expect(bench.reports().count == 1)
     }
@@ -69,7 +69,7 @@ import Testing
         let flight = try bench.sent()
         bench.respond(flight.id, 429, "TooManyRequests")
         #expect(bench.reports().count == 1)
-        bench.table.withdraw(tickets: [1], now: bench.now)
+        bench.table.withdraw(keyHandles: [1], now: bench.now)
         bench.wait(60_000)
         #expect(bench.send() == nil)
         #expect(bench.reports().isEmpty)
@@ -78,29 +78,29 @@ import Testing
 
     @Test func othersAreLeftAlone() throws {
         var bench = LaneBench()
-        for number in 1...5 { bench.offer(item(1, ticket: UInt64(number)), to: channel(number)) }
-        bench.table.withdraw(tickets: [2, 4, 99], now: bench.now)
+        for number in 1...5 { bench.offer(item(1, keyHandle: UInt64(number)), to: channel(number)) }
+        bench.table.withdraw(keyHandles: [2, 4, 99], now: bench.now)
         var left: [UInt64] = []
-        while let request = bench.send() { left.append(request.item.ticket) }
+        while let request = bench.send() { left.append(request.item.keyHandle) }
         #expect(left == [1, 3, 5])
     }
 
     @Test func mergedWithdrawalsScanOnceAndCoverOnlyEarlierOffers() {
         var bench = LaneBench()
-        for number in 1...3 { bench.offer(item(1, ticket: UInt64(number)), to: channel(number)) }
+        for number in 1...3 { bench.offer(item(1, keyHandle: UInt64(number)), to: channel(number)) }
         var withdrawals = Withdrawals()
         withdrawals.add([1, 2], position: 4)
         withdrawals.add([2], position: 6)
         withdrawals.add([3], position: 9)
         withdrawals.run(upTo: 8, on: bench.table, now: bench.now)
         #expect(bench.table.counters.scans == 1 && bench.table.counters.withdrawn == 2)
-        let covered = [UInt64(1), 2, 3].map { ticket in
-            (UInt64(3)..<8).filter { withdrawals.covers(ticket: ticket, at: $0) }
+        let covered = [UInt64(1), 2, 3].map { keyHandle in
+            (UInt64(3)..<8).filter { withdrawals.covers(keyHandle: keyHandle, at: $0) }
         }
         #expect(covered == [[3], [3, 4, 5], []])
         // The last withdrawal has waited for an offer that was still in the mailbox.
         withdrawals.run(upTo: 9, on: bench.table, now: bench.now)
-        #expect(withdrawals.covers(ticket: 3, at: 8) && !withdrawals.covers(ticket: 2, at: 8))
+        #expect(withdrawals.covers(keyHandle: 3, at: 8) && !withdrawals.covers(keyHandle: 2, at: 8))
         withdrawals.run(upTo: 10, on: bench.table, now: bench.now)
         #expect(bench.table.counters.scans == 2 && bench.table.counters.withdrawn == 3)
     }
@@ -110,7 +110,7 @@ import Testing
         bench.offer(item(9, .end))
         let flight = try bench.sent()
         bench.respond(flight.id)
-        bench.table.withdraw(tickets: [1], now: bench.now)
+        bench.table.withdraw(keyHandles: [1], now: bench.now)
         _ = bench.reports()
         bench.offer(item(2, at: bench.now))
         #expect(bench.send()?.item.sequence == 2)
@@ -132,25 +132,25 @@ import Testing
                     #expect(!flights.contains { $0.destination == destination }, "seed \(seed)")
                     flights.append((id, destination))
                 case .report(let report):
-                    #expect(open[report.ticket]?.contains(report.sequence) == true, "seed \(seed)")
-                    if report.isFinal { open[report.ticket]?.remove(report.sequence) }
+                    #expect(open[report.keyHandle]?.contains(report.sequence) == true, "seed \(seed)")
+                    if report.isFinal { open[report.keyHandle]?.remove(report.sequence) }
                 }
             }
             bench.effects = []
         }
         for step in 0..<600 {
-            let ticket = UInt64(random.below(6))
+            let keyHandle = UInt64(random.below(6))
             switch step < 500 ? random.below(8) : 6 + random.below(2) {
             case 0..<3:
                 sequence += 1
-                open[ticket, default: []].insert(sequence)
+                open[keyHandle, default: []].insert(sequence)
                 bench.offer(
-                    item(sequence, important: random.once(in: 4), ticket: ticket, at: bench.now),
-                    to: channel(Int(ticket) % 3))
+                    item(sequence, important: random.once(in: 4), keyHandle: keyHandle, at: bench.now),
+                    to: channel(Int(keyHandle) % 3))
             case 3 where random.once(in: 3):
-                bench.table.withdraw(tickets: [ticket, ticket &+ 1], now: bench.now)
-                open[ticket] = nil
-                open[ticket &+ 1] = nil
+                bench.table.withdraw(keyHandles: [keyHandle, keyHandle &+ 1], now: bench.now)
+                open[keyHandle] = nil
+                open[keyHandle &+ 1] = nil
             case 4, 5: bench.wait(random.below(3_000))
             case 6:
                 bench.table.dispatch(

@@ -7,7 +7,7 @@ import Testing
 @Suite struct RecallTests {
     @Test func whatIsRecalledIsNotSentAgain() throws {
         var bench = LaneBench()
-        let recall = PushItem(recalling: item(1).ticket, upTo: 0)
+        let recall = PushItem(recalling: item(1).keyHandle, upTo: 0)
         bench.offer(item(1, important: true))
         try bench.respond(bench.sent().id, 503, "ServiceUnavailable")
         bench.offer(item(2))
@@ -28,7 +28,7 @@ import Testing
         var bench = LaneBench()
         bench.offer(item(1))
         let flying = try bench.sent()
-        bench.offer(PushItem(recalling: item(1).ticket, upTo: 0))
+        bench.offer(PushItem(recalling: item(1).keyHandle, upTo: 0))
         bench.respond(flying.id, status, reason)
         #expect(bench.reports().last == "1: superseded")
     }
@@ -37,7 +37,7 @@ import Testing
         var bench = LaneBench()
         bench.offer(item(1))
         try bench.respond(bench.sent().id, 429, "TooManyRequests")
-        bench.offer(PushItem(recalling: item(1).ticket, upTo: 0))
+        bench.offer(PushItem(recalling: item(1).keyHandle, upTo: 0))
         bench.offer(item(2))
         #expect(bench.send() == nil)
         bench.wait(5_000)
@@ -49,7 +49,7 @@ import Testing
         var later = item(1)
         later.offer.number = 5
         bench.offer(later)
-        bench.offer(PushItem(recalling: later.ticket, upTo: 4))
+        bench.offer(PushItem(recalling: later.keyHandle, upTo: 4))
         #expect(bench.send() != nil)
     }
 

@@ -15,7 +15,7 @@ import Testing
     }
 
     private func update(_ sequence: UInt64, by registrant: UInt32) -> PushItem {
-        var item = item(sequence, ticket: UInt64(registrant))
+        var item = item(sequence, keyHandle: UInt64(registrant))
         item.registrant = registrant
         return item
     }

@@ -5,7 +5,7 @@ import Testing
 /// The route to an app's other APNs environment.
 @Suite struct OtherEnvironmentTests {
     private let sender: Sender = Sender(lanes: LaneSettings(), timeoutMilliseconds: 10_000, seed: 1)
-    private let route: Route
+    private let route: PoolRoute
     private let connection: ConnectionID = ConnectionID(rawValue: 1)
 
     init() {

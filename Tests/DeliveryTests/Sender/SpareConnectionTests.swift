@@ -18,7 +18,7 @@ private final class BusySender {
         sender.addApp(0, pool: settings, broadcastsApart: false, now: moment(0))
     }
 
-    var route: Route { sender.routes[0] }
+    var route: PoolRoute { sender.routes[0] }
 
     func offer(_ count: Int, isBulk: Bool) {
         var push = item(1, at: moment(time))

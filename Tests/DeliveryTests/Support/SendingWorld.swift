@@ -61,7 +61,7 @@ struct SendingWorld {
         for number in destinations {
             let place = token(number)
             offered[place, default: 0] += 1
-            var item = item(offered[place] ?? 0, important: important, ticket: UInt64(number), at: now)
+            var item = item(offered[place] ?? 0, important: important, keyHandle: UInt64(number), at: now)
             item.isBulk = isBulk
             sender.lanes.offer(item, to: place, now: now)
         }
@@ -123,7 +123,8 @@ struct SendingWorld {
     private mutating func renewTimestamp(_ report: LaneReport) {
         guard report.outcome == .stale, report.sequence == offered[report.destination] else { return }
         offered[report.destination, default: 0] += 1
-        sender.lanes.offer(item(report.sequence + 1, ticket: report.ticket, at: now), to: report.destination, now: now)
+        sender.lanes.offer(
+            item(report.sequence + 1, keyHandle: report.keyHandle, at: now), to: report.destination, now: now)
     }
 
     private mutating func send(_ request: PushRequest) {

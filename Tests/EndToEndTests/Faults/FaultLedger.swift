@@ -94,14 +94,14 @@ final class FaultLedger: Sendable {
         }
     }
 
-    func take(_ results: [PublishResult]) {
+    func record(_ results: [PublishResult]) {
         let now = Clock.wallMilliseconds()
         state.withLock { state in
-            for result in results { Self.take(result, &state, now) }
+            for result in results { Self.record(result, &state, now) }
         }
     }
 
-    private static func take(_ result: PublishResult, _ state: inout State, _ now: Int64) {
+    private static func record(_ result: PublishResult, _ state: inout State, _ now: Int64) {
         let key = Int(result.tag >> 32)
         let counter = Int(result.tag & 0xffff_ffff)
         state.results += 1
@@ -116,7 +116,7 @@ final class FaultLedger: Sendable {
         }
     }
 
-    func take(_ receipts: [EventReport]) {
+    func record(_ receipts: [EventReport]) {
         state.withLock { state in
             for receipt in receipts {
                 state.receipts[receipt.outcome.rawValue, default: 0] += 1

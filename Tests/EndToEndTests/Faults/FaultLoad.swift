@@ -62,7 +62,7 @@ final class FaultLoad: Sendable {
                 return false
             }
             report.atMilliseconds = Clock.wallMilliseconds()
-            ledger.take([report])
+            ledger.record([report])
         }
         return true
     }

@@ -45,7 +45,7 @@ final class FaultRun {
             control = try cluster.startSimulator()
             try cluster.startNodes(cluster.nodes.prefix(scenario.firstNodes).map(\.name))
             let settings = try Self.settings(cluster, scenario)
-            let connect = { try CarillonProducer(settings) { ledger.take($0) } }
+            let connect = { try CarillonProducer(settings) { ledger.record($0) } }
             client = try spaces.map { try $0.atProducer(connect) } ?? connect()
         } catch {
             cluster.stop()
@@ -105,7 +105,7 @@ final class FaultRun {
         try waitUntilHealthy(without: cluster.nodes.dropFirst(scenario.firstNodes).map(\.name))
         let stream = client.receipts
         let ledger = ledger
-        receipts = Task.detached { for await batch in stream { ledger.take(batch) } }
+        receipts = Task.detached { for await batch in stream { ledger.record(batch) } }
         try await makeChannels()
         try await registerTokens()
     }

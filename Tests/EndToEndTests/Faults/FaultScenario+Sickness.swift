@@ -58,7 +58,7 @@ extension FaultScenario {
     }
 
     /// APNs answers every request with this, and then well again.
-    private func refuse(_ reason: Reason, milliseconds: Int64, _ run: FaultRun) throws {
+    private func refuse(_ reason: SimulatedReason, milliseconds: Int64, _ run: FaultRun) throws {
         try run.control.setFaults([.burst(1_000_000_000, reason)])
         run.hold(milliseconds: milliseconds)
         try run.control.setFaults([.clear, .delayMilliseconds(10)])

@@ -23,7 +23,7 @@ final class StatusWatch: Sendable {
         thread.start { [self] in
             while !state.withLock({ $0.isStopping }) {
                 let status = try? ask()
-                for kind in ["reasons", "warnings"] { note(status?[kind]?.array?.compactMap(Self.words) ?? []) }
+                for kind in ["reasons", "warnings"] { record(status?[kind]?.array?.compactMap(Self.words) ?? []) }
                 poll(nil, 0, 700)
             }
         }
@@ -36,7 +36,7 @@ final class StatusWatch: Sendable {
 
     private static func words(_ reason: JSONValue) -> String? { reason.string ?? reason["text"]?.string }
 
-    private func note(_ reasons: [String]) {
+    private func record(_ reasons: [String]) {
         state.withLock { state in
             for reason in reasons where !state.said.contains(where: { Self.shape($0) == Self.shape(reason) }) {
                 state.said.append(reason)

@@ -42,7 +42,7 @@ final class KillRun {
         let ledger = Ledger(keys: plan.keys)
         self.ledger = ledger
         do {
-            client = try CarillonProducer(Self.settings(trial, admin: false)) { ledger.take($0) }
+            client = try CarillonProducer(Self.settings(trial, admin: false)) { ledger.record($0) }
             admin = try CarillonProducer(Self.settings(trial, admin: true))
         } catch {
             trial.end()

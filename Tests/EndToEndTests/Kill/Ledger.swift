@@ -91,14 +91,14 @@ final class Ledger: Sendable {
     var hasSprung: Bool { state.withLock { $0.trap == nil } }
 
     /// Takes results from the client.
-    func take(_ results: [PublishResult]) {
+    func record(_ results: [PublishResult]) {
         let now = Clock.bootMilliseconds()
         state.withLock { state in
-            for result in results { Self.take(result, &state, now) }
+            for result in results { Self.record(result, &state, now) }
         }
     }
 
-    private static func take(_ result: PublishResult, _ state: inout State, _ now: Int64) {
+    private static func record(_ result: PublishResult, _ state: inout State, _ now: Int64) {
         let key = Int(result.tag >> 32)
         let counter = Int(result.tag & 0xffff_ffff)
         state.results += 1

@@ -81,7 +81,7 @@ extension EndToEnd {
             let ledger = Ledger(keys: ids.count)
             var settings = try trial.cluster.clientSettings()
             settings.answerMilliseconds = 60_000
-            let client = try CarillonProducer(settings) { ledger.take($0) }
+            let client = try CarillonProducer(settings) { ledger.record($0) }
             for _ in 0..<100 { try publishRound(ids.count, ledger, client) }
             try #require(eventually { ledger.acks > 100 })
             #expect(trial.cluster.endNode() == .exited(0))

@@ -44,7 +44,7 @@ extension EndToEnd {
             ])
             defer { trial.end() }
             let ledger = Ledger(keys: 40)
-            let client = try CarillonProducer(try trial.cluster.clientSettings()) { ledger.take($0) }
+            let client = try CarillonProducer(try trial.cluster.clientSettings()) { ledger.record($0) }
             let admin = try trial.client(admin: true)
             let tokens = try await activities(ledger.current.handed.count, trial, client)
             try publish(ledger, client, trial)

@@ -40,7 +40,7 @@ import Wire
         func isOfSplit(_ row: RowContent) -> Bool { row.kind == StoredKind.split.rawValue }
         let start = #""publish","activity":"match","id":"e2","users":["u1"],"not_before_ms":1789000019000"#
         cluster.node.stores = false
-        _ = cluster.node.take(try cluster.request(start, lines: [Self.payload]))
+        _ = cluster.node.submit(try cluster.request(start, lines: [Self.payload]))
         let unconfirmed = cluster.node.rows(of: cluster.key).filter(isOfSplit)
         cluster.node.stores = true
         try cluster.addFollowers(40..<41)

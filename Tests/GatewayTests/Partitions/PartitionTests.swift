@@ -23,7 +23,7 @@ import Wire
 
     @Test func everyFollowerIsStartedOnceAndTheReceiptIsTheSum() throws {
         try start()
-        #expect(Set(cluster.node.pushes.map(\.item.ticket)).count == 4)
+        #expect(Set(cluster.node.pushes.map(\.item.keyHandle)).count == 4)
         #expect(cluster.takePushes(.start) == tokens(0..<40, "bb"))
         #expect(cluster.node.receipts.map(\.outcome) == [.apnsAccepted])
         #expect(cluster.node.receipts.last?.counts.reached == 40)
@@ -44,7 +44,7 @@ import Wire
         ]
         let header: String =
             #"{"seq":1,"app":"shop","command":"publish","activity":"match","id":"e","timeline":[{"at_ms":\#(due)}]}"#
-        _ = cluster.node.take(try ProducerMessage.decode((["CRL1", header] + payloads).map { Array($0.utf8) }).get())
+        _ = cluster.node.submit(try ProducerMessage.decode((["CRL1", header] + payloads).map { Array($0.utf8) }).get())
         cluster.wait(milliseconds: 1_500)
         cluster.moveAll()
         #expect(cluster.takePushes(.end).isEmpty)
@@ -65,7 +65,7 @@ import Wire
         let header: String =
             #"{"seq":1,"app":"shop","command":"publish","activity":"match","id":"e","topics":["t"],"#
             + #""timeline":[{"at_ms":\#(cluster.node.wallMilliseconds + 100 * hour)}]}"#
-        _ = cluster.node.take(try ProducerMessage.decode((["CRL1", header] + payloads).map { Array($0.utf8) }).get())
+        _ = cluster.node.submit(try ProducerMessage.decode((["CRL1", header] + payloads).map { Array($0.utf8) }).get())
         cluster.wait(milliseconds: 1_500)
         try #require(cluster.split != nil && cluster.takePushes(.start).count == 40)
         let lines: [String] = cluster.tokenLines(0..<40).map { $0.dropLast() + #","generation":1}"# }
@@ -85,7 +85,7 @@ import Wire
     @Test func nothingIsSplitBeforeTheUpgrade() throws {
         let batch = try cluster.request(
             #""devices","action":"tokens","activity":"match""#, lines: cluster.tokenLines(0..<40))
-        #expect(cluster.node.take(beforeUpgrade: batch).joined().contains(#""accepted":40"#))
+        #expect(cluster.node.submit(beforeUpgrade: batch).joined().contains(#""accepted":40"#))
         #expect(cluster.split == nil)
     }
 

@@ -18,7 +18,7 @@ final class SplitCluster {
         node = LoneNode(owner: settings) { $0.gatherMilliseconds = gatherMilliseconds }
         key = try #require(Key(app: "shop", kind: .activity, name: "match"))
         node.acceptsPushes = true
-        _ = node.greet(Visitor(user: "ops", credential: "ops", role: .admin))
+        _ = node.greet(Principal(user: "ops", credential: "ops", role: .admin))
     }
 
     static func token(_ number: Int, _ prefix: String = "aa") -> String { prefix + String(100_000 + number) }
@@ -33,7 +33,7 @@ final class SplitCluster {
 
     /// Returns the response in a word, or its document, once the pushes are out.
     @discardableResult func ask(_ fields: String, lines: [String] = []) throws -> String {
-        let first: [String] = node.take(try request(fields, lines: lines))
+        let first: [String] = node.submit(try request(fields, lines: lines))
         wait(milliseconds: 1_500)
         return String((first + node.responses()).filter { $0.hasPrefix("1/1 ") }.joined().dropFirst(4))
     }

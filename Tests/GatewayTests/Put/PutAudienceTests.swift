@@ -68,7 +68,7 @@ import Wire
         try poller.startCard(2, user: 2)
         let bodies = [#"{"state":{"n":1}}"#, #"{"state":{"n":2},\#(anna),\#(go)}"#]
         for body in bodies {
-            _ = poller.node.take(try poller.cluster.request(#""put","activity":"match""#, lines: [body]))
+            _ = poller.node.submit(try poller.cluster.request(#""put","activity":"match""#, lines: [body]))
         }
         poller.wait(seconds: 3)
         #expect(poller.pushes() == ["2 update 1", "2 update 2 Go", "1 start 2 Go"])

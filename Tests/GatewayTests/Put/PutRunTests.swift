@@ -23,7 +23,7 @@ import Wire
     @Test(arguments: [#"{"id":"last"}"#, #"{"id":"last","dismiss_after_s":60}"#])
     func anEndWithoutAStateShowsTheUpdateThatItReplaces(end: String) throws {
         for (command, body) in [("put", #"{"state":{"n":1}}"#), ("put", #"{"state":{"n":2}}"#), ("end", end)] {
-            _ = poller.node.take(try poller.cluster.request(#""\#(command)","activity":"match""#, lines: [body]))
+            _ = poller.node.submit(try poller.cluster.request(#""\#(command)","activity":"match""#, lines: [body]))
         }
         poller.wait(seconds: 3)
         #expect(poller.pushes() == ["1 update 1", "1 end 2"])

@@ -118,12 +118,12 @@ import Wire
     @Test func anUnchangedCallWaitsForTheCommitOfItsState() throws {
         poller.node.stores = false
         let call = try poller.cluster.request(#""put","activity":"match""#, lines: [#"{"state":{"n":1}}"#])
-        #expect(poller.node.take(call) == [] && poller.node.take(call) == [])
+        #expect(poller.node.submit(call) == [] && poller.node.submit(call) == [])
     }
 
     @Test func anOlderClusterRefusesTheCall() throws {
         let call = try poller.cluster.request(#""put","activity":"match""#, lines: [#"{"state":{}}"#])
-        #expect(poller.node.take(beforeUpgrade: call, level: .release06) == ["1/1 upgrade-incomplete"])
+        #expect(poller.node.submit(beforeUpgrade: call, level: .release06) == ["1/1 upgrade-incomplete"])
     }
 
     @Test func findingsNameTheFieldsOfTheBody() throws {

@@ -27,7 +27,7 @@ import Wire
             #"{"aps":{"event":"update","content-state":{"n":1}}}"#, #"{"aps":{"event":"update",\#(alert)}}"#,
         ]
         let message = try ProducerMessage.decode((["CRL1", header] + payloads).map { Array($0.utf8) }).get()
-        #expect(poller.node.take(message).first?.hasPrefix("1/1 ack") == true)
+        #expect(poller.node.submit(message).first?.hasPrefix("1/1 ack") == true)
         poller.wait(seconds: 2)
     }
 

@@ -24,8 +24,8 @@ import Testing
         let first = table.add(request(1), session: 1)
         let second = table.add(request(1), session: 1)
         #expect(first != second)
-        #expect(table.take(second)?.sequence == 1)
-        #expect(table.take(second) == nil)
-        #expect(table.take(first) != nil && table.count == 0)
+        #expect(table.remove(second)?.sequence == 1)
+        #expect(table.remove(second) == nil)
+        #expect(table.remove(first) != nil && table.count == 0)
     }
 }

@@ -8,7 +8,7 @@ import Wire
         _ identity: UInt8, user: String = "scores", role: Role = .producer, heardAt: Int64 = 0
     ) -> Session {
         Session(
-            Visitor(user: user, credential: user + "#key", role: role),
+            Principal(user: user, credential: user + "#key", role: role),
             connection: Connection(number: UInt64(identity), route: [identity]), allowance: Allowance(.unlimited),
             credit: NodeCredit(credit: 10), heardAtMilliseconds: heardAt)
     }

@@ -17,7 +17,7 @@ import Testing
         }
     }
 
-    private func take(_ count: Int, from resolver: NameResolver) -> [NameResolver.Answer] {
+    private func collect(_ count: Int, from resolver: NameResolver) -> [NameResolver.Answer] {
         var all: [NameResolver.Answer] = []
         var batch: [NameResolver.Answer] = []
         _ = wait {
@@ -34,9 +34,9 @@ import Testing
             #expect(resolver.ask(TCPEndpoint(host: "gone\(number % 8).test", port: number), number: UInt64(number)))
         }
         #expect(resolver.ask(TCPEndpoint(host: "well.test", port: 1), number: 0))
-        #expect(take(1, from: resolver).map(\.number) == [0])
+        #expect(collect(1, from: resolver).map(\.number) == [0])
         release.signal()
-        let answers = take(16, from: resolver)
+        let answers = collect(16, from: resolver)
         #expect(answers.count == 16 && asked.withLock { $0.count } == 9)
         for answer in answers { #expect(try answer.result.get().map(\.text) == ["tcp://127.0.0.1:\(answer.number)"]) }
     }
@@ -49,6 +49,6 @@ import Testing
         }
         #expect(wait { asked.withLock { $0.count } == NameResolver.threadsMax })
         release.signal()
-        #expect(take(count, from: resolver).count == count)
+        #expect(collect(count, from: resolver).count == count)
     }
 }

@@ -7,7 +7,7 @@ import Testing
 @Suite struct HandshakeWatchTests {
     private func codes(_ events: [SocketMonitor.Event]) -> [Code] {
         var watch = HandshakeWatch("tcp://0.0.0.0:7400")
-        return events.compactMap { watch.note($0, from: "10.0.0.7") }.map { refused in
+        return events.compactMap { watch.observe($0, from: "10.0.0.7") }.map { refused in
             #expect(refused.address == "10.0.0.7" && refused.fault.place == "tcp://0.0.0.0:7400")
             return refused.fault.code
         }

@@ -24,13 +24,13 @@ import Testing
             Authenticator.Domain("producers", try AllowList([.producer: producers.path]), roles: [.producer]),
             Authenticator.Domain("nodes", try AllowList([.node: nodes.path]), roles: [.node]),
         ]
-        let note: @Sendable (RefusedConnection) -> Void = { [refused] connection in
+        let record: @Sendable (RefusedConnection) -> Void = { [refused] connection in
             refused.withLock { $0.append(connection) }
         }
-        authenticator = try Authenticator(context: context, domains: domains, whenRefused: note)
+        authenticator = try Authenticator(context: context, domains: domains, whenRefused: record)
         port = try ProducerPort(
             context: context, endpoint: "tcp://127.0.0.1:*", security: .server(certificate: own, domain: "producers"))
-        port.whenRefused = note
+        port.whenRefused = record
     }
 
     /// Connects, and gives the first refusal that the node notes.

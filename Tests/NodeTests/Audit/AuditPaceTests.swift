@@ -27,15 +27,15 @@ import Testing
         for number in 0..<2 * AuditPace.accountsMax {
             _ = pace.takeRefusal(of: "not-zeromq", from: "address \(number)", now: 0)
         }
-        #expect(pace.take("command ops", perMinute: 1, now: 0) == 0)
-        #expect(pace.take("command ops", perMinute: 1, now: 0) == nil)
+        #expect(pace.admit("command ops", perMinute: 1, now: 0) == 0)
+        #expect(pace.admit("command ops", perMinute: 1, now: 0) == nil)
         #expect(pace.forgetQuiet(now: AuditPace.quietMilliseconds).contains { $0 == ("command ops", 1) })
     }
 
     @Test func manySourcesShareWhatOneHas() {
         var pace = AuditPace()
-        for source in 0..<AuditPace.accountsMax { _ = pace.take("\(source)", perMinute: 1, now: 0) }
-        let lines = (0..<1000).filter { pace.take("late \($0)", perMinute: 5, now: 0) != nil }
+        for source in 0..<AuditPace.accountsMax { _ = pace.admit("\(source)", perMinute: 1, now: 0) }
+        let lines = (0..<1000).filter { pace.admit("late \($0)", perMinute: 5, now: 0) != nil }
         #expect(lines.count == 5)
     }
 

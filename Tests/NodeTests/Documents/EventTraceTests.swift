@@ -22,11 +22,11 @@ import Wire
 
     @Test func keysThatShareAnEventIDStayApart() throws {
         var trace = EventTrace()
-        trace.note([1], Self.key("a"), .taken(from: "scores"), at: 10)
-        trace.note([2], Self.key("a"), .taken(from: "scores"), at: 10)
-        trace.note([1], Self.key("b"), .taken(from: "scores"), at: 11)
-        trace.note(id(1), .settled(.apnsAccepted), at: 12)
-        trace.note(TraceID([1], Self.key("adopted")), .dispatch, at: 13, .dispatched(ticket: 1, sequence: 1))
+        trace.record([1], Self.key("a"), .taken(from: "scores"), at: 10)
+        trace.record([2], Self.key("a"), .taken(from: "scores"), at: 10)
+        trace.record([1], Self.key("b"), .taken(from: "scores"), at: 11)
+        trace.record(id(1), .settled(.apnsAccepted), at: 12)
+        trace.record(TraceID([1], Self.key("adopted")), .dispatch, at: 13, .dispatched(keyHandle: 1, sequence: 1))
         let steps = try #require(document(trace)["stages"]?.array)
         #expect(steps.map { $0["key"]?.string } == ["a", "a", "b", "adopted"].map { "shop/activity/\($0)" })
         #expect(steps.map { $0["at_ms"]?.integer } == [10, 12, 11, 13])
@@ -36,7 +36,7 @@ import Wire
 
     @Test func widelySharedIDKeepsTheLatestKeys() throws {
         var trace = EventTrace()
-        for number in 1...1_600 { trace.note([1], Self.key("\(number)"), .takenFromNode, at: 1) }
+        for number in 1...1_600 { trace.record([1], Self.key("\(number)"), .takenFromNode, at: 1) }
         let found = try document(trace)
         #expect(found["omitted_keys"]?.integer == 100)
         #expect(found["stages"]?.array?.last?["key"]?.string == "shop/activity/1600")
@@ -60,27 +60,27 @@ import Wire
                 eventID: [1], version: Version(epoch: 1, sequence: 1), instance: 1, replicaCount: 2,
                 isRepeated: isRepeated,
                 outcome: .accepted)
-            trace.note(ack, at: 10)
+            trace.record(ack, at: 10)
         }
         #expect(trace.notesByKey(of: [1]).joined().map(\.text.description) == ["stored on 2 replicas"])
     }
 
     @Test func oldNotesMakeRoom() {
         var trace = EventTrace(capacity: 3)
-        for number in 1...5 { trace.note(id(UInt8(number)), .route, at: Int64(number), "") }
+        for number in 1...5 { trace.record(id(UInt8(number)), .route, at: Int64(number), "") }
         #expect((1...5).map { trace.notesByKey(of: [UInt8($0)]).count } == [0, 0, 1, 1, 1])
-        trace.note(id(4), .settle, at: 6, "")
+        trace.record(id(4), .settle, at: 6, "")
         #expect(trace.notesByKey(of: [4]).joined().map(\.stage) == [.route, .settle], "in the order of time")
     }
 
     /// A producer that lost the answer sends an event again, perhaps minutes later: it came the first time.
     @Test func anEventThatIsSentAgainCameTheFirstTime() throws {
         var trace = EventTrace()
-        trace.note(id(1), .ingest, at: 1_000, "from scores")
-        trace.note(id(1), .route, at: 1_001, "owned here")
-        trace.note(id(1), .settle, at: 1_050, .settled(.apnsAccepted))
-        trace.note(id(1), .ingest, at: 61_000, "from scores")
-        trace.note(id(1), .route, at: 61_001, "owned here")
+        trace.record(id(1), .ingest, at: 1_000, "from scores")
+        trace.record(id(1), .route, at: 1_001, "owned here")
+        trace.record(id(1), .settle, at: 1_050, .settled(.apnsAccepted))
+        trace.record(id(1), .ingest, at: 61_000, "from scores")
+        trace.record(id(1), .route, at: 61_001, "owned here")
         let known = try #require(trace.times(of: Self.key("a"))[id(1).event])
         #expect(known.first == 1_000 && known.settled == 1_050)
         let times = trace.stageTimes(ofLast: 100)

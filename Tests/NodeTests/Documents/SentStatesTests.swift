@@ -4,25 +4,25 @@ import Testing
 
 /// What phones have shown, as far as there is room for it.
 @Suite struct SentStatesTests {
-    private func state(_ ticket: UInt64, _ number: UInt64, bytes: Int = 10) -> SentStates.State {
+    private func state(_ keyHandle: UInt64, _ number: UInt64, bytes: Int = 10) -> SentStates.State {
         SentStates.State(
-            ticket: ticket, sequence: number, payload: [UInt8](repeating: 1, count: bytes),
+            keyHandle: keyHandle, sequence: number, payload: [UInt8](repeating: 1, count: bytes),
             atMilliseconds: Int64(number) * 1000)
     }
 
-    private func numbers(_ states: SentStates, of ticket: UInt64) -> [UInt64] {
-        states.states(of: ticket).map(\.sequence)
+    private func numbers(_ states: SentStates, of keyHandle: UInt64) -> [UInt64] {
+        states.states(of: keyHandle).map(\.sequence)
     }
 
     @Test func onlyWhatApnsTookIsShown() {
         var states = SentStates()
         states.offered(state(7, 1))
         #expect(states.last(of: 7) == nil)
-        states.taken(ticket: 7, sequence: 1)
+        states.taken(keyHandle: 7, sequence: 1)
         states.offered(state(7, 2))
-        states.taken(ticket: 7, sequence: 1)
+        states.taken(keyHandle: 7, sequence: 1)
         #expect(states.last(of: 7)?.sequence == 1 && numbers(states, of: 7) == [1])
-        states.taken(ticket: 7, sequence: 2)
+        states.taken(keyHandle: 7, sequence: 2)
         #expect(states.last(of: 7)?.sequence == 2 && numbers(states, of: 7) == [1, 2])
         #expect(states.last(of: 8) == nil && numbers(states, of: 8).isEmpty)
     }
@@ -33,16 +33,16 @@ import Testing
         var states = SentStates(bytesMax: bytesMax, formerMax: formerMax)
         for number in 1...UInt64(9) {
             states.offered(state(7, number))
-            states.taken(ticket: 7, sequence: number)
+            states.taken(keyHandle: 7, sequence: number)
         }
         #expect(numbers(states, of: 7) == left)
     }
 
     @Test func noStateIsLostToOthersThatLeaveBeforeItsResponse() {
         var states = SentStates()
-        for ticket in 1...UInt64(5_000) { states.offered(state(ticket, 1)) }
+        for keyHandle in 1...UInt64(5_000) { states.offered(state(keyHandle, 1)) }
         states.offered(state(7, 2))
-        states.taken(ticket: 7, sequence: 1)
+        states.taken(keyHandle: 7, sequence: 1)
         #expect(numbers(states, of: 7) == [1])
     }
 }

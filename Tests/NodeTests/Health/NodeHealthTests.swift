@@ -119,10 +119,12 @@ import Wire
         (
             .limitReached, "n1 keys",
             facts {
-                $0.fillings = [Filling(.keys, count: 100, most: 100), Filling(.updateTokens, count: 79, most: 100)]
+                $0.usages = [
+                    CapacityUsage(.keys, count: 100, most: 100), CapacityUsage(.updateTokens, count: 79, most: 100),
+                ]
             }
         ),
-        (.limitNear, "n1 device_tokens", facts { $0.fillings = [Filling(.deviceTokens, count: 80, most: 100)] }),
+        (.limitNear, "n1 device_tokens", facts { $0.usages = [CapacityUsage(.deviceTokens, count: 80, most: 100)] }),
         (.appPaused, "shop", facts { $0.pausedApps = ["shop"] }),
         (.memoryFull, "n1", facts { $0.memory = MemoryLoad(used: 7 << 30, failoverReserve: 2 << 30, limit: 10 << 30) }),
         (.cpuShort, "n1", facts { $0.cpuWaitPercent = 80 }),
@@ -163,8 +165,8 @@ import Wire
 
     @Test(arguments: [Capacity.producerKeys, .producerTokens, .producerStarts, .producerDevices])
     func aFullQuotaIsOnlyAWarning(_ capacity: Capacity) {
-        let full: Filling = Filling(capacity, of: "scores", count: 5, most: 5)
-        let found: [HealthCondition] = NodeHealth.conditions(Self.facts { $0.fillings = [full] })
+        let full: CapacityUsage = CapacityUsage(capacity, of: "scores", count: 5, most: 5)
+        let found: [HealthCondition] = NodeHealth.conditions(Self.facts { $0.usages = [full] })
         #expect(found.map(\.code) == [.limitNear] && found[0].text.hasPrefix("scores, on n1, is using 5 of 5"))
     }
 

@@ -33,7 +33,7 @@ import Testing
         #expect(apns.apps.map(\.streamsPerConnection) == [99])
         #expect(StoreSettings(settings).waitingBatchesMax == 17)
         let admission = AdmissionSettings(settings)
-        #expect(admission.keyIntervalMilliseconds == 1500 && admission.ticketsMax == 77)
+        #expect(admission.keyIntervalMilliseconds == 1500 && admission.keyHandlesMax == 77)
     }
 
     @Test func aNodeKnowsTheOthersAndTheirTimes() throws {

@@ -18,7 +18,7 @@ extension CoreLoop {
     fileprivate func finishWithAReport() -> Mailbox<[LaneReport]> {
         let channel = Destination(kind: .channel, app: 0, address: [0x41])
         let item = PushItem(
-            ticket: 1, sequence: 1, timestampSeconds: 0, event: .update, important: false, quiet: false, priority: 5,
+            keyHandle: 1, sequence: 1, timestampSeconds: 0, event: .update, important: false, quiet: false, priority: 5,
             expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
             layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
         let reports = io.senders.reports

@@ -35,7 +35,7 @@ import Wire
         store.start { commits.post(.transaction(upTo: $0, failure: $1)) }
         let link = StoreLink(store: store, commits: commits, log: world.logger, settings: StorageSettings())
         var results: [String] = []
-        func take() {
+        func drainCommits() {
             link.takeCommits { input in
                 if case .stored(let batch) = input { results.append("stored \(batch)") }
                 if case .storeFailed(let batch, _) = input { results.append("failed \(batch)") }
@@ -44,13 +44,13 @@ import Wire
         link.write(1, [], isRetry: false)
         #expect(!link.isIdle)
         store.stop()
-        take()
+        drainCommits()
         #expect(!link.isIdle, "a commit may cause another write")
-        take()
+        drainCommits()
         #expect(link.isIdle)
 
         link.write(2, [], isRetry: false)
-        take()
+        drainCommits()
         #expect(results == ["stored 1", "failed 2"])
         #expect(link.queueFullCount == 1)
     }
@@ -77,7 +77,8 @@ import Wire
     @Test func producerListenerWaitsForTheStartGateAndCountsDroppedReceipts() throws {
         let port = try ProducerPort(context: MessagingContext(), endpoint: "tcp://127.0.0.1:*", security: .insecure)
         let listener = ProducerListener(
-            port: port, web: nil, allowList: nil, book: Lock(ProducerBook([])), core: makeCore(), log: world.logger,
+            port: port, web: nil, allowList: nil, quotaTracker: Lock(QuotaTracker([])), core: makeCore(),
+            log: world.logger,
             startedAtMilliseconds: 0)
         defer { listener.close() }
         var gateway = Gateway(GatewaySettings(world.settings, node: "n1", try AppSchemas(world.settings)))
@@ -94,7 +95,7 @@ import Wire
         let endpoints = MeshSettings(control: "tcp://127.0.0.1:*", data: "tcp://127.0.0.1:*", security: nil)
         let port = try MeshPort(context: MessagingContext(), settings: endpoints)
         let transport = MeshTransport(
-            mesh: port, members: Lock(ProducerBook([])), core: makeCore(), log: world.logger, settings: world.settings)
+            mesh: port, members: Lock(QuotaTracker([])), core: makeCore(), log: world.logger, settings: world.settings)
         defer { transport.close() }
         let poll = SocketPoll()
         _ = port.add(to: poll)

@@ -24,11 +24,11 @@ final class InProcessNode {
     /// `variables`: settings of its own, by their `CARILLON_…` names.
     init(_ variables: [String: String] = [:]) throws {
         directory = try Self.makeDirectory()
-        var own = SimulationSettings(
+        var own = SimulatorSettings(
             credentialsDirectory: directory + "/data/simulator",
             apps: [SimulatedApp(bundleID: "com.example.cricket", teamID: "SIMTEAM001")],
             controlPath: directory + "/control")
-        own.schemas = try SimulationSettings.readSchemas(
+        own.schemas = try SimulatorSettings.readSchemas(
             Array(#"{"types":{"Score":{"monotone":"counter","contentState":{"counter":"Int"}}}}"#.utf8))
         simulator = try APNsSimulator(own)
         simulator.start()

@@ -28,11 +28,11 @@ final class NodeTrio {
 
     init() throws {
         directory = try InProcessNode.makeDirectory()
-        var own = SimulationSettings(
+        var own = SimulatorSettings(
             credentialsDirectory: directory + "/data/simulator",
             apps: [SimulatedApp(bundleID: "com.example.cricket", teamID: "SIMTEAM001")],
             controlPath: directory + "/control")
-        own.schemas = try SimulationSettings.readSchemas(
+        own.schemas = try SimulatorSettings.readSchemas(
             Array(#"{"types":{"Score":{"monotone":"counter","contentState":{"counter":"Int"}}}}"#.utf8))
         simulator = try APNsSimulator(own)
         simulator.start()

@@ -123,11 +123,11 @@ import Testing
                 SimulatedApp(bundleID: "com.example.other", teamID: team),
             ],
             keys: [
-                ProviderKey(id: "CLASSIC", teamID: team), ProviderKey(id: "TEAM", teamID: team, scope: .team(.sandbox)),
-                ProviderKey(id: "FOREIGN", teamID: team, scope: .team(.production)),
-                ProviderKey(
+                AccountKey(id: "CLASSIC", teamID: team), AccountKey(id: "TEAM", teamID: team, scope: .team(.sandbox)),
+                AccountKey(id: "FOREIGN", teamID: team, scope: .team(.production)),
+                AccountKey(
                     id: "TOPIC", teamID: team, scope: .topics(.sandbox, [TestWorld.bundle], related: "RELATED")),
-                ProviderKey(id: "RELATED", teamID: team, scope: .topics(.sandbox, [TestWorld.bundle], related: nil)),
+                AccountKey(id: "RELATED", teamID: team, scope: .topics(.sandbox, [TestWorld.bundle], related: nil)),
             ])
         var connection: UInt64 = 10
         let ask = { (world: inout TestWorld, keys: [String], bundle: String) -> [String?] in

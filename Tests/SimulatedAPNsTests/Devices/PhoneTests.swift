@@ -10,7 +10,7 @@ import Testing
         var startToken: String
         private var timestamp: Int64 = 0
 
-        init(_ change: (inout PhoneRules) -> Void = { _ in }) throws {
+        init(_ change: (inout SimulatedPhoneRules) -> Void = { _ in }) throws {
             var rules = Rules(tokenUpdateMilliseconds: 0)
             rules.phones.isRealistic = true
             change(&rules.phones)
@@ -22,7 +22,7 @@ import Testing
         var counters: Counters { world.apns.counters }
         var coverage: Coverage? { world.apns.device(0).map { world.apns.coverage(of: $0) } }
 
-        func card(_ index: Int = 0) -> ActivityReport? { world.apns.report(ofActivity: index) }
+        func card(_ index: Int = 0) -> SimulatedActivityReport? { world.apns.report(ofActivity: index) }
         func status(_ index: Int = 0) -> CardLifetime.Status? { card(index)?.lifetime.status(at: world.now) }
 
         mutating func pass(_ milliseconds: Int64) {

@@ -6,7 +6,7 @@ import Testing
 @Suite struct ReasonTests {
     /// What is changed: fields replaced (empty value: removed), body, credential.
     struct Spoiled: Sendable, CustomTestStringConvertible {
-        let reason: Reason
+        let reason: SimulatedReason
         var set: [String: String] = [:]
         var twice: String?
         var body: String?
@@ -187,7 +187,9 @@ import Testing
     @Test func burstsOfAnyReason() throws {
         var world = try TestWorld()
         let channel = world.createChannel()
-        for reason: Reason in [.tooManyRequests, .internalServerError, .serviceUnavailable, .shutdown, .forbidden] {
+        for reason: SimulatedReason in [
+            .tooManyRequests, .internalServerError, .serviceUnavailable, .shutdown, .forbidden,
+        ] {
             world.apns.faults = Faults(burstRemaining: 1, burstReason: reason, burstRetryAfterSeconds: 3)
             let response = world.send(TestWorld.broadcastFields(channel), body: TestWorld.body(0, ball: 0))
             #expect(response?.status == reason.status)

@@ -18,11 +18,11 @@ struct TestWorld {
     var nextStream: Int32 = 1
     var credential: Credential
 
-    init(rules: Rules = Rules(), apps: [SimulatedApp]? = nil, keys: [ProviderKey]? = nil, seed: UInt64 = 7) throws {
+    init(rules: Rules = Rules(), apps: [SimulatedApp]? = nil, keys: [AccountKey]? = nil, seed: UInt64 = 7) throws {
         let document = try JSONValue(parsing: Array(Self.schemaText.utf8).span)
         apns = SimulatedAPNs(
             rules: rules, apps: apps ?? [SimulatedApp(bundleID: Self.bundle, teamID: Self.team)],
-            keys: keys ?? [ProviderKey(id: Self.keyID, teamID: Self.team)],
+            keys: keys ?? [AccountKey(id: Self.keyID, teamID: Self.team)],
             schemas: try ActivitySchema.read(document), seed: seed)
         credential = Self.credential()
         apns.open(connection: 1, on: .send, nowMilliseconds: now)
@@ -34,7 +34,7 @@ struct TestWorld {
         verdict: TokenVerdict = .good
     ) -> Credential {
         .token(
-            ProviderToken(
+            PresentedToken(
                 serial: serial, keyID: key, teamID: team, issuedAtSeconds: issued, verdict: verdict))
     }
 

@@ -28,6 +28,6 @@ struct Check: Sendable, CustomTestStringConvertible {
     static let all: [Check] = [
         .fileLength, .lineLength, .functionLength, .bannedCalls, .foundation, .printing, .sleeping, .leftovers,
         .pureCores, .importRules, .documentation, .links, .machinePlaces, .planningPapers, .names, .lastLine,
-        .silentGuards,
+        .silentGuards, .vagueFunctions, .uniqueTypes,
     ]
 }

@@ -45,7 +45,7 @@ public final class Screen {
     }
 
     /// Prints a lasting line: above the frame, or simply when not live or closed.
-    public func note(_ line: String) {
+    public func printLine(_ line: String) {
         guard isLive, !isClosed else {
             Descriptor.writeAll(descriptor, line + "\n")
             return

@@ -114,7 +114,7 @@ private struct CommandLineReader {
             let parts = token.dropFirst(2).split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
             let name = String(parts[0])
             guard let option = known.first(where: { $0.name == name }) else { throw unknown("--" + name) }
-            try take(option, attached: parts.count == 2 ? String(parts[1]) : nil, as: "--" + name)
+            try parseOption(option, attached: parts.count == 2 ? String(parts[1]) : nil, as: "--" + name)
         } else if Double(token) != nil && command != nil {
             positionals.append(token)
         } else {
@@ -128,16 +128,16 @@ private struct CommandLineReader {
         while let letter = letters.popFirst() {
             guard let option = known.first(where: { $0.short == letter }) else { throw unknown("-\(letter)") }
             if option.kind == .flag {
-                try take(option, attached: nil, as: "-\(letter)")
+                try parseOption(option, attached: nil, as: "-\(letter)")
                 continue
             }
             if letters.first == "=" { letters = letters.dropFirst() }
-            try take(option, attached: letters.isEmpty ? nil : String(letters), as: "-\(letter)")
+            try parseOption(option, attached: letters.isEmpty ? nil : String(letters), as: "-\(letter)")
             return
         }
     }
 
-    private mutating func take(_ option: CommandOption, attached: String?, as spelling: String) throws(Fault) {
+    private mutating func parseOption(_ option: CommandOption, attached: String?, as spelling: String) throws(Fault) {
         var value = attached ?? "true"
         if option.kind != .flag && attached == nil {
             guard let next = rest.first, next != "--", !next.hasPrefix("--") else {

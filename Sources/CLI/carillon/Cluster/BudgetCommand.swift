@@ -23,9 +23,9 @@ enum BudgetCommand {
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let circle = try NodeCircle(program, invocation)
-        defer { circle.close() }
-        let responses = circle.askStatus()
+        let connections = try NodeConnections(program, invocation)
+        defer { connections.close() }
+        let responses = connections.askStatus()
         _ = try responses.documents()
         let report: BudgetReport = BudgetReport(responses)
         program.console.show(table(report), json: report.json)

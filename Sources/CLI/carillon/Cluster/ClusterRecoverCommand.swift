@@ -81,7 +81,7 @@ enum ClusterRecoverCommand {
 
     /// Throws if any node still answers: recovery would then create a second cluster, and both would send to APNs.
     private static func expectSilence(_ program: Program, _ settings: Settings, stopped: [String]) throws(Fault) {
-        var reach = Reach()
+        var reach = NodeReach()
         reach.timeoutMilliseconds = 1500
         // A node that rejects a key is running too, so no admin's key is needed.
         reach.spareCertificate = try Certificate.generate(name: "recover", role: .admin)
@@ -101,15 +101,15 @@ enum ClusterRecoverCommand {
             program.console.say(
                 Printable.text("Cannot check \(name): its host name does not resolve. Make sure that it is stopped."))
         }
-        var members: [NodeCircle.Member] = []
+        var members: [NodeConnections.Member] = []
         for entry in roll.asked {
             reach.endpoint = entry.endpoint
             let node = settings.nodes.filter { $0.name == entry.name }
             members.append((entry.name, try program.connection(settings, reach, node)))
         }
-        let circle = NodeCircle(members)
-        defer { circle.close() }
-        for response in circle.ask(.status) {
+        let connections = NodeConnections(members)
+        defer { connections.close() }
+        for response in connections.ask(.status) {
             switch response.result {
             case .success: throw Fault(.clusterLives, "\(response.name) is still running")
             // A proxy in front of a stopped node breaks handshakes off too, so that must not make recovery impossible.

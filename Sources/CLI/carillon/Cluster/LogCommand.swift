@@ -42,14 +42,14 @@ enum LogCommand {
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let query: LogQuery = try query(invocation, now: Clock.wallMilliseconds())
-        let circle: NodeCircle = try NodeCircle(program, invocation)
-        defer { circle.close() }
-        let responses: [NodeResponse] = circle.ask(log: query)
+        let connections: NodeConnections = try NodeConnections(program, invocation)
+        defer { connections.close() }
+        let responses: [NodeResponse] = connections.ask(log: query)
         _ = try responses.documents()
         let report: LogReport = LogReport(query, merging: responses.map { ($0.name, $0.result) })
         let console: Console = program.console
         for gap in report.missing { console.say(gap.sentence) }
-        if invocation.flag("follow") { return follow(query, from: report, circle, console) }
+        if invocation.flag("follow") { return follow(query, from: report, connections, console) }
         let wantsCounts: Bool = invocation.flag("counts")
         let table: Table = wantsCounts ? LogTable.totals(report.totals) : LogTable.entries(report.entries)
         if table.rows.isEmpty, console.format != .json {
@@ -64,7 +64,9 @@ enum LogCommand {
     }
 
     /// Prints new entries until the output is closed or the process is interrupted.
-    private static func follow(_ first: LogQuery, from start: LogReport, _ circle: NodeCircle, _ console: Console)
+    private static func follow(
+        _ first: LogQuery, from start: LogReport, _ connections: NodeConnections, _ console: Console
+    )
         -> ExitStatus
     {
         var (query, report): (LogQuery, LogReport) = (first, start)
@@ -72,9 +74,9 @@ enum LogCommand {
             Clock.sleep(milliseconds: pollMilliseconds)
             let known: [LogReport.Gap] = report.missing
             // The status renews the list of members, so that a node is asked again when it returns.
-            if !known.isEmpty { _ = circle.ask(.status) }
+            if !known.isEmpty { _ = connections.ask(.status) }
             (query.cursor, query.limit) = (report.cursor, LogQuery.limitMax)
-            report = LogReport(query, merging: circle.ask(log: query).map { ($0.name, $0.result) })
+            report = LogReport(query, merging: connections.ask(log: query).map { ($0.name, $0.result) })
             for gap in report.missing where !known.contains(gap) { console.say(gap.sentence) }
             if !known.isEmpty, report.missing.isEmpty { console.say("All nodes respond again.") }
             if report.isTruncated { console.say("Some entries were skipped. Add a filter.") }
@@ -122,7 +124,7 @@ enum LogCommand {
     }
 }
 
-extension NodeCircle {
+extension NodeConnections {
     /// Queries the event logs of all nodes except `others`.
     func ask(log query: LogQuery, except others: [String] = []) -> [NodeResponse] {
         ask(except: others) { client throws(Refusal) in

@@ -23,9 +23,9 @@ enum MembersCommand {
         examples: [CommandExample("carillon node list", "Lists all members with state, zone and shards.")])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let circle = try NodeCircle(program, invocation)
-        defer { circle.close() }
-        let responses = circle.ask(.status)
+        let connections = try NodeConnections(program, invocation)
+        defer { connections.close() }
+        let responses = connections.ask(.status)
         let documents = try responses.documents()
         guard let document = documents.first else { return .unavailable }
         let status: StatusReport = StatusReport(json: document)

@@ -25,9 +25,9 @@ enum NamesCommand {
             throw Fault(.badOptionValue, "must be at most \(Key.nameBytesMax) bytes", at: "TEXT")
         }
         let limit: Int = invocation.integer("limit") ?? 50
-        let circle = try NodeCircle(program, invocation)
-        defer { circle.close() }
-        let firsts = circle.ask(.names(holding: text, after: 0))
+        let connections = try NodeConnections(program, invocation)
+        defer { connections.close() }
+        let firsts = connections.ask(.names(holding: text, after: 0))
         _ = try firsts.documents()
         var table = Table([.text("APP"), .text("KIND"), .text("NAME"), .text("STATUS"), .text("OWNER")])
         var nodes: [JSONValue] = []
@@ -38,7 +38,7 @@ enum NamesCommand {
             var rows: [JSONValue] = page(first).keys
             var place: Int64 = 0
             while rows.count < limit, let next = page(response).next, next > place,
-                let more = circle.ask(.names(holding: text, after: next), except: others).first
+                let more = connections.ask(.names(holding: text, after: next), except: others).first
             {
                 (response, place) = (more, next)
                 rows += page(more).keys

@@ -30,10 +30,10 @@ enum NodeRemoveCommand {
         _ = try program.ask(invocation) { client throws(Refusal) in
             try await client.removeMember(named: name, acceptsLoss: acceptsLoss)
         }
-        let circle = try NodeCircle(program, invocation, patience: 1000, asksAll: true)
-        defer { circle.close() }
+        let connections = try NodeConnections(program, invocation, patience: 1000, asksAll: true)
+        defer { connections.close() }
         while Clock.bootMilliseconds() < deadline {
-            let statuses: [StatusReport] = circle.ask(.status).compactMap(\.status)
+            let statuses: [StatusReport] = connections.ask(.status).compactMap(\.status)
             let leader: StatusReport? = statuses.first { $0.node != nil && $0.cluster?.coordinator == $0.node }
             if let leader, leader.member(named: name) == nil {
                 program.console.report(

@@ -27,15 +27,15 @@ enum ReloadCommand {
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         // Each node checks its own file; the local file is needed only to reach the nodes.
-        let circle = try NodeCircle(program, invocation)
-        defer { circle.close() }
-        var responses = circle.ask { client throws(Refusal) in try await client.reload(isTrial: true) }
+        let connections = try NodeConnections(program, invocation)
+        defer { connections.close() }
+        var responses = connections.ask { client throws(Refusal) in try await client.reload(isTrial: true) }
         let documents = try responses.documents()
         let isTrial: Bool = invocation.flag("dry-run") || invocation.flag("check")
         if !isTrial, documents.allSatisfy({ ReloadResponse(json: $0).isTaken }) {
             // A node that has missed the trial might refuse its file after the others have taken theirs.
             let silent = responses.filter { $0.document == nil }.map(\.name)
-            let taken = circle.ask(except: silent) { client throws(Refusal) in try await client.reload() }
+            let taken = connections.ask(except: silent) { client throws(Refusal) in try await client.reload() }
             responses = responses.map { trial in taken.first { $0.name == trial.name } ?? trial }
         }
         program.console.show(ReloadText.table(responses), json: ReloadText.json(responses))

@@ -85,9 +85,9 @@ enum ShardRecoverCommand {
             "Plans that are not due yet were kept, as the remaining replicas had them. Check them with carillon "
                 + "activity list --status scheduled, and publish any that are missing again.")
         do throws(Fault) {
-            let circle = try NodeCircle(program, invocation, asksAll: true)
-            defer { circle.close() }
-            let responses = circle.ask(.shards(of: nil))
+            let connections = try NodeConnections(program, invocation, asksAll: true)
+            defer { connections.close() }
+            let responses = connections.ask(.shards(of: nil))
             guard ShardView(responses, try responses.documents())?.stuck?.isEmpty != false else {
                 throw Fault(.shardMoves)
             }
@@ -111,15 +111,15 @@ enum ShardRecoverCommand {
     private static func waitForVerdicts(
         _ shard: UInt16?, until deadline: Int64, _ program: Program, _ invocation: Invocation
     ) throws(Fault) -> (unserved: Set<Int64>, view: ShardView?) {
-        let circle = try NodeCircle(program, invocation, asksAll: true)
-        defer { circle.close() }
+        let connections = try NodeConnections(program, invocation, asksAll: true)
+        defer { connections.close() }
         var unserved: Set<Int64> = shard.map { [Int64($0)] } ?? Set(0...Int64(Shard.registry))
         // Nodes that have just been started get the usual time to open their ports.
-        let responseDeadline = Clock.bootMilliseconds() + Reach(invocation).timeoutMilliseconds
+        let responseDeadline = Clock.bootMilliseconds() + NodeReach(invocation).timeoutMilliseconds
         var hasSaid = false
         var view: ShardView?
         while true {
-            let responses = circle.ask(.shards(of: nil))
+            let responses = connections.ask(.shards(of: nil))
             do throws(Fault) {
                 view = ShardView(responses, try responses.documents())
                 unserved.subtract(view?.served ?? [])
@@ -161,15 +161,15 @@ enum ShardRecoverCommand {
         _ invocation: Invocation
     ) throws(Fault) -> [Int64] {
         // Ask all nodes: the new owner need not be the node that took the request.
-        let circle = try NodeCircle(program, invocation, asksAll: true)
-        defer { circle.close() }
+        let connections = try NodeConnections(program, invocation, asksAll: true)
+        defer { connections.close() }
         let shards: Set<Int64> = loss.shards
         var left = shards.sorted()
         // Each request is audited, so the pause between them doubles.
         var pause: Int64 = 2_000
         var repeatAt: Int64 = Clock.bootMilliseconds() + pause
         while Clock.bootMilliseconds() < deadline {
-            let responses = circle.ask(.shards(of: nil))
+            let responses = connections.ask(.shards(of: nil))
             if let view = ShardView(responses, responses.compactMap(\.document)) {
                 left = view.rows.filter { shards.contains($0.shard) && $0.state != "active" }.map(\.shard)
                 guard !left.isEmpty else { return [] }
@@ -190,9 +190,9 @@ enum ShardRecoverCommand {
     private static func explain(
         _ shard: UInt16?, _ unserved: Set<Int64>, _ program: Program, _ invocation: Invocation
     ) throws(Fault) -> ExitStatus {
-        let circle = try NodeCircle(program, invocation, asksAll: true)
-        defer { circle.close() }
-        let responses = circle.ask(.shards(of: nil))
+        let connections = try NodeConnections(program, invocation, asksAll: true)
+        defer { connections.close() }
+        let responses = connections.ask(.shards(of: nil))
         let documents = try responses.documents()
         guard let stuck = ShardView(responses, documents)?.stuckGroups(of: shard) else {
             throw Fault(.noCoordinator, "listing stuck shards requires a coordinator")

@@ -30,9 +30,9 @@ enum ShardsCommand {
         var target: Target? = try Naming.selection(program, invocation)
         if let text = invocation.text("key") { target = try key(text) }
         // Only the coordinator knows what is stuck, whichever node was named.
-        let circle = try NodeCircle(program, invocation, asksAll: invocation.flag("stuck"))
-        defer { circle.close() }
-        let responses = circle.ask(.shards(of: target))
+        let connections = try NodeConnections(program, invocation, asksAll: invocation.flag("stuck"))
+        defer { connections.close() }
+        let responses = connections.ask(.shards(of: target))
         let documents = try responses.documents()
         guard let placement = ShardView(responses, documents) else {
             throw Fault(.malformed, "the nodes run a version that does not report shard placement")

@@ -23,9 +23,9 @@ enum TraceCommand {
             throw Fault(.badOptionValue, "must be 1 to \(EventID.bytesMax) printable bytes", at: "ID")
         }
         let named: Key? = try Naming.selection(program, invocation)?.name
-        let circle = try NodeCircle(program, invocation)
-        defer { circle.close() }
-        let responses = circle.ask(.trace(id))
+        let connections = try NodeConnections(program, invocation)
+        defer { connections.close() }
+        let responses = connections.ask(.trace(id))
         _ = try responses.documents()
         for response in responses {
             if case .failure(let fault) = response.result { program.console.say("\(response.name): \(fault)") }

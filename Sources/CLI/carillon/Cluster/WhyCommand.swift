@@ -29,9 +29,9 @@ enum WhyCommand {
         guard !text.isEmpty, text.utf8.count <= ProducerProtocol.tokenDigitsMax else {
             throw Fault(.badOptionValue, "must be 1 to \(ProducerProtocol.tokenDigitsMax) bytes", at: "PHONE")
         }
-        let circle = try NodeCircle(program, invocation)
-        defer { circle.close() }
-        let responses = circle.ask { client throws(Refusal) in
+        let connections = try NodeConnections(program, invocation)
+        defer { connections.close() }
+        let responses = connections.ask { client throws(Refusal) in
             try await client.requestDocument { Question(.phone(text)).message(sequence: $0) }
         }
         _ = try responses.documents()
@@ -40,9 +40,9 @@ enum WhyCommand {
         }
         let why = PlainAnswer.why(text, responses, isWide: program.console.format == .wide) { owner, app, name in
             guard let target = Target(app: app, kind: .activity, name: name) else { return nil }
-            return circle.ask(.name(target), except: responses.map(\.name).filter { $0 != owner }).first?.document
+            return connections.ask(.name(target), except: responses.map(\.name).filter { $0 != owner }).first?.document
         } log: { query in
-            circle.ask(log: query, except: responses.filter { $0.document == nil }.map(\.name))
+            connections.ask(log: query, except: responses.filter { $0.document == nil }.map(\.name))
         }
         program.console.write(program.console.format == .json ? why.json.pretty + "\n" : why.text)
         return why.isWell ? .success : .failed

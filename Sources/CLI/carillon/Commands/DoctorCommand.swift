@@ -41,7 +41,7 @@ enum DoctorCommand {
         let nodes = try program.nodes(settings, invocation)
         let apps = try apps(settings, invocation)
         let update = try testUpdate(apps, settings, invocation)
-        let (skipped, reach) = (invocation.all("skip"), Reach(invocation))
+        let (skipped, reach) = (invocation.all("skip"), NodeReach(invocation))
         report.add(findings + apps.compactMap(cardIdentity) + nodeKeys(nodes, settings))
         for app in apps {
             report.add(
@@ -49,7 +49,7 @@ enum DoctorCommand {
                     app, in: settings, checksBroadcast: !skipped.contains("broadcast"), update: update,
                     timeoutMilliseconds: reach.timeoutMilliseconds))
         }
-        let excluded = Diagnosis(.cluster, .skipped, "Excluded by --skip")
+        let excluded = DoctorDiagnosis(.cluster, .skipped, "Excluded by --skip")
         report.add(skipped.contains("cluster") ? [excluded] : cluster(program, invocation))
         report.finish()
         return report.hasFailed ? .failed : .success
@@ -88,22 +88,22 @@ enum DoctorCommand {
     // MARK: Checks
 
     /// The settings, if they are valid, and what there is to say about them.
-    private static func configuration(_ program: Program) -> (Settings?, [Diagnosis]) {
+    private static func configuration(_ program: Program) -> (Settings?, [DoctorDiagnosis]) {
         let (settings, faults, warnings): (Settings?, [Fault], [Fault]) =
             switch program.load() {
             case .success(let loaded):
                 (loaded.settings, AppSchemas.faults(loaded.settings), loaded.warnings + loaded.settings.setupWarnings)
             case .failure(let problems): (nil, problems.faults, problems.warnings)
             }
-        var found = faults.map { Diagnosis(.configuration, .failed, $0) }
-        found += warnings.map { Diagnosis(.configuration, .warning, $0) }
-        if found.isEmpty { found = [Diagnosis(.configuration, .ok, "\(program.configPath) is valid")] }
+        var found = faults.map { DoctorDiagnosis(.configuration, .failed, $0) }
+        found += warnings.map { DoctorDiagnosis(.configuration, .warning, $0) }
+        if found.isEmpty { found = [DoctorDiagnosis(.configuration, .ok, "\(program.configPath) is valid")] }
         return (faults.isEmpty ? settings : nil, found)
     }
 
-    private static func cardIdentity(_ app: AppSettings) -> Diagnosis? {
+    private static func cardIdentity(_ app: AppSettings) -> DoctorDiagnosis? {
         guard !app.tracksCards else { return nil }
-        var found: Diagnosis = Diagnosis(
+        var found: DoctorDiagnosis = DoctorDiagnosis(
             .configuration, .warning,
             "identify_cards is off, so a card that a push starts gets no updates with CarillonKit",
             remedy:
@@ -113,12 +113,12 @@ enum DoctorCommand {
     }
 
     /// Reads each node's public key, and its secret key if that is on this machine.
-    private static func nodeKeys(_ nodes: [NodeSettings], _ settings: Settings) -> [Diagnosis] {
+    private static func nodeKeys(_ nodes: [NodeSettings], _ settings: Settings) -> [DoctorDiagnosis] {
         guard !settings.cluster.insecure else {
             let remedy = "Create keys with carillon keys new, and remove the setting before production."
-            return [Diagnosis(.keys, .warning, "cluster.insecure turns authentication off", remedy: remedy)]
+            return [DoctorDiagnosis(.keys, .warning, "cluster.insecure turns authentication off", remedy: remedy)]
         }
-        var failures: [Diagnosis] = []
+        var failures: [DoctorDiagnosis] = []
         var secrets: [String] = []
         for node in nodes {
             do throws(Fault) {
@@ -127,29 +127,29 @@ enum DoctorCommand {
                 guard settings.nodes.count == 1 || access(path, F_OK) == 0 else { continue }
                 _ = try Certificate.readOwn(path)
                 secrets.append(node.name)
-            } catch { failures.append(Diagnosis(.keys, .failed, error)) }
+            } catch { failures.append(DoctorDiagnosis(.keys, .failed, error)) }
         }
         guard failures.isEmpty else { return failures }
         let local = secrets.isEmpty ? "none" : secrets.joined(separator: ", ")
-        return [Diagnosis(.keys, .ok, "The node keys are valid. Secret keys on this machine: \(local)")]
+        return [DoctorDiagnosis(.keys, .ok, "The node keys are valid. Secret keys on this machine: \(local)")]
     }
 
-    private static func cluster(_ program: Program, _ invocation: Invocation) -> [Diagnosis] {
+    private static func cluster(_ program: Program, _ invocation: Invocation) -> [DoctorDiagnosis] {
         do throws(Fault) {
-            let circle = try NodeCircle(program, invocation, asksAll: true)
-            defer { circle.close() }
-            let responses = circle.askStatus()
+            let connections = try NodeConnections(program, invocation, asksAll: true)
+            defer { connections.close() }
+            let responses = connections.askStatus()
             _ = try responses.documents()
             let health = ClusterHealth(responses)
             let names = responses.map(\.name).joined(separator: ", ")
             let problems = health.conditions.map {
-                Diagnosis(
+                DoctorDiagnosis(
                     .cluster, $0.code.isUnhealthy ? .failed : .warning, Fault($0.code, $0.text), remedy: $0.remedy)
             }
-            return (health.isHealthy ? [Diagnosis(.cluster, .ok, "Healthy: \(names)")] : []) + problems
+            return (health.isHealthy ? [DoctorDiagnosis(.cluster, .ok, "Healthy: \(names)")] : []) + problems
         } catch {
             let remedy = "Start the nodes with carillon node, check their endpoints, or add --skip cluster."
-            return [Diagnosis(.cluster, .failed, error, remedy: error.code == .noAnswer ? remedy : nil)]
+            return [DoctorDiagnosis(.cluster, .failed, error, remedy: error.code == .noAnswer ? remedy : nil)]
         }
     }
 }

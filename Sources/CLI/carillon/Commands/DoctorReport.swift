@@ -5,13 +5,13 @@ internal import LiveActivity
 /// Prints the results of `carillon doctor`: as lines while the checks run, or as one JSON object at the end.
 struct DoctorReport {
     private let console: Console
-    private var results: [Diagnosis] = []
+    private var results: [DoctorDiagnosis] = []
 
     init(console: Console) { self.console = console }
 
     var hasFailed: Bool { results.contains { $0.status == .failed } }
 
-    mutating func add(_ found: [Diagnosis]) {
+    mutating func add(_ found: [DoctorDiagnosis]) {
         results += found
         guard console.format != .json else { return }
         for result in found {
@@ -32,7 +32,7 @@ struct DoctorReport {
         text + String(repeating: " ", count: max(width - text.count, 1))
     }
 
-    private static func json(_ result: Diagnosis) -> JSONValue {
+    private static func json(_ result: DoctorDiagnosis) -> JSONValue {
         [
             "check": .string(result.check.rawValue), "app": result.app.map { .string($0) } ?? .null,
             "status": .string(result.status.rawValue), "detail": .string(result.detail),

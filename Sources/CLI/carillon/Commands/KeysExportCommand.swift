@@ -48,7 +48,7 @@ enum KeysExportCommand {
         guard invocation.argument("NAME") == nil else { throw Fault(.tooManyArguments, "--env takes no name") }
         let stored: VolumeCredentials = VolumeCredentials(InitPlace(configuration: settings.file), settings.keys)
         var text: String = ""
-        for credential in Credential.all {
+        for credential in ContainerCredential.all {
             if let value = try stored.value(of: credential) { text += "\(credential.variable)=\(value)\n" }
         }
         let unconfirmed: String = try stored.unconfirmed().map(\.variable).joined(separator: ", ")
@@ -81,7 +81,7 @@ enum KeysExportCommand {
 
     /// The members come from the running cluster, since no configuration need list them all.
     private static func nodes(_ program: Program, _ settings: Settings, host: String?) throws(Fault) -> [JSONValue] {
-        let bytes: [UInt8] = try program.ask(program.connection(settings, Reach(), settings.nodes)) {
+        let bytes: [UInt8] = try program.ask(program.connection(settings, NodeReach(), settings.nodes)) {
             client throws(Refusal) in try await client.nodeStatus()
         }
         let document: JSONValue = try NodeResponse.read(bytes).get()
@@ -135,10 +135,12 @@ enum KeysExportCommand {
 
     /// The node rereads its keys every two seconds, and libzmq does not connect again after a refusal.
     private static func awaitAcceptance(of name: String, _ program: Program, _ settings: Settings) throws(Fault) {
-        let circle: NodeCircle = NodeCircle([(name, try program.connection(settings, Reach(), settings.nodes))])
-        defer { circle.close() }
+        let connections: NodeConnections = NodeConnections([
+            (name, try program.connection(settings, NodeReach(), settings.nodes))
+        ])
+        defer { connections.close() }
         let deadline: Int64 = Clock.bootMilliseconds() + 10_000
-        while try circle.ask(.keys(of: name)).documents().allSatisfy({ KeysReport(json: $0).keys.isEmpty }) {
+        while try connections.ask(.keys(of: name)).documents().allSatisfy({ KeysReport(json: $0).keys.isEmpty }) {
             guard Clock.bootMilliseconds() < deadline else {
                 throw Fault(.noAnswer, "the node has not read the new key of \(name); check its keys.directory")
             }

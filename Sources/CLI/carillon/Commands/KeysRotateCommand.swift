@@ -60,8 +60,9 @@ enum KeysRotateCommand {
             name: invocation.argument("NAME") ?? "", role: role.rawValue, former: former.description,
             next: keys[1].description, publicFile: files.nextPublicPath, secretFile: files.nextSecretPath)
         // Use a short timeout, so that a silent node does not use up the time the others have to read the new file.
-        let circle = try NodeCircle(configured: program, invocation, patience: isNew ? 1000 : .max, asksAll: true)
-        look(&change, circle, until: isNew ? \.isKnownEverywhere : ends ? \.isDone : nil)
+        let connections = try NodeConnections(
+            configured: program, invocation, patience: isNew ? 1000 : .max, asksAll: true)
+        look(&change, connections, until: isNew ? \.isKnownEverywhere : ends ? \.isDone : nil)
         if ends { return try finish(change, files, program, isForced: invocation.flag("force")) }
         if takesBack { return try takeBack(change, files, program, isForced: invocation.flag("force")) }
         if isNew { program.console.say("Created \(files.nextPublicPath) and its secret. Both keys are valid.") }
@@ -101,11 +102,13 @@ enum KeysRotateCommand {
 
     /// Polls all nodes until `isSeen` holds or time runs out. Nodes need a moment to read a new key file, and to notice
     /// that connections with the former key have closed, such as those of the previous command.
-    private static func look(_ change: inout KeyChange, _ circle: NodeCircle, until isSeen: KeyPath<KeyChange, Bool>?) {
-        defer { circle.close() }
+    private static func look(
+        _ change: inout KeyChange, _ connections: NodeConnections, until isSeen: KeyPath<KeyChange, Bool>?
+    ) {
+        defer { connections.close() }
         let deadline = Clock.bootMilliseconds() + (isSeen == nil ? 0 : patienceMilliseconds)
         while true {
-            change.read(circle.ask(.keys(of: change.name)))
+            change.read(connections.ask(.keys(of: change.name)))
             if isSeen.map({ change[keyPath: $0] }) ?? true || Clock.bootMilliseconds() >= deadline { return }
             Waiting.pause(milliseconds: 200)
         }

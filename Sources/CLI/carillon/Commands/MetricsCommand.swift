@@ -60,7 +60,7 @@ enum MetricsCommand {
         let settings = try program.settingsToAsk()
         // Always ask the same node; counters would jump if different nodes answered.
         let node = Array(try program.nodes(settings, invocation).prefix(1))
-        return try program.ask(try program.connection(settings, Reach(invocation), node)) {
+        return try program.ask(try program.connection(settings, NodeReach(invocation), node)) {
             client throws(Refusal) in
             try await client.nodeStatus()
         }

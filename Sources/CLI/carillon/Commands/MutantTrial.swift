@@ -39,7 +39,7 @@ struct MutantTrial {
         let workers = (0..<threads).map { LoopThread(name: "mutants-\($0)") }
         for worker in workers {
             worker.start {
-                while let place = Self.take(progress) {
+                while let place = Self.claimNext(progress) {
                     let hunt = MutantHunt.all[place]
                     let fate = pursue(hunt, own)
                     progress.withLock { $0.fates[place] = fate }
@@ -51,7 +51,7 @@ struct MutantTrial {
         return try show(progress.withLock { $0.fates })
     }
 
-    private static func take(_ progress: Lock<Progress>) -> Int? {
+    private static func claimNext(_ progress: Lock<Progress>) -> Int? {
         progress.withLock { state in
             guard state.next < MutantHunt.all.count else { return nil }
             state.next += 1

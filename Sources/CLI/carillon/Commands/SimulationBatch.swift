@@ -36,9 +36,9 @@ struct SimulationBatch {
         let (options, seeds, violationsMax) = (options, seeds, violationsMax)
         for worker in workers {
             worker.start {
-                while let seed = Self.take(progress, seeds) {
+                while let seed = Self.claimSeed(progress, seeds) {
                     let report = Simulation.run(seed: seed, options: options)
-                    let done = Self.note(report, progress, violationsMax)
+                    let done = Self.record(report, progress, violationsMax)
                     let text = line.withLock {
                         $0.update(done: done, total: seeds.count, at: Clock.bootMilliseconds())
                     }
@@ -52,7 +52,7 @@ struct SimulationBatch {
         milliseconds = Clock.bootMilliseconds() - start
     }
 
-    private static func take(_ progress: Lock<Progress>, _ seeds: ClosedRange<UInt64>) -> UInt64? {
+    private static func claimSeed(_ progress: Lock<Progress>, _ seeds: ClosedRange<UInt64>) -> UInt64? {
         progress.withLock { state in
             guard !state.isOver, state.next <= seeds.upperBound else { return nil }
             state.isOver = state.next == seeds.upperBound
@@ -61,7 +61,7 @@ struct SimulationBatch {
         }
     }
 
-    private static func note(_ report: SimulationReport, _ progress: Lock<Progress>, _ violationsMax: Int) -> Int {
+    private static func record(_ report: SimulationReport, _ progress: Lock<Progress>, _ violationsMax: Int) -> Int {
         progress.withLock { state in
             state.reports.append(report)
             if state.reports.count(where: { !$0.violations.isEmpty }) >= violationsMax { state.isOver = true }

@@ -127,11 +127,11 @@ enum SimulatorCommand {
     {
         var signals = Signals(SIGTERM, SIGINT)
         if invocation.flag("end-with-parent") { ParentWatch.start() }
-        var own = SimulationSettings(settings)
+        var own = SimulatorSettings(settings)
         if invocation.text("environment") == "production" { own.rules.environment = .production }
         if let seed = invocation.integer("seed") { own.seed = UInt64(clamping: seed) }
         if let path = invocation.text("schemas") {
-            own.schemas = try SimulationSettings.readSchemas(file: path)
+            own.schemas = try SimulatorSettings.readSchemas(file: path)
         }
         let count = invocation.integer("devices") ?? settings.simulator.followers
         if count > 0 {
@@ -178,7 +178,7 @@ enum SimulatorCommand {
     static func schema(_ invocation: Invocation) -> String { invocation.text("attributes-type") ?? "*" }
 
     /// Creates any missing credentials and returns them.
-    private static func credentials(_ own: SimulationSettings) throws(Fault) -> SimulatorCredentials {
+    private static func credentials(_ own: SimulatorSettings) throws(Fault) -> SimulatorCredentials {
         let credentials = SimulatorCredentials(directory: own.credentialsDirectory, keyID: own.keyID)
         try credentials.prepare(serverNames: own.serverNames)
         return credentials
@@ -187,10 +187,10 @@ enum SimulatorCommand {
     private static func token(
         _ settings: Settings, _ program: Program, _ invocation: Invocation
     ) throws(Fault) -> ExitStatus {
-        let own = SimulationSettings(settings)
+        let own = SimulatorSettings(settings)
         let named = invocation.text("app") == nil ? nil : try app(settings, invocation)
         let keyID = invocation.text("key-id") ?? named?.keyID ?? own.keyID
-        let signer = try ProviderTokenSigner(file: try credentials(own).providerKeyPath(of: keyID))
+        let signer = try SimulatorTokenSigner(file: try credentials(own).providerKeyPath(of: keyID))
         let token = try signer.token(
             keyID: keyID, teamID: invocation.text("team-id") ?? named?.teamID ?? own.teamID,
             ageSeconds: Int64(invocation.integer("age-s") ?? 0))
@@ -202,7 +202,7 @@ enum SimulatorCommand {
     private static func certificate(
         _ settings: Settings, _ program: Program, _ invocation: Invocation
     ) throws(Fault) -> ExitStatus {
-        let own = SimulationSettings(settings)
+        let own = SimulatorSettings(settings)
         let app = try app(settings, invocation)
         let pem = try credentials(own).clientCertificatePEM(
             for: SimulatedApp(bundleID: app.bundleID, teamID: app.teamID),
@@ -214,7 +214,7 @@ enum SimulatorCommand {
     }
 }
 
-extension SimulationSettings {
+extension SimulatorSettings {
     /// The [simulator] section, with every app of the simulator environment.
     init(_ settings: Settings) {
         let own = settings.simulator

@@ -62,7 +62,7 @@ enum SimulatorPhones {
                         + "`carillon apns-simulator state` shows the others too.")
                 hasWarned = true
             }
-            for change in lines.take(state) where !say(change) { return }
+            for change in lines.changedLines(state) where !say(change) { return }
             Waiting.pause(milliseconds: everyMilliseconds)
         }
     }
@@ -144,7 +144,7 @@ struct ShownLines {
     private var known: [String: String] = [:]
 
     /// Returns the lines that changed since the last call; the first call returns all of them.
-    mutating func take(_ state: SimulatorState) -> [Change] {
+    mutating func changedLines(_ state: SimulatorState) -> [Change] {
         let places =
             state.channels.map { ("on channel \($0.id)", JSONValue.string($0.id), $0.app, $0.shown) }
             + state.tokensByApp.map { ("with tokens", JSONValue.null, $0.app, $0.shown) }

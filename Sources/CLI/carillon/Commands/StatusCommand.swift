@@ -50,11 +50,11 @@ enum StatusCommand {
         let patience = invocation.flag("watch") ? StatusWatch.patienceMilliseconds : .max
         // One node's answer cannot tell whether the cluster is healthy.
         let judgesCluster = invocation.flag("watch") || invocation.flag("exit-when-healthy") || toStop ?? zone != nil
-        let circle = try NodeCircle(program, invocation, patience: patience, asksAll: judgesCluster)
-        defer { circle.close() }
-        let inZone = toStop ?? zone == nil ? [] : try checkStopOptions(program, invocation, circle)
-        if judgesCluster { return try StatusWatch(program, invocation, circle, inZone: inZone).run() }
-        let responses = circle.askStatus()
+        let connections = try NodeConnections(program, invocation, patience: patience, asksAll: judgesCluster)
+        defer { connections.close() }
+        let inZone = toStop ?? zone == nil ? [] : try checkStopOptions(program, invocation, connections)
+        if judgesCluster { return try StatusWatch(program, invocation, connections, inZone: inZone).run() }
+        let responses = connections.askStatus()
         let documents = try responses.documents()
         if invocation.text("node") != nil || invocation.text("endpoint") != nil {
             return showNode(documents[0], program)
@@ -71,15 +71,15 @@ enum StatusCommand {
     }
 
     /// Checks that the node or zone to stop exists. Returns the nodes of the zone.
-    private static func checkStopOptions(_ program: Program, _ invocation: Invocation, _ circle: NodeCircle)
+    private static func checkStopOptions(_ program: Program, _ invocation: Invocation, _ connections: NodeConnections)
         throws(Fault) -> [String]
     {
         let isRemote = try RemoteCluster(program, invocation) != nil
         var nodes: [(name: String, zone: String)] =
             isRemote ? [] : try program.settingsToAsk().nodes.map { ($0.name, $0.zone) }
-        let responses = circle.ask(.status)
+        let responses = connections.ask(.status)
         if isRemote { _ = try responses.documents() }
-        let roster = circle.roster
+        let roster = connections.roster
         for name in roster?.names ?? [] where !nodes.contains(where: { $0.name == name }) {
             nodes.append((name, roster?.zones[name] ?? ""))
         }
@@ -142,7 +142,7 @@ private final class StatusWatch {
     static let patienceMilliseconds: Int64 = 700
 
     private let console: Console
-    private let circle: NodeCircle
+    private let connections: NodeConnections
     private let watches: Bool
     private let endsWhenHealthy: Bool
     private let toStop: String?
@@ -156,10 +156,10 @@ private final class StatusWatch {
     private static let looksMin = 5
     private var looks = 0
 
-    init(_ program: Program, _ invocation: Invocation, _ circle: NodeCircle, inZone: [String]) {
+    init(_ program: Program, _ invocation: Invocation, _ connections: NodeConnections, inZone: [String]) {
         self.inZone = inZone
         console = program.console
-        self.circle = circle
+        self.connections = connections
         watches = invocation.flag("watch")
         toStop = invocation.text("may-stop")
         zone = invocation.text("may-stop-zone")
@@ -173,7 +173,7 @@ private final class StatusWatch {
         let deadline = Clock.bootMilliseconds() + withinMilliseconds
         while true {
             // The first sign of trouble is shown without waiting for a second opinion.
-            let responses = looks > 0 ? circle.ask(.status) : circle.askStatus()
+            let responses = looks > 0 ? connections.ask(.status) : connections.askStatus()
             let text = ClusterText(responses)
             let isWell: Bool = isAwaited(text)
             looks = isWell && !text.health.rebalance.isSwitching ? looks + 1 : 0

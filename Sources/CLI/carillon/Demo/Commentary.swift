@@ -50,13 +50,13 @@ final class Commentary: Sendable {
         settings.connectMilliseconds = 1000
         client = try CarillonProducer(settings) { results in
             let now = Clock.monotonicNanoseconds()
-            ledger.withLock { for result in results { $0.note(result, now) } }
+            ledger.withLock { for result in results { $0.record(result, now) } }
         }
         let receipts = client.receipts
         Task.detached {
             for await batch in receipts {
                 let now = Clock.monotonicNanoseconds()
-                ledger.withLock { for report in batch { $0.note(report, now) } }
+                ledger.withLock { for report in batch { $0.record(report, now) } }
             }
         }
     }
@@ -129,7 +129,7 @@ final class Commentary: Sendable {
 }
 
 extension Commentary.Ledger {
-    fileprivate mutating func note(_ result: PublishResult, _ now: Int64) {
+    fileprivate mutating func record(_ result: PublishResult, _ now: Int64) {
         switch result.result {
         case .success:
             acknowledged += 1
@@ -142,7 +142,7 @@ extension Commentary.Ledger {
         }
     }
 
-    fileprivate mutating func note(_ report: EventReport, _ now: Int64) {
+    fileprivate mutating func record(_ report: EventReport, _ now: Int64) {
         outcomes[report.outcome, default: 0] += 1
         guard report.outcome == .apnsAccepted, let ball = Int(report.id.description.dropFirst(5)) else { return }
         if let sent = sentAt[UInt64(ball)] { apnsNanoseconds.record(now - sent) }

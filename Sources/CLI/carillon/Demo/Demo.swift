@@ -27,19 +27,19 @@ final class Demo {
 
     /// Plays the match and returns whether every promise held.
     func run() throws(Fault) -> Bool {
-        screen.note(cluster.opening)
+        screen.printLine(cluster.opening)
         let console = try cluster.console()
         let control = try cluster.open()
         let commentary = try Commentary(cluster)
-        let watch = NodeWatch(try cluster.circle())
+        let watch = NodeWatch(try cluster.connections())
         watch.start()
         try waitForNodes(watch)
-        if let console { screen.note("Watch it in a browser: \(console)") }
+        if let console { screen.printLine("Watch it in a browser: \(console)") }
         let crowd = try Crowd(plan, control, commentary, hasAndroid: cluster.sendsToAndroid)
         let channelID: String = try start(commentary, crowd)
         if let sabotage = plan.sabotage.flatMap(Faults.Sabotage.init(rawValue:)) {
             try control.setFaults([.sabotage(sabotage)])
-            screen.note("Sabotage: \(sabotage.rawValue). The final checks should fail.")
+            screen.printLine("Sabotage: \(sabotage.rawValue). The final checks should fail.")
         }
         let view = DemoView(screen: screen, plan: plan, control: control, channelID: channelID, commentary, watch)
         let failover = try DemoFailover(
@@ -64,7 +64,7 @@ final class Demo {
             Waiting.pause(milliseconds: 50)
         }
         guard cluster.nodes.count > 1 else { return }
-        screen.note("\(cluster.nodes.count) nodes are ready; \(watch.coordinator) is the coordinator.")
+        screen.printLine("\(cluster.nodes.count) nodes are ready; \(watch.coordinator) is the coordinator.")
     }
 
     /// Starts the match by topic, and returns the ID of the channel that the cluster has created for it.
@@ -73,7 +73,7 @@ final class Demo {
         try crowd.awaitStarts()
         let funnel: FunnelView = try commentary.funnel()
         guard !funnel.channelID.isEmpty else { throw Fault(.channelFailed, "the start did not get a channel") }
-        screen.note(
+        screen.printLine(
             "One start for \(Commentary.topics.joined(separator: " and ")) targeted \(funnel.targeted) phones. "
                 + "Those on iOS 18 use a channel, and \(funnel.tokenReported) on iOS 17 reported a token."
                 + (crowd.android.map { " \($0.count) are on Android." } ?? ""))

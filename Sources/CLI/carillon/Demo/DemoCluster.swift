@@ -122,7 +122,7 @@ final class DemoCluster {
     func close(keep: Bool, _ screen: Screen) {
         guard case .own(let cluster) = home else { return }
         cluster.stop()
-        if keep { screen.note("Kept the demo's files in \(cluster.directory)") } else { cluster.remove() }
+        if keep { screen.printLine("Kept the demo's files in \(cluster.directory)") } else { cluster.remove() }
     }
 
     // MARK: Clients
@@ -132,15 +132,15 @@ final class DemoCluster {
         switch home {
         case .own(let cluster): return try cluster.clientSettings()
         case .existing(let program, let settings, _):
-            return try program.connection(settings, Reach(), settings.nodes)
+            return try program.connection(settings, NodeReach(), settings.nodes)
         }
     }
 
     /// An admin's connection to each node.
-    func circle() throws(Fault) -> NodeCircle {
-        var members: [NodeCircle.Member] = []
+    func connections() throws(Fault) -> NodeConnections {
+        var members: [NodeConnections.Member] = []
         for name in nodes { members.append((name, try admin(name))) }
-        return NodeCircle(members)
+        return NodeConnections(members)
     }
 
     /// An admin's connection to one node, with a short timeout so that a dead node does not delay the others' answers.
@@ -149,7 +149,7 @@ final class DemoCluster {
         switch home {
         case .own(let cluster): connection = try cluster.clientSettings(admin: true, nodes: [name])
         case .existing(let program, let settings, _):
-            connection = try program.connection(settings, Reach(), settings.nodes.filter { $0.name == name })
+            connection = try program.connection(settings, NodeReach(), settings.nodes.filter { $0.name == name })
         }
         connection.answerMilliseconds = 1000
         return connection

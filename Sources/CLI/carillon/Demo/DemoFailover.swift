@@ -27,7 +27,7 @@ final class DemoFailover {
     private static let askMilliseconds: Int64 = 50
 
     private let cluster: DemoCluster
-    private let circle: NodeCircle
+    private let connections: NodeConnections
     private let control: SimulatorControl
     private let channelID: String
     private let target: Target
@@ -48,7 +48,7 @@ final class DemoFailover {
     ) throws(Fault) {
         (self.cluster, self.control, self.channelID) = (cluster, control, channelID)
         (self.target, self.screen) = (target, screen)
-        circle = try cluster.circle()
+        connections = try cluster.connections()
     }
 
     /// Whether a node was killed and somebody else went on with its channel.
@@ -60,7 +60,7 @@ final class DemoFailover {
     func strike() throws(Fault) {
         guard case .waiting = state else { return }
         guard let owner = owner()?.name else {
-            screen.note("Skipping the failover: no node reported the match's owner.")
+            screen.printLine("Skipping the failover: no node reported the match's owner.")
             return
         }
         acceptedBefore = try control.channel(channelID).accepted
@@ -68,7 +68,7 @@ final class DemoFailover {
         killedAt = Clock.bootMilliseconds()
         try cluster.kill(owner)
         state = .orphaned
-        screen.note("Killed \(owner), the owner of \(target.name), with SIGKILL.")
+        screen.printLine("Killed \(owner), the owner of \(target.name), with SIGKILL.")
     }
 
     /// Follows the failover and restarts the killed node when that is due. Cheap enough to call often.
@@ -77,7 +77,7 @@ final class DemoFailover {
         let now = Clock.bootMilliseconds()
         if gapMilliseconds == nil, try control.channel(channelID).accepted > acceptedBefore {
             gapMilliseconds = now - killedAt
-            screen.note("APNs accepted the next update \(seconds(now - killedAt)) after the kill.")
+            screen.printLine("APNs accepted the next update \(seconds(now - killedAt)) after the kill.")
         }
         switch state {
         case .waiting, .restarted: break
@@ -86,7 +86,7 @@ final class DemoFailover {
             askedAt = now
             guard let owner = owner(), owner.name != victim, owner.isActive else { return }
             (state, successor, servedAt) = (.served, owner.name, Clock.bootMilliseconds())
-            screen.note(
+            screen.printLine(
                 "\(owner.name) took over \(seconds(Clock.bootMilliseconds() - killedAt)) after the kill "
                     + "(epoch \(owner.epoch)).")
         case .served:
@@ -100,23 +100,23 @@ final class DemoFailover {
         guard hasKilled, state != .restarted else { return }
         state = .restarted
         try cluster.start(victim)
-        screen.note("Restarted \(victim). It will catch up and take back its share of the shards.")
+        screen.printLine("Restarted \(victim). It will catch up and take back its share of the shards.")
     }
 
     /// Waits for a healthy cluster; returns the reasons why it is not healthy if time runs out.
     func waitForHealth(withinMilliseconds limit: Int64) -> [String] {
         let deadline = Clock.bootMilliseconds() + limit
         while true {
-            let health = ClusterHealth(circle.ask(.status))
+            let health = ClusterHealth(connections.ask(.status))
             if health.isHealthy || Clock.bootMilliseconds() >= deadline { return health.reasons }
             Waiting.pause(milliseconds: 200)
         }
     }
 
-    func close() { circle.close() }
+    func close() { connections.close() }
 
     private func owner() -> (name: String, epoch: Int64, isActive: Bool)? {
-        let responses = circle.ask(.shards(of: target), except: hasKilled && state != .restarted ? [victim] : [])
+        let responses = connections.ask(.shards(of: target), except: hasKilled && state != .restarted ? [victim] : [])
         guard let view = ShardView(responses, responses.compactMap(\.document)), let key = view.key else { return nil }
         return (key.owner, key.epoch, key.state == "active")
     }

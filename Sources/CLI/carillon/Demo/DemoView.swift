@@ -38,7 +38,7 @@ final class DemoView {
             rates.append(watch.state.rate(\.ingest[.messages]))
             screen.draw(frame(channel, elapsed))
         } else {
-            screen.note(line(channel, elapsed))
+            screen.printLine(line(channel, elapsed))
         }
     }
 

@@ -36,10 +36,10 @@ final class NodeWatch: Sendable {
     }
 
     private let shared = Lock(State())
-    private let circle: NodeCircle
+    private let connections: NodeConnections
     private let thread = LoopThread(name: "demo-watch")
 
-    init(_ circle: NodeCircle) { self.circle = circle }
+    init(_ connections: NodeConnections) { self.connections = connections }
 
     var state: Readings { shared.withLock { $0.readings } }
 
@@ -52,20 +52,20 @@ final class NodeWatch: Sendable {
     }
 
     func start() {
-        let (shared, circle) = (shared, circle)
+        let (shared, connections) = (shared, connections)
         thread.start {
             var readAt = Clock.monotonicNanoseconds()
             while !shared.withLock({ $0.mustStop }) {
-                let responses = circle.ask(.status)
+                let responses = connections.ask(.status)
                 let now = Clock.monotonicNanoseconds()
-                shared.withLock { Self.take(responses, Double(now - readAt) / 1e9, &$0) }
+                shared.withLock { Self.apply(responses, Double(now - readAt) / 1e9, &$0) }
                 readAt = now
                 Waiting.pause(milliseconds: 500)
             }
         }
     }
 
-    private static func take(_ responses: [NodeResponse], _ seconds: Double, _ state: inout State) {
+    private static func apply(_ responses: [NodeResponse], _ seconds: Double, _ state: inout State) {
         state.responses = responses
         state.readings.former = state.readings.newest
         state.readings.seconds = max(0.001, seconds)
@@ -78,6 +78,6 @@ final class NodeWatch: Sendable {
     func stop() {
         shared.withLock { $0.mustStop = true }
         thread.join()
-        circle.close()
+        connections.close()
     }
 }

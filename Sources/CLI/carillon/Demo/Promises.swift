@@ -29,9 +29,9 @@ struct Promises {
         let lost = try lostEvent(ledger)
         let startProblem: String? = try crowd.startProblem()
         let devices = "\(state.devicesOnline) of \(state.devices) devices are online"
-        screen.note("")
-        screen.note("\(board.line). \(board.result).")
-        screen.note(
+        screen.printLine("")
+        screen.printLine("\(board.line). \(board.result).")
+        screen.printLine(
             "\(ledger.published) events published, \(ledger.acknowledged) acknowledged, "
                 + "\(state.counter("accepted")) requests accepted by APNs, \(state.counter("delivered")) deliveries, "
                 + "\(state.counter("rings")) alerts for the start, \(wickets) wickets and the result.")
@@ -107,7 +107,8 @@ struct Promises {
     }
 
     private func verdict(_ screen: Screen, _ holds: Bool, _ promise: String, _ condition: String = "") -> Bool {
-        screen.note(holds ? "  PASS  \(promise)" : "  FAIL  \(promise)\(condition.isEmpty ? "" : ": " + condition)")
+        screen.printLine(
+            holds ? "  PASS  \(promise)" : "  FAIL  \(promise)\(condition.isEmpty ? "" : ": " + condition)")
         return holds
     }
 }

@@ -29,7 +29,7 @@ struct ClusterSecret {
         }
         text = (given ?? "").split(whereSeparator: \.isWhitespace).joined(separator: " ")
         try ContainerVariables.check(secret: text, lengthMin: 32, of: origin)
-        if let twin = Credential.variables.first(where: { variables[$0] == text }) {
+        if let twin = ContainerCredential.variables.first(where: { variables[$0] == text }) {
             throw Fault(variable: origin, "must differ from \(twin)")
         }
     }

@@ -6,7 +6,8 @@ internal import Codes
 struct ContainerVariables {
     /// The variables that are not settings.
     static let own: [String] =
-        Credential.variables + [ClusterSecret.variable, ClusterSecret.nextVariable].flatMap { [$0, $0 + "_FILE"] }
+        ContainerCredential.variables
+        + [ClusterSecret.variable, ClusterSecret.nextVariable].flatMap { [$0, $0 + "_FILE"] }
         + [ContainerPeers.variable]
 
     private let values: [String: String]
@@ -14,7 +15,7 @@ struct ContainerVariables {
 
     init(_ environment: [String: String]) {
         self.environment = environment
-        let secrets: [String: String] = environment.filter { Credential.variables.contains($0.key) }
+        let secrets: [String: String] = environment.filter { ContainerCredential.variables.contains($0.key) }
         values = environment.mapValues(Quotes.removed).merging(secrets) { $1 }
             .mapValues { $0.filter { !$0.isNewline } }.filter { !$0.value.isEmpty }
     }

@@ -28,8 +28,8 @@ struct ContainerVolume {
     /// volume was set up already.
     func prepare(isTrial: Bool) throws(Fault) -> Bool {
         try checkAccess()
-        var given: [Credential: String] = [:]
-        for credential in Credential.all {
+        var given: [ContainerCredential: String] = [:]
+        for credential in ContainerCredential.all {
             given[credential] = try credential.given(in: variables)
             if let warning = credential.warning(in: variables) { program.console.warn(warning) }
         }
@@ -97,7 +97,9 @@ struct ContainerVolume {
         return cluster
     }
 
-    private func writeKeys(_ settings: Settings, given: [Credential: String], secret: ClusterSecret?, isNew: Bool)
+    private func writeKeys(
+        _ settings: Settings, given: [ContainerCredential: String], secret: ClusterSecret?, isNew: Bool
+    )
         throws(Fault)
     {
         let keys: KeySettings = settings.keys
@@ -118,7 +120,7 @@ struct ContainerVolume {
 
     private func writeSimulatorKeys(_ settings: Settings, secret: ClusterSecret, next: ClusterSecret?) throws(Fault) {
         guard settings.apps.contains(where: { $0.environment == .simulator }) else { return }
-        let simulation: SimulationSettings = SimulationSettings(settings)
+        let simulation: SimulatorSettings = SimulatorSettings(settings)
         let files: SimulatorCredentials = SimulatorCredentials(
             directory: simulation.credentialsDirectory, keyID: simulation.keyID)
         try files.derive(serverNames: simulation.serverNames, seed: secret.bytes)

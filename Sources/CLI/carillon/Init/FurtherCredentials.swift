@@ -8,7 +8,7 @@ struct FurtherCredentials {
     /// Lists the files that were written for them.
     private static let recordFile: String = "data/further/files"
 
-    private(set) var given: [Credential: String] = [:]
+    private(set) var given: [ContainerCredential: String] = [:]
     private let keys: KeySettings
 
     init(_ settings: Settings, _ variables: ContainerVariables) throws(Fault) {
@@ -16,7 +16,7 @@ struct FurtherCredentials {
         var holders: [String: String] = [:]
         for name in ContainerVariables.own { holders[variables[name] ?? ""] = name }
         for secret in settings.furtherSecrets {
-            let credential: Credential = try Credential(secret)
+            let credential: ContainerCredential = try ContainerCredential(secret)
             let text: String = try Self.value(of: credential, in: variables)
             if let twin = holders.updateValue(credential.variable, forKey: text) {
                 throw Fault(variable: credential.variable, "must differ from \(twin)")
@@ -47,7 +47,7 @@ struct FurtherCredentials {
         try record.store(current.map { $0 + "\n" }.joined(), mode: 0o644)
     }
 
-    private func keyFiles(of credential: Credential) -> [String] {
+    private func keyFiles(of credential: ContainerCredential) -> [String] {
         switch credential.kind {
         case .httpToken(let role, let owner, _): ["\(keys.directory(of: role))/\(owner).token"]
         case .producerKey:
@@ -56,11 +56,14 @@ struct FurtherCredentials {
         }
     }
 
-    private static func value(of credential: Credential, in variables: ContainerVariables) throws(Fault) -> String {
+    private static func value(of credential: ContainerCredential, in variables: ContainerVariables) throws(Fault)
+        -> String
+    {
         if let text = try credential.given(in: variables) { return text }
         let variable: String = credential.variable + "_FILE"
         let saved: String = try variables.secret(inFileOf: variable) ?? ""
-        let fromFile: Credential = Credential(variable: variable, file: credential.file, kind: credential.kind)
+        let fromFile: ContainerCredential = ContainerCredential(
+            variable: variable, file: credential.file, kind: credential.kind)
         guard let text = try fromFile.given(in: ContainerVariables([variable: saved])) else {
             throw Fault(variable: variables[variable] == nil ? credential.variable : variable, "the secret is empty")
         }
@@ -68,7 +71,7 @@ struct FurtherCredentials {
     }
 }
 
-extension Credential {
+extension ContainerCredential {
     /// Throws for the container's own producer and reader, which have variables already.
     init(_ secret: FurtherSecret) throws(Fault) {
         let kind: Kind =

@@ -11,16 +11,16 @@ struct NextCredentials {
     static let suffix: String = "_NEXT"
 
     let secret: ClusterSecret?
-    private var given: [Credential: String] = [:]
+    private var given: [ContainerCredential: String] = [:]
     private let keys: KeySettings
     private let volume: VolumeCredentials
 
     init(_ settings: Settings, _ variables: ContainerVariables) throws(Fault) {
         (keys, volume) = (settings.keys, VolumeCredentials(InitPlace(configuration: settings.file), settings.keys))
         secret = keys.sharedNodeKey.isEmpty ? nil : try ClusterSecret.next(variables)
-        var taken: [Credential: String] = try FurtherCredentials(settings, variables).given
-        let credentials: [Credential] = Credential.all + taken.keys
-        for credential in Credential.all { taken[credential] = variables[credential.variable] }
+        var taken: [ContainerCredential: String] = try FurtherCredentials(settings, variables).given
+        let credentials: [ContainerCredential] = ContainerCredential.all + taken.keys
+        for credential in ContainerCredential.all { taken[credential] = variables[credential.variable] }
         for credential in credentials {
             guard let text = try credential.next(in: variables) else { continue }
             if let twin = credentials.first(where: { $0 != credential && [taken[$0], given[$0]].contains(text) }) {
@@ -60,14 +60,14 @@ struct NextCredentials {
     }
 
     /// Those of the variables, and those of the next secret for the credentials that follow the secret.
-    func values() throws(Fault) -> [(Credential, String)] {
-        var values: [(Credential, String)] = given.map { ($0.key, $0.value) }
+    func values() throws(Fault) -> [(ContainerCredential, String)] {
+        var values: [(ContainerCredential, String)] = given.map { ($0.key, $0.value) }
         guard let secret else { return values }
         for credential in try volume.derived() { values.append((credential, try credential.derived(from: secret))) }
         return values
     }
 
-    private func question(about credential: Credential) throws(Fault) -> NodeCredentials.Unconfirmed {
+    private func question(about credential: ContainerCredential) throws(Fault) -> NodeCredentials.Unconfirmed {
         let text: String = try volume.storedText(of: credential) ?? ""
         return NodeCredentials.Unconfirmed(
             advice: "The other nodes refuse the derived \(credential.variable). Set it to the value in use.",
@@ -79,7 +79,7 @@ struct NextCredentials {
 
     /// A new volume may be given a second secret that the cluster has dropped. So every start asks about its
     /// credentials, until the peers confirm them or the secret is another.
-    private func questionOnNext(of credential: Credential) throws(Fault) -> NodeCredentials.Unconfirmed? {
+    private func questionOnNext(of credential: ContainerCredential) throws(Fault) -> NodeCredentials.Unconfirmed? {
         guard let secret else { return nil }
         let marker: VolumeFile = volume.marker(.nextUnconfirmed, of: credential)
         let fingerprint: String = try secret.digits(for: "fingerprint")
@@ -95,7 +95,7 @@ struct NextCredentials {
     }
 }
 
-extension Credential {
+extension ContainerCredential {
     fileprivate var reportedKind: CredentialReport.Kind {
         switch kind {
         case .httpToken: .token

@@ -27,7 +27,7 @@ struct VolumeCredentials {
     init(_ place: InitPlace, _ keys: KeySettings) { (self.place, self.keys) = (place, keys) }
 
     /// The value that the node accepts, as far as the volume has it.
-    func value(of credential: Credential) throws(Fault) -> String? {
+    func value(of credential: ContainerCredential) throws(Fault) -> String? {
         let text: String? = try acceptedText(of: credential)
         let stored: String? = try storedText(of: credential)
         guard try isPlaceholder(text ?? stored, for: credential) else { return text }
@@ -35,12 +35,12 @@ struct VolumeCredentials {
         throw Fault(.inputUnreadable, detail, at: credential.file)
     }
 
-    private func isPlaceholder(_ text: String?, for credential: Credential) throws(Fault) -> Bool {
+    private func isPlaceholder(_ text: String?, for credential: ContainerCredential) throws(Fault) -> Bool {
         guard let text else { return false }
         return try marker(.revoked, of: credential).read() == text
     }
 
-    private func acceptedText(of credential: Credential) throws(Fault) -> String? {
+    private func acceptedText(of credential: ContainerCredential) throws(Fault) -> String? {
         switch credential.kind {
         case .phoneSecret: return try storedText(of: credential)
         case .producerKey:
@@ -57,11 +57,13 @@ struct VolumeCredentials {
     }
 
     /// Stores what has changed, and returns notes for the log. `hasNewKeys` says that the key directory was empty.
-    func update(given: [Credential: String], secret: ClusterSecret?, hasNewKeys: Bool) throws(Fault) -> [String] {
-        var own: [Credential] = Credential.all.filter { given[$0] == nil }
+    func update(given: [ContainerCredential: String], secret: ClusterSecret?, hasNewKeys: Bool) throws(Fault)
+        -> [String]
+    {
+        var own: [ContainerCredential] = ContainerCredential.all.filter { given[$0] == nil }
         var notes: [String] = []
         if let secret {
-            let derived: [Credential] = try recordDerived(among: own)
+            let derived: [ContainerCredential] = try recordDerived(among: own)
             own.removeAll(where: derived.contains)
             notes = try derive(derived, from: secret, hasNewKeys: hasNewKeys) + self.notes(onKept: own)
         }
@@ -74,16 +76,18 @@ struct VolumeCredentials {
     }
 
     /// The credentials that follow the cluster secret.
-    func derived() throws(Fault) -> [Credential] {
+    func derived() throws(Fault) -> [ContainerCredential] {
         let listed: [Substring] = try record.read()?.split(separator: "\n") ?? []
-        return Credential.all.filter { listed.contains($0.variable[...]) }
+        return ContainerCredential.all.filter { listed.contains($0.variable[...]) }
     }
 
     /// Those that an empty volume has derived, and on which the peers have given no verdict yet.
-    func unconfirmed() throws(Fault) -> [Credential] { try derived().filter { marker(.unconfirmed, of: $0).exists } }
+    func unconfirmed() throws(Fault) -> [ContainerCredential] {
+        try derived().filter { marker(.unconfirmed, of: $0).exists }
+    }
 
     /// Stores the peers' verdict. Files that the operator has supplied in the meantime stay.
-    func settle(_ credential: Credential, derivedAs text: String, isConfirmed: Bool) throws(Fault) {
+    func settle(_ credential: ContainerCredential, derivedAs text: String, isConfirmed: Bool) throws(Fault) {
         if !isConfirmed {
             for file in try keyFiles(accepting: text, as: credential) { try file.remove() }
             if try storedText(of: credential) == text {
@@ -107,7 +111,7 @@ struct VolumeCredentials {
         }
     }
 
-    private func keyFiles(accepting text: String, as credential: Credential) throws(Fault) -> [VolumeFile] {
+    private func keyFiles(accepting text: String, as credential: ContainerCredential) throws(Fault) -> [VolumeFile] {
         switch credential.kind {
         case .phoneSecret: return []
         case .httpToken(let role, let owner, _):
@@ -119,7 +123,7 @@ struct VolumeCredentials {
         }
     }
 
-    func marker(_ marker: Marker, of credential: Credential) -> VolumeFile {
+    func marker(_ marker: Marker, of credential: ContainerCredential) -> VolumeFile {
         VolumeFile(place.path("\(credential.file).\(marker.rawValue)"))
     }
 
@@ -127,11 +131,11 @@ struct VolumeCredentials {
     private var producerSecret: VolumeFile { VolumeFile(keys.secretFile(.producer, NewCluster.producer)) }
     private var hasProducerKey: Bool { VolumeFile(keys.publicFile(.producer, NewCluster.producer)).exists }
 
-    func storedText(of credential: Credential) throws(Fault) -> String? {
+    func storedText(of credential: ContainerCredential) throws(Fault) -> String? {
         try VolumeFile(place.path(credential.file)).read()?.filter { !$0.isWhitespace }
     }
 
-    private func has(_ credential: Credential) -> Bool {
+    private func has(_ credential: ContainerCredential) -> Bool {
         if VolumeFile(place.path(credential.file)).exists { return true }
         switch credential.kind {
         case .httpToken(let role, let owner, _): return tokenFile(role, owner).exists
@@ -145,18 +149,19 @@ struct VolumeCredentials {
     }
 
     /// Those of `candidates` that the volume lacks, or that came from the secret.
-    private func recordDerived(among candidates: [Credential]) throws(Fault) -> [Credential] {
-        let listed: [Credential] = try derived()
-        let current: [Credential] = candidates.filter { listed.contains($0) || !has($0) }
+    private func recordDerived(among candidates: [ContainerCredential]) throws(Fault) -> [ContainerCredential] {
+        let listed: [ContainerCredential] = try derived()
+        let current: [ContainerCredential] = candidates.filter { listed.contains($0) || !has($0) }
         try store(derived: current)
         return current
     }
 
-    private func store(derived: [Credential]) throws(Fault) {
+    private func store(derived: [ContainerCredential]) throws(Fault) {
         try record.store(derived.map { $0.variable + "\n" }.joined(), mode: 0o644)
     }
 
-    private func derive(_ credentials: [Credential], from secret: ClusterSecret, hasNewKeys: Bool) throws(Fault)
+    private func derive(_ credentials: [ContainerCredential], from secret: ClusterSecret, hasNewKeys: Bool)
+        throws(Fault)
         -> [String]
     {
         try store(secret.nodeKey(keys), .node)
@@ -176,8 +181,8 @@ struct VolumeCredentials {
         return notes
     }
 
-    private func notes(onKept own: [Credential]) throws(Fault) -> [String] {
-        var credentials: [Credential] = []
+    private func notes(onKept own: [ContainerCredential]) throws(Fault) -> [String] {
+        var credentials: [ContainerCredential] = []
         for credential in own where try !isPlaceholder(storedText(of: credential), for: credential) {
             credentials.append(credential)
         }
@@ -188,7 +193,7 @@ struct VolumeCredentials {
         ]
     }
 
-    private func store(_ text: String, as credential: Credential, until end: Int64) throws(Fault) {
+    private func store(_ text: String, as credential: ContainerCredential, until end: Int64) throws(Fault) {
         switch credential.kind {
         case .httpToken(let role, let owner, _):
             try tokenFile(role, owner).store(

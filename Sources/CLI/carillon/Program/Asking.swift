@@ -8,7 +8,7 @@ internal import Messaging
 internal import Wire
 
 /// The endpoint, identity and timeout with which a command connects to nodes.
-struct Reach {
+struct NodeReach {
     /// Overrides the configured endpoint.
     var endpoint: String?
     /// Whose certificate; nil: the first admin's, or the first producer's.
@@ -57,7 +57,7 @@ extension Program {
 
     /// A client for any node, by `--url` or by the configuration.
     func client(_ invocation: Invocation) throws(Fault) -> CarillonProducer {
-        let reach = Reach(invocation)
+        let reach = NodeReach(invocation)
         if let remote = try RemoteCluster(self, invocation) {
             return remote.client(timeoutMilliseconds: reach.timeoutMilliseconds)
         }
@@ -133,7 +133,7 @@ extension Program {
 
     /// A connection to some nodes, tried in turn.
     func connection(
-        _ settings: Settings, _ reach: Reach, _ nodes: [NodeSettings]
+        _ settings: Settings, _ reach: NodeReach, _ nodes: [NodeSettings]
     ) throws(Fault) -> CarillonClient.ProducerSettings {
         var addresses: [CarillonClient.ProducerSettings.Node] = []
         // A node whose key was withdrawn must not keep a command from asking the others.

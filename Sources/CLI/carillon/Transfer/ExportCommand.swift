@@ -33,7 +33,7 @@ enum ExportCommand {
             throw Fault(.argumentMissing, "an export contains push tokens; specify a FILE or redirect the output")
         }
         let count: Int = try program.ask(invocation) { client throws(Refusal) in
-            try await Exporter.export(from: client, to: path, TransferProgress("Exported", console))
+            try await ExportWriter.export(from: client, to: path, TransferProgress("Exported", console))
         }
         if path == "-" || path == "/dev/stdout" {
             console.say("Exported \(Humanised.count(count)) records.")

@@ -61,7 +61,7 @@ extension ClientSession {
     private func takeHeld() -> [Submission] {
         guard held.mayGo, credit.available > 0 else { return [] }
         let targets = targets
-        return held.take(credit.available) { targets[$0] ?? TargetTrack() }
+        return held.removeSendable(credit.available) { targets[$0] ?? TargetTrack() }
     }
 
     /// Whether an event must be held until earlier events for its names are answered.

@@ -15,7 +15,7 @@ struct HeldSubmissions {
     private(set) var waiting: [Submission] = []
     /// How many wait, by name.
     private var names: [Target: Int] = [:]
-    /// Whether a held event may have become sendable since the last `take`.
+    /// Whether a held event may have become sendable since the last `removeSendable`.
     private(set) var mayGo = false
 
     var isEmpty: Bool { waiting.isEmpty }
@@ -33,7 +33,7 @@ struct HeldSubmissions {
     mutating func answered(_ name: Target) { if holds(name) { mayGo = true } }
 
     /// Removes and returns up to `most` sendable events, in order. `track` says what was sent for a name.
-    mutating func take(_ most: Int, track: (Target) -> ClientSession.TargetTrack) -> [Submission] {
+    mutating func removeSendable(_ most: Int, track: (Target) -> ClientSession.TargetTrack) -> [Submission] {
         mayGo = false
         var taken: [Submission] = []
         var tracks: [Target: ClientSession.TargetTrack] = [:]

@@ -83,7 +83,7 @@ extension Store.State {
     }
 
     /// Draws the consequences of the final response to a report of the current user.
-    mutating func note(_ response: CarillonResponse, to report: Report, now: Date) {
+    mutating func applyResponse(_ response: CarillonResponse, to report: Report, now: Date) {
         if report.checkedID != nil { outbox.remove(subject: report.subject) }
         if response.status == 400, report.body.cards?.first?.status != nil {
             omitsStatuses = true

@@ -30,7 +30,7 @@ class HTTPTransport:
         if self._is_closed:
             raise RuntimeError("The client is closed")
         request = self._endpoints.request(attempt)
-        client = self._take() or httpx.Client(verify=self._endpoints.verify)
+        client = self._pop_idle() or httpx.Client(verify=self._endpoints.verify)
         try:
             responses = self._endpoints.responses(attempt, *_exchange(client, request, attempt.total_s))
         except BaseException as error:
@@ -45,10 +45,10 @@ class HTTPTransport:
 
     def close(self) -> None:
         self._is_closed = True
-        while client := self._take():
+        while client := self._pop_idle():
             client.close()
 
-    def _take(self) -> httpx.Client | None:
+    def _pop_idle(self) -> httpx.Client | None:
         with contextlib.suppress(IndexError):
             return self._idle.pop()
         return None
@@ -67,7 +67,7 @@ class AsyncHTTPTransport:
         if self._is_closed:
             raise RuntimeError("The client is closed")
         request, pool = self._endpoints.request(attempt), await self._pool()
-        client = pool.take() or httpx.AsyncClient(verify=self._endpoints.verify)
+        client = pool.pop_idle() or httpx.AsyncClient(verify=self._endpoints.verify)
         try:
             async with asyncio.timeout(attempt.total_s):
                 result = await client.send(request)
@@ -107,7 +107,7 @@ class _Pool:
     async def open(self) -> None:
         await anext(self._lifetime)
 
-    def take(self) -> httpx.AsyncClient | None:
+    def pop_idle(self) -> httpx.AsyncClient | None:
         return self._idle.pop() if self._idle else None
 
     async def give_back(self, client: httpx.AsyncClient) -> None:
@@ -125,7 +125,7 @@ class _Pool:
             yield
         finally:
             self._is_closed = True
-            while client := self.take():
+            while client := self.pop_idle():
                 await client.aclose()
 
 

@@ -49,7 +49,7 @@ extension ChannelCatalogue {
         switch response {
         case .policy(let policy): found(key, entry, id, policy, now)
         case .missing:
-            if formers[key]?.note(id, isServed: false) == true {
+            if formers[key]?.update(id, isServed: false) == true {
                 searchSoon(key, app: entry.app, now: now)
                 writeBoth(key)
             }
@@ -86,17 +86,17 @@ extension ChannelCatalogue {
     /// events alongside it.
     private func found(_ key: Key, _ entry: ChannelEntry, _ id: [UInt8], _ policy: StoragePolicy, _ now: Int64) {
         guard entry.state == .replacing || entry.missedAt != nil else {
-            guard formers[key]?.note(id, isServed: true) == true else { return }
+            guard formers[key]?.update(id, isServed: true) == true else { return }
             // Devices that follow the former channel lack the newest state, so owners must resend it.
             entries[key]?.revision &+= 1
             writeBoth(key)
             return effects.append(.notice(.channelFound(key)))
         }
-        take(key, id, policy, now)
+        makeCurrent(key, id, policy, now)
     }
 
     /// Makes the APNs channel `id`, usually a former one of the name `key`, that name's current channel.
-    func take(_ key: Key, _ id: [UInt8], _ policy: StoragePolicy, _ now: Int64) {
+    func makeCurrent(_ key: Key, _ id: [UInt8], _ policy: StoragePolicy, _ now: Int64) {
         guard var entry = entries[key] else { return }
         let current = entry.channelID
         // Devices may follow the current channel too, so it keeps getting events unless its loss was confirmed.
@@ -183,7 +183,7 @@ extension ChannelCatalogue {
         }
         switch response {
         case .policy(let policy):
-            take(wish.key, wish.channelID, policy, now)
+            makeCurrent(wish.key, wish.channelID, policy, now)
             effects.append(
                 .response(origin: wish.origin, .channel(entries[wish.key]!.summary(of: wish.key), isNew: false)))
         case .missing: refuse(wish.origin, .badField, "APNs has no such channel", at: "channel_id")

@@ -108,9 +108,9 @@ extension ChannelCatalogue {
             entries[key]?.missedAt = nil
             lines[app]?.suspected[key] = nil
             let earlier = formers[key]?.channels.map(\.id) ?? []
-            for former in earlier { _ = formers[key]?.note(former, isServed: ids.contains(former)) }
+            for former in earlier { _ = formers[key]?.update(former, isServed: ids.contains(former)) }
             if let known = (earlier + [id]).last(where: ids.contains) {
-                take(key, known, entry.policy, now)
+                makeCurrent(key, known, entry.policy, now)
             } else {
                 if entry.state == .live { lines[app]?.queue.add(key, of: entry.producer) }
                 writeBoth(key)

@@ -37,7 +37,7 @@ package struct FormerChannels: Hashable, Sendable {
     mutating func remove(_ id: [UInt8]) { channels.removeAll { $0.id == id } }
 
     /// Records whether APNs has the channel. Returns whether that is a change.
-    mutating func note(_ id: [UInt8], isServed: Bool) -> Bool {
+    mutating func update(_ id: [UInt8], isServed: Bool) -> Bool {
         guard let index = channels.firstIndex(where: { $0.id == id }), channels[index].isServed != isServed else {
             return false
         }

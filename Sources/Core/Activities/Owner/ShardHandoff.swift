@@ -32,7 +32,7 @@ package final class ShardHandoff {
     /// Stops serving these shards: their keys, tokens and starts are dropped from memory, waiting callers are told to
     /// retry, and nothing more is sent for them. The device registry stays readable even if its shard is among them.
     package func relinquish(_ numbers: [UInt16]) {
-        var tickets: [UInt64] = []
+        var keyHandles: [UInt64] = []
         var gone: Set<UInt16> = []
         var receipts = LastReceipts(room: context.settings.lastReceiptsPerTurn - lastReceiptsCount)
         for number in numbers where context.shards.owns(number) {
@@ -49,19 +49,19 @@ package final class ShardHandoff {
                     context.buffer.drop(effect)
                 }
             }
-            for keyState in dropped { letGo(keyState, &tickets, &receipts) }
+            for keyState in dropped { letGo(keyState, &keyHandles, &receipts) }
             events.tokens.uncount(shard: number)
         }
         guard !gone.isEmpty else { return }
-        tell(receipts)
+        emitReceipts(receipts)
         context.buffer.dropWrites(of: gone)
         events.writer.dropUnserved()
         cards.unload(shards: gone)
         retention.deleter.letGoOfRemains()
-        if !tickets.isEmpty { context.outbox.emit(.withdraw(tickets: tickets)) }
+        if !keyHandles.isEmpty { context.outbox.emit(.withdraw(keyHandles: keyHandles)) }
     }
 
-    private func letGo(_ keyState: KeyState, _ tickets: inout [UInt64], _ receipts: inout LastReceipts) {
+    private func letGo(_ keyState: KeyState, _ keyHandles: inout [UInt64], _ receipts: inout LastReceipts) {
         let isSplit: Bool = keyState.share != nil
         for event in isSplit ? partitions.unload(keyState) : cards.unsettledEvents(of: keyState)
         where event.wantsReceipts {
@@ -74,7 +74,7 @@ package final class ShardHandoff {
             }
             receipts.add(receipt(), isFollowed: isSplit || event.isStart || !keyState.audience(of: event).isEmpty)
         }
-        tickets += keyState.ticketsInLanes
+        keyHandles += keyState.keyHandlesInLanes
         events.tokens.unload(keyState)
         cards.unload(keyState)
         events.vacate(keyState)
@@ -83,7 +83,7 @@ package final class ShardHandoff {
     /// Emits this owner's last receipts, because the next owner does not know where to send them. Each says
     /// `apnsAccepted` if APNs took any push, and otherwise `accepted`, since the next owner could change any other
     /// outcome.
-    private func tell(_ receipts: LastReceipts) {
+    private func emitReceipts(_ receipts: LastReceipts) {
         for var receipt in receipts.kept {
             receipt.outcome = receipt.tally.accepted > 0 ? .apnsAccepted : .accepted
             context.outbox.emit(.receipt(receipt))

@@ -3,27 +3,28 @@ package import CarillonActivityTypes
 /// The ceilings that apply now. Refusals and warnings both ask here. `own` is how much of `count` the app in question
 /// has.
 extension OwnerContext {
-    package func filling(_ capacity: Capacity, count: Int, own: Int, most: Int) -> Filling {
-        guard settings.followsMemory(capacity) else { return Filling(capacity, count: count, most: most) }
-        return Filling(capacity, count: count, most: raised(most, capacity, count, own), followsMemory: true)
+    package func usage(_ capacity: Capacity, count: Int, own: Int, most: Int) -> CapacityUsage {
+        guard settings.followsMemory(capacity) else { return CapacityUsage(capacity, count: count, most: most) }
+        return CapacityUsage(capacity, count: count, most: raised(most, capacity, count, own), followsMemory: true)
     }
 
-    package func filling(_ capacity: Capacity, of producer: [UInt8], count: Int, own: Int, most: Int) -> Filling {
+    package func usage(_ capacity: Capacity, of producer: [UInt8], count: Int, own: Int, most: Int) -> CapacityUsage {
         let (name, most): (String, Int) = (String(decoding: producer, as: UTF8.self), shards.scaled(most))
         guard settings.followsMemory(capacity, of: producer) else {
-            return Filling(capacity, of: name, count: count, most: most)
+            return CapacityUsage(capacity, of: name, count: count, most: most)
         }
-        return Filling(capacity, of: name, count: count, most: raised(most, capacity, count, own), followsMemory: true)
+        return CapacityUsage(
+            capacity, of: name, count: count, most: raised(most, capacity, count, own), followsMemory: true)
     }
 
     package func isFull(_ capacity: Capacity, count: Int, own: @autoclosure () -> Int, most: Int) -> Bool {
-        count >= most && filling(capacity, count: count, own: own(), most: most).isFull
+        count >= most && usage(capacity, count: count, own: own(), most: most).isFull
     }
 
     package func isFull(_ capacity: Capacity, of producer: [UInt8], count: Int, own: @autoclosure () -> Int, most: Int)
         -> Bool
     {
-        count >= most && filling(capacity, of: producer, count: count, own: own(), most: most).isFull
+        count >= most && usage(capacity, of: producer, count: count, own: own(), most: most).isFull
     }
 
     private func raised(_ most: Int, _ capacity: Capacity, _ count: Int, _ own: Int) -> Int {

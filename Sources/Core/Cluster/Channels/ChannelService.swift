@@ -16,7 +16,7 @@ final class ChannelService {
     private let outbox: Outbox
     private let bridge: OwnerBridge
 
-    private var desk: ChannelDesk
+    private var controller: ChannelController
     private var earlyEvents: EarlyEvents = EarlyEvents()
     /// Whether this node is the coordinator.
     private var isLeading: Bool = false
@@ -27,45 +27,45 @@ final class ChannelService {
         self.log = log
         self.outbox = outbox
         self.bridge = bridge
-        desk = ChannelDesk(settings: settings.core)
+        controller = ChannelController(settings: settings.core)
     }
 
-    var nextDeadline: Int64? { desk.nextDeadline }
+    var nextDeadline: Int64? { controller.nextDeadline }
     var earlyEventsDeadline: Int64? { earlyEvents.nextDeadline }
 
     // MARK: On the coordinator
 
     func lead() {
         isLeading = true
-        desk.lead(log.state.channels, appIndex: owner.appIndex)
+        controller.lead(log.state.channels, appIndex: owner.appIndex)
         if log.consensus?.isTransferring == true { pause(dropping: []) }
     }
 
     func stepDown() {
         isLeading = false
-        outbox.collect { desk.stepDown(into: &$0) }
+        outbox.collect { controller.stepDown(into: &$0) }
     }
 
     /// Emits the replies and APNs requests that were waiting for log entries up to `index`.
-    func applied(upTo index: UInt64) { outbox.collect { desk.applied(upTo: index, into: &$0) } }
+    func applied(upTo index: UInt64) { outbox.collect { controller.applied(upTo: index, into: &$0) } }
 
     /// Starts the channel operations that are due.
     func advance(now: Moment) {
         resumeChannels()
-        desk.advance(now: now.bootMilliseconds, isLeading: isLeading)
+        controller.advance(now: now.bootMilliseconds, isLeading: isLeading)
         carryOutChannels(now: now)
     }
 
     func channel(_ request: ChannelInput, now: Moment) {
-        guard isLeading, desk.handle(request, level: log.featureLevel, now: now) else {
-            if let origin = request.origin { outbox.emit(ChannelDesk.moved(origin)) }
+        guard isLeading, controller.handle(request, level: log.featureLevel, now: now) else {
+            if let origin = request.origin { outbox.emit(ChannelController.moved(origin)) }
             return
         }
         carryOutChannels(now: now)
     }
 
     private func carryOutChannels(now: Moment) {
-        let wanted = desk.takeWanted()
+        let wanted = controller.takeWanted()
         for (position, effect) in wanted.enumerated() {
             switch effect {
             case .write(let key, let value):
@@ -95,33 +95,33 @@ final class ChannelService {
     }
 
     private func pause(dropping rest: ArraySlice<ChannelCatalogue.Effect>) {
-        outbox.collect { desk.pause(untilApplied: log.consensus?.lastIndex ?? 0, dropping: rest, into: &$0) }
+        outbox.collect { controller.pause(untilApplied: log.consensus?.lastIndex ?? 0, dropping: rest, into: &$0) }
     }
 
     private func emitWhenApplied(_ effect: NodeEffect) {
-        outbox.collect { desk.after(effect, applied: log.stateIndex, into: &$0) }
+        outbox.collect { controller.after(effect, applied: log.stateIndex, into: &$0) }
     }
 
     /// Proposes channel rows to the log as one entry; false if the log rejects it.
     private func propose(_ rows: [ClusterCommand], now: Moment) -> Bool {
         let index = log.consensus?.propose(ClusterCommand.encode(rows), now: now.bootMilliseconds)
-        if let index { desk.proposed(index) }
+        if let index { controller.proposed(index) }
         return index != nil
     }
 
     /// Rebuilds a paused `ChannelCatalogue` from the Raft log, once the entries proposed before the pause are applied.
     private func resumeChannels() {
         // The log rejects proposals during a leadership transfer, so a channel created now could not be recorded.
-        guard isLeading, log.consensus?.isTransferring != true, desk.resumes(applied: log.stateIndex) else {
+        guard isLeading, log.consensus?.isTransferring != true, controller.resumes(applied: log.stateIndex) else {
             return
         }
-        desk.lead(log.state.channels, appIndex: owner.appIndex)
+        controller.lead(log.state.channels, appIndex: owner.appIndex)
     }
 
     // MARK: On every node
 
     /// Applies new settings after apps were added or changed.
-    func use(_ new: OwnerSettings) { desk.use(new) }
+    func use(_ new: OwnerSettings) { controller.use(new) }
 
     func showChannels(of apps: Set<String>, now: Moment) {
         let names: [[UInt8]] = log.state.channels.keys.filter { name in

@@ -96,7 +96,7 @@ struct Disk: Sendable {
 
     /// Records that the saves of `Consensus` up to number `mark` are in the open batch or an earlier one. `takeMark`
     /// returns that number once they are durable.
-    mutating func note(mark: UInt64) {
+    mutating func record(mark: UInt64) {
         // All rows not yet submitted will go in one batch, so only the newest of their marks is needed.
         while let last = marks.last, last.batch > lastSubmitted { marks.removeLast() }
         marks.append((lastBatch, mark))

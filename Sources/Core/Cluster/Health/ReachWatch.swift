@@ -28,7 +28,7 @@ struct ReachWatch: Sendable {
     }
 
     /// Records whether the connection pools reach APNs now.
-    mutating func take(_ next: Reach, now: Int64) {
+    mutating func record(_ next: Reach, now: Int64) {
         if case .lost = reach {
             if case .lost = next {} else { foundAt = now }
         }

@@ -20,11 +20,11 @@ final class NodeRun {
     let directory: DataDirectory
     let duplicates: DuplicateNodeDetector
     let links: LinkProber
-    let health: HealthMonitor
+    let health: DegradationMonitor
     let channels: ChannelService
     let leadership: Leadership
     let handoff: Handoff
-    let loader: ShardLoader
+    let loader: ShardLoadQueue
     let failover: Failover
     let outlines: OutlineExchange
 
@@ -47,14 +47,14 @@ final class NodeRun {
         directory = DataDirectory(settings, membership, log, outbox, peers, trust, backup, identity: identity)
         duplicates = DuplicateNodeDetector(membership, log, outbox, directory, lease)
         links = LinkProber(settings, me, membership, shards, log, outbox, peers, lease, now: now.bootMilliseconds)
-        let post = PartitionPost(me, owner, membership, log, peers)
-        let bridge = OwnerBridge(settings, owner, shards, log, outbox, peers, post)
-        health = HealthMonitor(settings, membership, shards, log, outbox, lease, links, bridge)
+        let transport = PartitionTransport(me, owner, membership, log, peers)
+        let bridge = OwnerBridge(settings, owner, shards, log, outbox, peers, transport)
+        health = DegradationMonitor(settings, membership, shards, log, outbox, lease, links, bridge)
         channels = ChannelService(settings, owner, log, outbox, bridge)
         outlines = OutlineExchange(settings.outline, me, membership, log, peers)
         leadership = Leadership(me, membership, shards, log, outbox, peers, lease, health, channels, outlines)
         handoff = Handoff(settings, me, owner, membership, shards, log, lease, health, bridge, peers)
-        loader = ShardLoader(settings, owner, shards, log)
+        loader = ShardLoadQueue(settings, owner, shards, log)
         router = RequestRouter(me, owner, membership, shards, log, trust, removal, lease, leadership, handoff, loader)
         let intake = RequestIntake(owner, removal, bridge, channels, loader, router)
         failover = Failover(
@@ -76,7 +76,7 @@ final class NodeRun {
         let control = ControlReceiver(
             settings, me, generation, membership, log, outbox, trust, lease, directory, duplicates, coordination, loop,
             bootstrap, outlines)
-        let replication = ReplicationReceiver(me, generation, shards, log, outbox, trust, directory, links, post)
+        let replication = ReplicationReceiver(me, generation, shards, log, outbox, trust, directory, links, transport)
         inputs = InputDispatcher(
             owner, lease, bridge, health, channels, leadership, intake, loop, drain, control, replication,
             handoff.cleanReleases)

@@ -17,7 +17,7 @@ final class Leadership {
     private let outbox: Outbox
     private let peers: PeerSender
     private let lease: LeaseKeeper
-    private let health: HealthMonitor
+    private let health: DegradationMonitor
     private let channels: ChannelService
     private let outlines: OutlineExchange
     private let placement: PlacementService
@@ -35,7 +35,7 @@ final class Leadership {
 
     init(
         _ me: NodeID, _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog, _ outbox: Outbox,
-        _ peers: PeerSender, _ lease: LeaseKeeper, _ health: HealthMonitor, _ channels: ChannelService,
+        _ peers: PeerSender, _ lease: LeaseKeeper, _ health: DegradationMonitor, _ channels: ChannelService,
         _ outlines: OutlineExchange
     ) {
         self.me = me
@@ -91,7 +91,7 @@ final class Leadership {
 
     func coordinate(now: Moment) {
         guard coordinatesTerm != nil else { return }
-        resignIfHindered(now: now)
+        resignIfDegraded(now: now)
         resignIfOutlier(now: now)
         guard coordinator?.nextDeadline ?? .max <= now.bootMilliseconds, let consensus = log.consensus,
             let bootstrapConfig = log.bootstrapConfig
@@ -102,11 +102,11 @@ final class Leadership {
             hasQuorum: consensus.hasQuorum(now: now.bootMilliseconds), now: now)
     }
 
-    /// Transfers leadership to a healthy voter if this node cannot serve (`HealthMonitor.isHindered`) and owns no
+    /// Transfers leadership to a healthy voter if this node cannot serve (`DegradationMonitor.isDegraded`) and owns no
     /// shards any more. A coordinator needs APNs to manage channels, and one with a failing disk depends on the other
     /// voters' replicas of the log.
-    private func resignIfHindered(now: Moment) {
-        guard health.isHindered, now.bootMilliseconds >= resignAt, let consensus = log.consensus else { return }
+    private func resignIfDegraded(now: Moment) {
+        guard health.isDegraded, now.bootMilliseconds >= resignAt, let consensus = log.consensus else { return }
         resignAt = now.bootMilliseconds + Self.resignMilliseconds
         guard !log.state.placement.entries.contains(where: { $0.owner == me }) else { return }
         guard let heir = agreeingHeir ?? heirs.first else { return }
@@ -173,12 +173,12 @@ final class Leadership {
     }
 
     func handle(_ request: PlacementRequest, for origin: UInt64, now: Moment) {
-        guard coordinatesTerm != nil, let coordinator else { return outbox.emit(ChannelDesk.moved(origin)) }
+        guard coordinatesTerm != nil, let coordinator else { return outbox.emit(ChannelController.moved(origin)) }
         placement.handle(request, origin: origin, coordinator, now: now)
     }
 
     func acceptLoss(of shards: Set<UInt16>?, for origin: UInt64, now: Moment) {
-        guard coordinatesTerm != nil else { return outbox.emit(ChannelDesk.moved(origin)) }
+        guard coordinatesTerm != nil else { return outbox.emit(ChannelController.moved(origin)) }
         let stuck =
             coordinator?.acceptLoss(of: shards, state: log.state, view: membership.rows, now: now) ?? []
         outbox.emit(.reply(origin: origin, .lossAccepted(stuck)))
@@ -186,7 +186,7 @@ final class Leadership {
     }
 
     func remove(named name: String, acceptsLoss: Bool, for origin: UInt64, now: Moment) {
-        guard coordinatesTerm != nil else { return outbox.emit(ChannelDesk.moved(origin)) }
+        guard coordinatesTerm != nil else { return outbox.emit(ChannelController.moved(origin)) }
         let fault = coordinator?.remove(
             named: name, acceptsLoss: acceptsLoss, state: log.state, view: membership.rows, now: now)
         if let fault {

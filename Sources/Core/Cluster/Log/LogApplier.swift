@@ -85,14 +85,14 @@ final class LogApplier {
             let changes = log.apply(entry.payload)
             owner.featureLevel = log.featureLevel
             owner.setPauses(log.state.appPauses)
-            for change in changes { take(change, before, now: now) }
+            for change in changes { applyChange(change, before, now: now) }
             countMembers()
         }
         channels.applied(upTo: entry.index)
         log.compactLog(upTo: entry.index)
     }
 
-    private func take(_ change: ClusterChange, _ before: Placement, now: Moment) {
+    private func applyChange(_ change: ClusterChange, _ before: Placement, now: Moment) {
         switch change {
         case .placed(let shards), .confirmed(let shards):
             for shard in shards { place(shard, before: before[shard], now: now) }

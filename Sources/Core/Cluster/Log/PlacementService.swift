@@ -55,7 +55,7 @@ final class PlacementService {
 
     /// Tells the caller of a pending change to repeat it with the next coordinator.
     func stepDown() {
-        if let pending = pending.take() { outbox.emit(ChannelDesk.moved(pending.origin)) }
+        if let pending = pending.take() { outbox.emit(ChannelController.moved(pending.origin)) }
     }
 
     private func reply(

@@ -26,7 +26,7 @@ final class CleanReleases {
         (self.owner, self.log, self.peers, self.doubtMilliseconds) = (owner, log, peers, doubtMilliseconds)
     }
 
-    func note(_ reports: [LaneReport], now: Int64) {
+    func record(_ reports: [LaneReport], now: Int64) {
         if reports.contains(where: \.mayHaveArrived) { doubtsUntil = now + doubtMilliseconds }
     }
 

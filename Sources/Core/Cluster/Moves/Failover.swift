@@ -18,7 +18,7 @@ final class Failover {
     private let peers: PeerSender
     private let lease: LeaseKeeper
     private let bridge: OwnerBridge
-    private let loader: ShardLoader
+    private let loader: ShardLoadQueue
     private let intake: RequestIntake
     private let cleanReleases: CleanReleases
 
@@ -34,7 +34,7 @@ final class Failover {
     init(
         _ settings: NodeCoreSettings, _ owner: OwnerCore, _ membership: Membership, _ shards: ShardSet,
         _ log: ClusterLog, _ outbox: Outbox, _ peers: PeerSender, _ lease: LeaseKeeper, _ bridge: OwnerBridge,
-        _ loader: ShardLoader, _ intake: RequestIntake, _ cleanReleases: CleanReleases
+        _ loader: ShardLoadQueue, _ intake: RequestIntake, _ cleanReleases: CleanReleases
     ) {
         self.settings = settings
         self.owner = owner

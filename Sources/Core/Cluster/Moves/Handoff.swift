@@ -16,7 +16,7 @@ final class Handoff {
     private let shards: ShardSet
     private let log: ClusterLog
     private let lease: LeaseKeeper
-    private let health: HealthMonitor
+    private let health: DegradationMonitor
     private let bridge: OwnerBridge
 
     let cleanReleases: CleanReleases
@@ -25,7 +25,7 @@ final class Handoff {
 
     init(
         _ settings: NodeCoreSettings, _ me: NodeID, _ owner: OwnerCore, _ membership: Membership, _ shards: ShardSet,
-        _ log: ClusterLog, _ lease: LeaseKeeper, _ health: HealthMonitor, _ bridge: OwnerBridge,
+        _ log: ClusterLog, _ lease: LeaseKeeper, _ health: DegradationMonitor, _ bridge: OwnerBridge,
         _ peers: PeerSender
     ) {
         self.settings = settings
@@ -54,7 +54,7 @@ final class Handoff {
         let isOrderly = before.replicas.allSatisfy { node in
             membership.row(node).map { $0.state == .alive && !$0.member.isDraining } ?? false
         }
-        moves.note(shard, from: before, to: log.state.placement[shard], isOrderly: isOrderly, now: now)
+        moves.record(shard, from: before, to: log.state.placement[shard], isOrderly: isOrderly, now: now)
     }
 
     func cancel(_ shard: UInt16) { tracker.forget(shard) }
@@ -98,7 +98,7 @@ final class Handoff {
             // Release a shard that is still being taken over too, or it would become active later.
             released.append(Progress.ShardEpoch(shard: shard, epoch: log.state.placement[shard].epoch))
         }
-        if !health.isHindered {
+        if !health.isDegraded {
             cleanReleases.announce(released.filter { isQuiet($0.shard) }, now: now.bootMilliseconds)
         }
         if !released.isEmpty { shards.release(released.map(\.shard)) }
@@ -114,7 +114,7 @@ final class Handoff {
     func hasWaited(for shard: UInt16, until: Int64, now: Moment) -> Bool {
         let overdue = now.bootMilliseconds - until
         return overdue >= 0
-            && (overdue >= settings.recallMilliseconds || health.isHindered || !owner.handoff.awaitsRecalled(in: shard))
+            && (overdue >= settings.recallMilliseconds || health.isDegraded || !owner.handoff.awaitsRecalled(in: shard))
     }
 
     /// Whether the shard has another replica that is alive and not draining. Without this check, nodes that all drain
@@ -136,7 +136,7 @@ final class Handoff {
         let isQuiet = isQuiet(shard)
         guard isQuiet || now.bootMilliseconds >= item.until else { return false }
         if item.passesOnUntil == nil {
-            let passesOn = !health.isHindered && owner.handoff.passOnAlerts(of: shard)
+            let passesOn = !health.isDegraded && owner.handoff.passOnAlerts(of: shard)
             tracker.notePassingOn(shard, until: passesOn ? now.bootMilliseconds + settings.passOnMilliseconds : .min)
             if passesOn {
                 bridge.translateOwner(now: now)
@@ -169,7 +169,7 @@ final class Handoff {
     /// Whether to postpone a handoff while the shard sends alerts or important events. Its keys are still served
     /// meanwhile, which they would not be once it is paused.
     private func lingers(_ shard: UInt16, since: Int64, now: Moment) -> Bool {
-        now.bootMilliseconds - since < settings.lingerMilliseconds && !health.isHindered && lease.maySend(now: now)
+        now.bootMilliseconds - since < settings.lingerMilliseconds && !health.isDegraded && lease.maySend(now: now)
             && owner.handoff.isSendingFragile(in: shard)
     }
 
@@ -177,7 +177,7 @@ final class Handoff {
     /// node that cannot serve anyway, nor to the last seconds of a drain, because a shard that is left over goes
     /// unserved until the lease expires.
     private func hasRoom(now: Moment) -> Bool {
-        health.isHindered || shardsInTransit < settings.handedShardsMax && keysInTransit < settings.keysInTransitMax
+        health.isDegraded || shardsInTransit < settings.handedShardsMax && keysInTransit < settings.keysInTransitMax
             || now.bootMilliseconds >= tracker.giveUpAt - settings.drainMilliseconds - settings.recallMilliseconds
     }
 

@@ -9,7 +9,7 @@ struct PlannedMoves {
 
     /// Records that a shard's placement entry changed from `old` to `new`, and starts the grace period if that was a
     /// planned move. `isOrderly` says that none of the old replicas is down or stopping.
-    mutating func note(_ shard: UInt16, from old: ShardEntry, to new: ShardEntry, isOrderly: Bool, now: Int64) {
+    mutating func record(_ shard: UInt16, from old: ShardEntry, to new: ShardEntry, isOrderly: Bool, now: Int64) {
         guard new.epoch != old.epoch else { return }
         let isRestart = new.replicas == old.replicas && new.learners == old.learners
         let isPlanned = isOrderly && old.epoch > 0 && !isRestart && !new.isAfterLoss

@@ -10,7 +10,7 @@ final class PeerTrust {
     private let membership: Membership
     private let log: ClusterLog
 
-    private var speakers: LogSpeakers = LogSpeakers(names: [], now: 0)
+    private var peerFilter: RaftPeerFilter = RaftPeerFilter(names: [], now: 0)
 
     init(_ membership: Membership, _ log: ClusterLog) {
         self.membership = membership
@@ -18,21 +18,21 @@ final class PeerTrust {
     }
 
     /// When a leader was last known, in milliseconds since boot.
-    var ledAt: Int64 { speakers.ledAt }
+    var ledAt: Int64 { peerFilter.ledAt }
 
     /// Sets the names of the configured voters, when the node joins its cluster.
-    func begin(voters: [String], now: Int64) { speakers = LogSpeakers(names: voters, now: now) }
+    func begin(voters: [String], now: Int64) { peerFilter = RaftPeerFilter(names: voters, now: now) }
 
     /// Updates `ledAt` to `now` if this node knows a Raft leader.
     func watchLeader(now: Int64) {
-        if log.consensus?.leader != nil { speakers.noteLeader(now: now) }
+        if log.consensus?.leader != nil { peerFilter.noteLeader(now: now) }
     }
 
     /// Whether to accept a consensus message from this sender.
     func hears(_ message: ConsensusMessage, from node: NodeID, now: Int64) -> Bool {
         guard let consensus = log.consensus else { return false }
-        let (speaker, isRecovered) = (speaker(node), isRecovered)
-        return speakers.hears(message, from: speaker, consensus, isRecovered: isRecovered, now: now)
+        let (raftPeer, isRecovered) = (raftPeer(node), isRecovered)
+        return peerFilter.hears(message, from: raftPeer, consensus, isRecovered: isRecovered, now: now)
     }
 
     /// Whether to accept a node as the coordinator: it is the known leader or, if there is none, it could lead.
@@ -63,11 +63,11 @@ final class PeerTrust {
     /// Whether a node could legitimately lead the coordinator's log.
     private func speaksForLog(_ node: NodeID, now: Int64) -> Bool {
         guard let consensus = log.consensus else { return false }
-        return speakers.mayLead(speaker(node), consensus, now: now)
+        return peerFilter.mayLead(raftPeer(node), consensus, now: now)
     }
 
-    private func speaker(_ node: NodeID) -> LogSpeakers.Speaker {
-        LogSpeakers.Speaker(
+    private func raftPeer(_ node: NodeID) -> RaftPeerFilter.RaftPeer {
+        RaftPeerFilter.RaftPeer(
             node: node, name: knownName(of: node), isRemoved: log.state.members[node]?.isRemoved == true)
     }
 

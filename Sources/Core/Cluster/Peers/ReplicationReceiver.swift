@@ -18,7 +18,7 @@ final class ReplicationReceiver {
     private let trust: PeerTrust
     private let directory: DataDirectory
     private let links: LinkProber
-    private let post: PartitionPost
+    private let transport: PartitionTransport
 
     /// How far an epoch in a peer's message may exceed the local placement's, since this node's log may lag. A higher
     /// one is dropped, and the sender retries.
@@ -29,9 +29,9 @@ final class ReplicationReceiver {
 
     init(
         _ me: NodeID, _ generation: UInt64, _ shards: ShardSet, _ log: ClusterLog, _ outbox: Outbox, _ trust: PeerTrust,
-        _ directory: DataDirectory, _ links: LinkProber, _ post: PartitionPost
+        _ directory: DataDirectory, _ links: LinkProber, _ transport: PartitionTransport
     ) {
-        self.post = post
+        self.transport = transport
         self.me = me
         self.generation = generation
         self.shards = shards
@@ -56,7 +56,7 @@ final class ReplicationReceiver {
             return outbox.counters.notTaken += 1
         }
         if case .partition(let shard, let wantsRelay, let body) = message {
-            return post.receive(body, for: shard, wantsRelay: wantsRelay, now: now)
+            return transport.receive(body, for: shard, wantsRelay: wantsRelay, now: now)
         }
         shards.handle(
             message, from: header.sender, generation: header.generation, batch: outbox.disk.openBatch,

@@ -8,12 +8,12 @@ final class RequestIntake {
     private let removal: Removal
     private let bridge: OwnerBridge
     private let channels: ChannelService
-    private let loader: ShardLoader
+    private let loader: ShardLoadQueue
     private let router: RequestRouter
 
     init(
         _ owner: OwnerCore, _ removal: Removal, _ bridge: OwnerBridge, _ channels: ChannelService,
-        _ loader: ShardLoader, _ router: RequestRouter
+        _ loader: ShardLoadQueue, _ router: RequestRouter
     ) {
         self.owner = owner
         self.removal = removal

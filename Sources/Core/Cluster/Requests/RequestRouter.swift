@@ -20,7 +20,7 @@ final class RequestRouter {
     private let lease: LeaseKeeper
     private let leadership: Leadership
     private let handoff: Handoff
-    private let loader: ShardLoader
+    private let loader: ShardLoadQueue
     let frozen: FrozenShards
 
     /// The longest that a normal election takes, in milliseconds. After that, refusals mention the missing coordinator.
@@ -29,7 +29,7 @@ final class RequestRouter {
     init(
         _ me: NodeID, _ owner: OwnerCore, _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog,
         _ trust: PeerTrust, _ removal: Removal, _ lease: LeaseKeeper, _ leadership: Leadership, _ handoff: Handoff,
-        _ loader: ShardLoader
+        _ loader: ShardLoadQueue
     ) {
         self.me = me
         self.owner = owner

@@ -7,7 +7,7 @@ final class InputDispatcher {
     private let owner: OwnerCore
     private let lease: LeaseKeeper
     private let bridge: OwnerBridge
-    private let health: HealthMonitor
+    private let health: DegradationMonitor
     private let channels: ChannelService
     private let leadership: Leadership
     private let intake: RequestIntake
@@ -18,7 +18,7 @@ final class InputDispatcher {
     private let cleanReleases: CleanReleases
 
     init(
-        _ owner: OwnerCore, _ lease: LeaseKeeper, _ bridge: OwnerBridge, _ health: HealthMonitor,
+        _ owner: OwnerCore, _ lease: LeaseKeeper, _ bridge: OwnerBridge, _ health: DegradationMonitor,
         _ channels: ChannelService, _ leadership: Leadership, _ intake: RequestIntake, _ loop: EffectLoop,
         _ drain: Drain, _ control: ControlReceiver, _ replication: ReplicationReceiver, _ cleanReleases: CleanReleases
     ) {
@@ -47,14 +47,14 @@ final class InputDispatcher {
         case .stored(let batch): health.stored(upTo: batch, now: now)
         case .storeFailed(let batch, let cause): health.storeFailed(batch, cause, now: now)
         case .report(let reports):
-            cleanReleases.note(reports, now: now.bootMilliseconds)
+            cleanReleases.record(reports, now: now.bootMilliseconds)
             bridge.tellOwner(.report(reports), now: now)
         case .acceptLoss(let origin, let shards): leadership.acceptLoss(of: shards, for: origin, now: now)
         case .remove(let origin, let name, let acceptsLoss):
             leadership.remove(named: name, acceptsLoss: acceptsLoss, for: origin, now: now)
         case .placement(let origin, let request): leadership.handle(request, for: origin, now: now)
         case .drain(let isFinal): drain.beginDrain(isFinal: isFinal, now: now)
-        case .reach(let reach): health.take(reach, now: now.bootMilliseconds)
+        case .reach(let reach): health.recordReach(reach, now: now.bootMilliseconds)
         case .tick: break
         }
         loop.settle(now: now)

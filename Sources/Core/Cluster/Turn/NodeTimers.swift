@@ -15,7 +15,7 @@ final class NodeTimers {
     private let lease: LeaseKeeper
     private let directory: DataDirectory
     private let links: LinkProber
-    private let health: HealthMonitor
+    private let health: DegradationMonitor
     private let channels: ChannelService
     private let leadership: Leadership
     private let handoff: Handoff
@@ -24,7 +24,7 @@ final class NodeTimers {
 
     init(
         _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog, _ outbox: Outbox, _ trust: PeerTrust,
-        _ lease: LeaseKeeper, _ directory: DataDirectory, _ links: LinkProber, _ health: HealthMonitor,
+        _ lease: LeaseKeeper, _ directory: DataDirectory, _ links: LinkProber, _ health: DegradationMonitor,
         _ channels: ChannelService, _ leadership: Leadership, _ handoff: Handoff, _ loop: EffectLoop,
         _ bootstrap: Bootstrap
     ) {

@@ -37,7 +37,7 @@ final class Outbox {
     /// once they are durable.
     func write(_ writes: [StoreWrite], mark: UInt64) {
         disk.write(writes)
-        disk.note(mark: mark)
+        disk.record(mark: mark)
     }
 
     func takeDurableMark() -> UInt64? { disk.takeMark() }

@@ -16,16 +16,16 @@ final class OwnerBridge {
     private let log: ClusterLog
     private let outbox: Outbox
     private let peers: PeerSender
-    private let post: PartitionPost
+    private let transport: PartitionTransport
 
     /// A reused buffer for the owner's effects.
     private var ownerEffects: [OwnerEffect] = []
 
     init(
         _ settings: NodeCoreSettings, _ owner: OwnerCore, _ shards: ShardSet, _ log: ClusterLog, _ outbox: Outbox,
-        _ peers: PeerSender, _ post: PartitionPost
+        _ peers: PeerSender, _ transport: PartitionTransport
     ) {
-        self.post = post
+        self.transport = transport
         self.settings = settings
         self.owner = owner
         self.shards = shards
@@ -67,11 +67,11 @@ final class OwnerBridge {
             case .receipt(let receipt): outbox.emit(.receipt(receipt))
             case .offer(let item, let destinations): outbox.emit(.offer(item, destinations))
             case .withdraw where settings.mutant == .lanesKeepMovedShards: break
-            case .withdraw(let tickets): outbox.emit(.withdraw(tickets: tickets))
+            case .withdraw(let keyHandles): outbox.emit(.withdraw(keyHandles: keyHandles))
             case .notice(let notice): outbox.emit(.notice(notice))
             case .stage(let id, let stage): outbox.emit(.stage(id, stage))
             case .partitionMessage(let body, let shard, let isRelayed):
-                post.send(body, to: shard, isRelayed: isRelayed, now: now)
+                transport.send(body, to: shard, isRelayed: isRelayed, now: now)
             case .channelLost(let key): peers.tellCoordinator(.channelLost(name: Array(key.nameBytes)))
             case .channelOver(let key): peers.tellCoordinator(.channelOver(name: Array(key.nameBytes)))
             case .channelWanted(let key, let policy, let producer):

@@ -15,12 +15,12 @@ final class ReplicationEffects {
     private let outbox: Outbox
     private let peers: PeerSender
     private let bridge: OwnerBridge
-    private let loader: ShardLoader
+    private let loader: ShardLoadQueue
     private let failover: Failover
 
     init(
         _ owner: OwnerCore, _ shards: ShardSet, _ log: ClusterLog, _ outbox: Outbox, _ peers: PeerSender,
-        _ bridge: OwnerBridge, _ loader: ShardLoader, _ failover: Failover
+        _ bridge: OwnerBridge, _ loader: ShardLoadQueue, _ failover: Failover
     ) {
         self.owner = owner
         self.shards = shards

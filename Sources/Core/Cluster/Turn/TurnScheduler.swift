@@ -13,7 +13,7 @@ final class TurnScheduler {
     private let lease: LeaseKeeper
     private let links: LinkProber
     private let bridge: OwnerBridge
-    private let health: HealthMonitor
+    private let health: DegradationMonitor
     private let channels: ChannelService
     private let handoff: Handoff
     private let failover: Failover
@@ -24,7 +24,7 @@ final class TurnScheduler {
 
     init(
         _ owner: OwnerCore, _ shards: ShardSet, _ outbox: Outbox, _ peers: PeerSender, _ lease: LeaseKeeper,
-        _ links: LinkProber, _ bridge: OwnerBridge, _ health: HealthMonitor, _ channels: ChannelService,
+        _ links: LinkProber, _ bridge: OwnerBridge, _ health: DegradationMonitor, _ channels: ChannelService,
         _ handoff: Handoff, _ failover: Failover, _ applier: LogApplier, _ loop: EffectLoop, _ drain: Drain,
         _ timers: NodeTimers
     ) {

@@ -22,7 +22,7 @@ extension Admission {
         /// in the fair queue), and any other gets its producer's next one.
         mutating func insert(_ slot: Int, _ entry: inout Entry, positions: inout [Int32]) {
             if isEmpty { turns.rest() }
-            let turn = entry.turn ?? turns.take(entry.payer, cost: entry.cost)
+            let turn = entry.turn ?? turns.assign(entry.payer, cost: entry.cost)
             entry.turn = turn
             entry.stage = .queued(urgent: entry.urgent)
             if entry.urgent {

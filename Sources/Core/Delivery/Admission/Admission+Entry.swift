@@ -10,7 +10,7 @@ extension Admission {
             case queued(urgent: Bool)
         }
 
-        let ticket: UInt64
+        let keyHandle: UInt64
         var account: Account
         private(set) var payer: UInt32 = 0
         /// The size of the audience. It can exceed `cost`, because a large audience is charged as one request.
@@ -32,8 +32,8 @@ extension Admission {
         private var counted: UInt8 = 0
         private(set) var cause: Deferral?
 
-        init(ticket: UInt64, account: Account, bucket: ReservedBucket?) {
-            self.ticket = ticket
+        init(keyHandle: UInt64, account: Account, bucket: ReservedBucket?) {
+            self.keyHandle = keyHandle
             self.account = account
             self.bucket = bucket
         }
@@ -79,7 +79,7 @@ extension Admission {
         }
 
         /// Records what delays the key. Returns true the first time that this cause occurs during the current wait.
-        mutating func note(_ cause: Deferral) -> Bool {
+        mutating func recordDeferral(_ cause: Deferral) -> Bool {
             self.cause = cause
             let bit: UInt8 = 1 << cause.rawValue
             guard counted & bit == 0 else { return false }
@@ -92,7 +92,7 @@ extension Admission {
             waiting = false
             releasedAt = clock
             bucket?.refill(bootMilliseconds: clock)
-            if charge != .free { bucket?.take(1) }
+            if charge != .free { bucket?.debit(1) }
         }
 
         /// When the key's interval has passed and its bucket is full again.

@@ -13,7 +13,7 @@ public import CarillonPrimitives
 /// - A waiting key is either in `due` or in its app's queue, as its `stage` says. `waitingCount` counts these keys.
 /// - A key that does not wait is in `resting` or `cooling`. It is forgotten only after its interval has passed and its
 ///   bucket is full again, so it cannot bypass its limits by asking as a new key.
-/// - `index` has the slot of every known key, and at most `ticketsMax` of them. All other slots are in `free`.
+/// - `index` has the slot of every known key, and at most `keyHandlesMax` of them. All other slots are in `free`.
 /// - `clock` never goes backwards.
 public struct Admission: Sendable {
     /// When the last key is forgotten, `entries` is freed if it has more slots than this.
@@ -58,29 +58,29 @@ public struct Admission: Sendable {
     package func queuedCount(app: UInt16) -> Int { Int(app) < apps.count ? apps[Int(app)].queue.count : 0 }
 
     /// Whether a key waits to be released.
-    public func isWaiting(_ ticket: UInt64) -> Bool {
-        index[ticket].map { entries[Int($0)].waiting } ?? false
+    public func isWaiting(_ keyHandle: UInt64) -> Bool {
+        index[keyHandle].map { entries[Int($0)].waiting } ?? false
     }
 
     /// Whether a key is due, and has a place in its app's queue.
-    package func isQueued(_ ticket: UInt64) -> Bool {
-        guard let slot = index[ticket], case .queued = entries[Int(slot)].stage else { return false }
+    package func isQueued(_ keyHandle: UInt64) -> Bool {
+        guard let slot = index[keyHandle], case .queued = entries[Int(slot)].stage else { return false }
         return true
     }
 
     /// What a waiting key was last held up by; nil when it does not wait or was not held up yet.
-    public func deferral(of ticket: UInt64) -> Deferral? {
-        index[ticket].flatMap { entries[Int($0)].waiting ? entries[Int($0)].cause : nil }
+    public func deferral(of keyHandle: UInt64) -> Deferral? {
+        index[keyHandle].flatMap { entries[Int($0)].waiting ? entries[Int($0)].cause : nil }
     }
 
     /// What held up a key that has just been released; nil when nothing did.
-    public func lastDeferral(of ticket: UInt64) -> Deferral? { index[ticket].flatMap { entries[Int($0)].cause } }
+    public func lastDeferral(of keyHandle: UInt64) -> Deferral? { index[keyHandle].flatMap { entries[Int($0)].cause } }
 
     /// What is left of a channel's own broadcast budget; nil for an activity, which has no budget of its own.
-    public func allowance(of ticket: UInt64, _ account: Account, now: Moment) -> BudgetLeft? {
+    public func allowance(of keyHandle: UInt64, _ account: Account, now: Moment) -> BudgetLeft? {
         guard let budget = settings.key(account.scope) else { return nil }
         var left = Int64(budget.capacity)
-        if let slot = index[ticket], var bucket = entries[Int(slot)].bucket {
+        if let slot = index[keyHandle], var bucket = entries[Int(slot)].bucket {
             bucket.refill(bootMilliseconds: now.bootMilliseconds)
             left = (bucket.shared.level + bucket.reserve.level) / TokenBucket.unit
         }
@@ -105,13 +105,13 @@ public struct Admission: Sendable {
     /// - Returns: false when too many keys are held; ask again later.
     @discardableResult
     public mutating func request(
-        ticket: UInt64, account: Account, payer: UInt32 = 0, cost: Int, urgent: Bool,
+        keyHandle: UInt64, account: Account, payer: UInt32 = 0, cost: Int, urgent: Bool,
         notBeforeMilliseconds: Int64? = nil, charge: ChannelCharge = .broadcast, now: Moment
     ) -> Bool {
         advance(now)
         // Queue the keys that are already due first, so that this key goes behind them.
         takeDue(now)
-        guard let slot = slot(for: ticket, account) else {
+        guard let slot = slot(for: keyHandle, account) else {
             counters.overloaded += 1
             return false
         }
@@ -133,8 +133,8 @@ public struct Admission: Sendable {
     }
 
     /// Notes that a key has nothing to send any more. The state of its rate limit is kept.
-    public mutating func withdraw(ticket: UInt64) {
-        guard let found = index[ticket] else { return }
+    public mutating func withdraw(keyHandle: UInt64) {
+        guard let found = index[keyHandle] else { return }
         let slot = Int(found)
         guard entries[slot].waiting else { return }
         detach(slot)
@@ -143,7 +143,7 @@ public struct Admission: Sendable {
         remember(slot)
     }
 
-    /// Appends the tickets of the keys that may send now to `released`, and debits their budgets.
+    /// Appends the handles of the keys that may send now to `released`, and debits their budgets.
     /// - Parameters:
     ///   - atMost: the most keys to release. The rest keep waiting, and the next call starts with the next app.
     ///   - destinations: releasing also stops once the released keys have this many destinations in total.
@@ -166,7 +166,7 @@ public struct Admission: Sendable {
             while left > 0, let slot = next(app) {
                 destinationsLeft -= Int(entries[slot].destinations)
                 left = destinationsLeft > 0 ? left - 1 : 0
-                released.append(entries[slot].ticket)
+                released.append(entries[slot].keyHandle)
                 settle(slot)
             }
         }
@@ -200,7 +200,7 @@ public struct Admission: Sendable {
     private mutating func schedule(_ slot: Int, keeping kept: Int64?, _ now: Moment) {
         let (time, cause) = entries[slot].ownTime(clock: clock, interval: settings.keyIntervalMilliseconds, now)
         guard time <= clock else {
-            note(cause, slot)
+            recordDeferral(cause, slot)
             entries[slot].readyAt = time
             entries[slot].stage = .due
             due.insert(slot, key: time, order: entries[slot].order, positions: &positions)
@@ -243,7 +243,7 @@ public struct Admission: Sendable {
             return slot
         }
         guard !apps[app].isIdle else { return nil }
-        for case let slot? in [apps[app].queue.head, apps[app].queue.firstUrgent] { note(.app, slot) }
+        for case let slot? in [apps[app].queue.head, apps[app].queue.firstUrgent] { recordDeferral(.app, slot) }
         return nil
     }
 
@@ -258,16 +258,16 @@ public struct Admission: Sendable {
         cooling.append((clock + settings.keyIntervalMilliseconds, slot))
     }
 
-    private mutating func note(_ cause: Deferral, _ slot: Int) {
-        if entries[slot].note(cause) { counters.count(cause) }
+    private mutating func recordDeferral(_ cause: Deferral, _ slot: Int) {
+        if entries[slot].recordDeferral(cause) { counters.count(cause) }
     }
 
     // MARK: The table
 
-    private mutating func slot(for ticket: UInt64, _ account: Account) -> Int? {
-        if let slot = index[ticket] { return Int(slot) }
-        guard index.count < settings.ticketsMax else { return nil }
-        let entry = Entry(ticket: ticket, account: account, bucket: bucket(for: account))
+    private mutating func slot(for keyHandle: UInt64, _ account: Account) -> Int? {
+        if let slot = index[keyHandle] { return Int(slot) }
+        guard index.count < settings.keyHandlesMax else { return nil }
+        let entry = Entry(keyHandle: keyHandle, account: account, bucket: bucket(for: account))
         let slot: Int
         if let reused = free.popLast() {
             slot = Int(reused)
@@ -277,7 +277,7 @@ public struct Admission: Sendable {
             entries.append(entry)
             positions.append(SlotHeap.nowhere)
         }
-        index.set(Int32(slot), for: ticket)
+        index.set(Int32(slot), for: keyHandle)
         return slot
     }
 
@@ -310,7 +310,7 @@ public struct Admission: Sendable {
     private mutating func remember(_ slot: Int) {
         let until = entries[slot].limitsResetAt(clock: clock, interval: settings.keyIntervalMilliseconds)
         guard until > clock else {
-            index.remove(entries[slot].ticket)
+            index.remove(entries[slot].keyHandle)
             free.append(Int32(slot))
             if index.isEmpty, entries.count > Self.slotsKept { giveBackMemory() }
             return

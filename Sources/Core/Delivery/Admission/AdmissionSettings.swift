@@ -39,7 +39,7 @@ public struct AdmissionSettings: Hashable, Sendable {
     /// The broadcast budget of each channel for which APNs stores the latest message (storage policy 1).
     public var channelStored: Budget
     /// The most keys in memory, including idle ones whose limits have not reset yet.
-    public var ticketsMax: Int
+    public var keyHandlesMax: Int
     /// How many events of priority 10 a key may send in an hour before its plain updates go at 5; nil for no limit.
     package var priority10PerHour: Int?
 
@@ -54,7 +54,7 @@ public struct AdmissionSettings: Hashable, Sendable {
         appDefault = Budget(capacity: 20_000, refillPerSecond: 20_000)
         channelUnstored = Budget(capacity: 10, refillPerSecond: 1)
         channelStored = Budget(capacity: 5, refillMillitokensPerSecond: 500)
-        ticketsMax = 1_000_000
+        keyHandlesMax = 1_000_000
     }
 
     /// What `Admission` charges the app for a release to `count` destinations: `count`, or 1 for a large audience.
@@ -113,7 +113,7 @@ public struct AdmissionCounters: Hashable, Sendable {
     public var deferredByApp = 0
     /// Releases that were delayed by the producer's `not_before`.
     public var deferredByNotBefore = 0
-    /// Calls to `Admission.request` that were refused because `ticketsMax` keys were already in memory.
+    /// Calls to `Admission.request` that were refused because `keyHandlesMax` keys were already in memory.
     public var overloaded = 0
 
     /// All zero.

@@ -49,15 +49,15 @@ struct ReservedBucket: Hashable, Sendable {
     func holds(_ cost: Int, urgent: Bool) -> Bool { sharedHolds(cost) || urgent && reserveHolds(cost) }
 
     mutating func takeShared(_ cost: Int) {
-        shared.take(cost)
+        shared.debit(cost)
     }
 
     mutating func takeReserve(_ cost: Int) {
-        reserve.take(cost)
+        reserve.debit(cost)
     }
 
     /// Debits `cost` from the shared bucket if that can pay or there is no reserve, and otherwise from the reserve.
-    mutating func take(_ cost: Int) {
+    mutating func debit(_ cost: Int) {
         if sharedHolds(cost) || !hasReserve { takeShared(cost) } else { takeReserve(cost) }
     }
 

@@ -39,7 +39,7 @@ public struct TokenBucket: Hashable, Sendable {
     public func holds(_ cost: Int) -> Bool { level >= need(cost) }
 
     /// Takes `cost` tokens. The caller must have checked `holds`.
-    public mutating func take(_ cost: Int) {
+    public mutating func debit(_ cost: Int) {
         level -= Self.micro(cost)
     }
 

@@ -23,7 +23,7 @@ struct Turns: Sendable {
     private var next: [UInt64: Int64] = [:]
 
     /// Returns the queue position for a key of the producer `payer`, and delays that producer's next key by `cost`.
-    mutating func take(_ payer: UInt32, cost: Int) -> Turn {
+    mutating func assign(_ payer: UInt32, cost: Int) -> Turn {
         var turn = Turn(payer: payer, cost: Int32(clamping: min(max(cost, 0), TokenBucket.costMax)))
         turn.number = max(current, next[turn.share] ?? current)
         next[turn.share] = turn.number + Int64(turn.cost)

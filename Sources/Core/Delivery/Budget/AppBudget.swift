@@ -33,7 +33,7 @@ struct AppBudget: Sendable {
     }
 
     /// Charges as many of the claimed requests as may leave now.
-    mutating func take(_ claim: BudgetClaims.Claim, now: Int64) -> Grant {
+    mutating func charge(_ claim: BudgetClaims.Claim, now: Int64) -> Grant {
         advance(now)
         guard now >= pausedUntil else {
             _ = claims.serve(claim, available: 0, now: now)
@@ -41,9 +41,9 @@ struct AppBudget: Sendable {
         }
         let available = Int(min(node.tokens, cluster?.tokens ?? .max, throttled?.tokens ?? .max))
         let count = claims.serve(claim, available: available, now: now)
-        node.take(count)
-        cluster?.take(count)
-        throttled?.take(count)
+        node.debit(count)
+        cluster?.debit(count)
+        throttled?.debit(count)
         noteSent(count)
         guard count < claim.wanted else { return Grant(count: count) }
         // The budget that is still available is reserved for other claims, so wait until it allows one more request.

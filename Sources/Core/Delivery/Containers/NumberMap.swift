@@ -1,4 +1,4 @@
-/// A fast dictionary whose keys are numbers that this process assigns, such as tickets.
+/// A fast dictionary whose keys are numbers that this process assigns, such as key handles.
 ///
 /// It hashes with two multiplications and keeps each key beside its value, where `Dictionary` runs SipHash and reads
 /// three places in memory. Do not use it for keys that a client can choose, because they could be made to collide.

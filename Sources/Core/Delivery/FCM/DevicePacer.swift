@@ -37,10 +37,12 @@ final class DevicePacer {
     /// The allowances of the devices that got a message recently, by the hash of their FCM token.
     private var refills: [Int: Refill] = [:]
     private var sweepAt: Int64 = .min
-    /// Until when each key (`PushItem.ticket`) has a message held back, for diagnoses.
+    /// Until when each key (`PushItem.keyHandle`) has a message held back, for diagnoses.
     private(set) var heldUntil: [UInt64: Int64] = [:]
 
-    func recordHold(of ticket: UInt64, until time: Int64) { heldUntil[ticket] = max(heldUntil[ticket] ?? time, time) }
+    func recordHold(of keyHandle: UInt64, until time: Int64) {
+        heldUntil[keyHandle] = max(heldUntil[keyHandle] ?? time, time)
+    }
 
     /// How long the device's next message has to wait; 0 if it may leave.
     func wait(for device: Int, _ message: Message, now: Int64) -> Int64 {

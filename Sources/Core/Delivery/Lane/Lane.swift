@@ -21,18 +21,20 @@ final class Lane {
         /// Whether the token belongs to the APNs environment that is not its app's default. It is part of the key, so
         /// that a token whose environment is corrected gets a new lane.
         let isInOtherEnvironment: Bool
-        let startTicket: UInt64
+        let startKeyHandle: UInt64
         /// A hash of the destination, kept because a lane is looked up several times for each request.
         let mark: Int
 
-        init(_ destination: Destination, ticket: UInt64, isInOtherEnvironment: Bool = false) {
+        init(_ destination: Destination, keyHandle: UInt64, isInOtherEnvironment: Bool = false) {
             self.destination = destination
             self.isInOtherEnvironment = isInOtherEnvironment
-            startTicket = destination.kind == .channel || destination.kind == .token ? 0 : ticket
+            startKeyHandle = destination.kind == .channel || destination.kind == .token ? 0 : keyHandle
             mark = destination.hashValue
         }
 
-        var indexHash: UInt32 { UInt32(truncatingIfNeeded: startTicket == 0 ? mark : mark ^ startTicket.hashValue) }
+        var indexHash: UInt32 {
+            UInt32(truncatingIfNeeded: startKeyHandle == 0 ? mark : mark ^ startKeyHandle.hashValue)
+        }
     }
 
     /// The item that is being sent or retried. It is kept until its outcome is final.
@@ -183,15 +185,15 @@ final class Lane {
     /// The reason for the lane's backoff; nil if it is not backing off.
     var rest: Rest? { if case .resting(let rest) = phase { rest } else { nil } }
 
-    /// Drops the items of these keys (`PushItem.ticket`). A request in flight still blocks the lane until it ends.
+    /// Drops the items of these keys (`PushItem.keyHandle`). A request in flight still blocks the lane until it ends.
     /// Returns the number of items withdrawn.
-    func withdraw(_ tickets: Set<UInt64>) -> Int {
+    func withdraw(_ keyHandles: Set<UInt64>) -> Int {
         var count = 0
-        if let ticket = waiting?.item.ticket, tickets.contains(ticket) {
+        if let keyHandle = waiting?.item.keyHandle, keyHandles.contains(keyHandle) {
             waiting = nil
             count += 1
         }
-        if let held = current, tickets.contains(held.item.ticket) {
+        if let held = current, keyHandles.contains(held.item.keyHandle) {
             if !held.isWithdrawn { count += 1 }
             if case .flying = phase { current?.isWithdrawn = true } else { current = nil }
         }
@@ -217,8 +219,8 @@ final class Lane {
         if destination.provider.subscribesAtStart, destination.kind == .startToken { return .start }
         return waiting?.isUrgent == true || current?.shared.isUrgent == true ? .urgent : .plain
     }
-    /// The key (`PushItem.ticket`) of the lane's newest item.
-    var ticket: UInt64? { (waiting ?? current?.shared)?.item.ticket }
+    /// The key (`PushItem.keyHandle`) of the lane's newest item.
+    var keyHandle: UInt64? { (waiting ?? current?.shared)?.item.keyHandle }
     /// How `DevicePacer` classifies the lane's next request.
     var nextMessage: DevicePacer.Message {
         if waiting?.mayUseReserve == true || current?.shared.mayUseReserve == true { return .urgent }
@@ -247,7 +249,7 @@ final class Lane {
     /// reported as superseded, and the current one is marked for `finishRecalled`.
     func recall(_ recall: PushItem, _ reports: inout [LaneReport]) {
         func isMeant(_ item: PushItem?) -> Bool {
-            item.map { $0.ticket == recall.ticket && $0.offer.number <= recall.offer.number } ?? false
+            item.map { $0.keyHandle == recall.keyHandle && $0.offer.number <= recall.offer.number } ?? false
         }
         if isMeant(waiting?.item) { finishWaiting(.superseded, &reports) }
         if isMeant(current?.item) { current?.isRecalled = true }
@@ -340,7 +342,7 @@ extension Lane.Current {
 
     /// The outcome with which this item is dropped in favor of `newer`; nil if it must still be sent first.
     fileprivate func outcome(before newer: PushItem) -> LaneReport.Outcome? {
-        let isEnded = newer.event == .end && newer.ticket == item.ticket
+        let isEnded = newer.event == .end && newer.keyHandle == item.keyHandle
         // An `end` is retried until it is confirmed, even if the next instance waits.
         if mayHaveArrived { return item.event != .end && !isWorthRepeating || isEnded ? .unknown : nil }
         if let refusal { return refusal }

@@ -28,8 +28,8 @@ public struct LaneReport: Sendable, Hashable {
 
     /// The lane's destination.
     public var destination: Destination
-    /// Identifies the item's key (`PushItem.ticket`).
-    public var ticket: UInt64
+    /// Identifies the item's key (`PushItem.keyHandle`).
+    public var keyHandle: UInt64
     /// The item's version within its key (`PushItem.sequence`).
     public var sequence: UInt64
     /// A copy of `PushItem.offer`, by which the core matches this report to its offer.
@@ -56,7 +56,7 @@ public struct LaneReport: Sendable, Hashable {
         _ item: borrowing PushItem, to destination: Destination, _ outcome: Outcome, mayHaveArrived: Bool = false
     ) {
         self.destination = destination
-        ticket = item.ticket
+        keyHandle = item.keyHandle
         sequence = item.sequence
         offer = item.offer
         self.outcome = outcome

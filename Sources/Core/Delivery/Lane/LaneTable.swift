@@ -157,7 +157,7 @@ public final class LaneTable {
         counters.offered += 1
         if shared.item.isHuge { hugeOffers += 1 }
         guard !shared.item.isExpired(now) else { return reject(shared.item, destination, .expired) }
-        guard let lane = lane(for: destination, ticket: shared.item.ticket) else {
+        guard let lane = lane(for: destination, keyHandle: shared.item.keyHandle) else {
             return reject(shared.item, destination, .overloaded)
         }
         trust.advance(now)
@@ -183,7 +183,9 @@ public final class LaneTable {
             if isPaused { lane.giveBackForPause(&reports) }
             let device: Int? = pacer == nil || !lane.hasWork ? nil : DevicePacer.device(of: lane.destination)
             if let device, let wait = pacer?.wait(for: device, lane.nextMessage, now: now.bootMilliseconds), wait > 0 {
-                if let ticket = lane.ticket { pacer?.recordHold(of: ticket, until: now.bootMilliseconds + wait) }
+                if let keyHandle = lane.keyHandle {
+                    pacer?.recordHold(of: keyHandle, until: now.bootMilliseconds + wait)
+                }
                 sleep(lane, milliseconds: wait, .paced, now)
                 continue
             }
@@ -238,13 +240,13 @@ public final class LaneTable {
     }
 
     /// Drops, without reports, the items of keys that this node no longer owns. A request in flight still blocks its
-    /// lane until it ends. Each call scans all lanes, so pass many tickets at once.
-    public func withdraw(tickets: some Sequence<UInt64>, now: Moment) {
-        let tickets = Set(tickets)
-        guard !tickets.isEmpty else { return }
+    /// lane until it ends. Each call scans all lanes, so pass many key handles at once.
+    public func withdraw(keyHandles: some Sequence<UInt64>, now: Moment) {
+        let keyHandles = Set(keyHandles)
+        guard !keyHandles.isEmpty else { return }
         counters.scans += 1
         for case let lane? in slots {
-            let count = lane.withdraw(tickets)
+            let count = lane.withdraw(keyHandles)
             guard count > 0 else { continue }
             counters.withdrawn += count
             endRestIfEmpty(lane, now)
@@ -259,7 +261,7 @@ public final class LaneTable {
     }
 
     private func recall(_ item: PushItem, from destination: Destination, _ now: Moment) {
-        guard let lane = lane(key(of: destination, ticket: item.ticket)) else { return }
+        guard let lane = lane(key(of: destination, keyHandle: item.keyHandle)) else { return }
         lane.recall(item, &reports)
         giveBackRecalled(lane, now)
         countReports()
@@ -593,9 +595,9 @@ public final class LaneTable {
 
     // MARK: Making and forgetting lanes
 
-    private func key(of destination: Destination, ticket: UInt64) -> Lane.Key {
+    private func key(of destination: Destination, keyHandle: UInt64) -> Lane.Key {
         let isOther: Bool = destination.environment.map { $0 == otherEnvironments[destination.app] } ?? false
-        return Lane.Key(destination, ticket: ticket, isInOtherEnvironment: isOther)
+        return Lane.Key(destination, keyHandle: keyHandle, isInOtherEnvironment: isOther)
     }
 
     private func lane(_ key: Lane.Key) -> Lane? {
@@ -603,8 +605,8 @@ public final class LaneTable {
     }
 
     /// The destination's lane, new if need be; nil if the table has no room for its app.
-    private func lane(for destination: Destination, ticket: UInt64) -> Lane? {
-        let key = key(of: destination, ticket: ticket)
+    private func lane(for destination: Destination, keyHandle: UInt64) -> Lane? {
+        let key = key(of: destination, keyHandle: keyHandle)
         if let known = self.lane(key) { return known }
         let app = Int(destination.app)
         while countByApp.count <= app { countByApp.append(0) }

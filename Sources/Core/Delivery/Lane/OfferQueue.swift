@@ -26,7 +26,7 @@ public struct OfferQueue: Sendable {
     }
 
     /// Takes out the oldest offers, at most `count`.
-    public mutating func take(atMost count: Int, _ body: (SharedItem, Destination) -> Void) {
+    public mutating func drain(atMost count: Int, _ body: (SharedItem, Destination) -> Void) {
         var left = count
         while left > 0, let entry = entries.first {
             let end = min(position + left, entry.destinations.count)
@@ -40,11 +40,11 @@ public struct OfferQueue: Sendable {
     }
 
     /// Drops the queued events of keys that this node no longer owns.
-    public mutating func withdraw(_ tickets: Set<UInt64>) {
+    public mutating func withdraw(_ keyHandles: Set<UInt64>) {
         guard let first = entries.first else { return }
-        if tickets.contains(first.shared.item.ticket) { position = 0 }
+        if keyHandles.contains(first.shared.item.keyHandle) { position = 0 }
         var kept = FIFO<Entry>()
-        for entry in entries.all where !tickets.contains(entry.shared.item.ticket) { kept.append(entry) }
+        for entry in entries.all where !keyHandles.contains(entry.shared.item.keyHandle) { kept.append(entry) }
         entries = kept
     }
 }

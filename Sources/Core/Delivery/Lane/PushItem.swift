@@ -2,8 +2,8 @@ public import LiveActivity
 
 /// One version of an event, ready to be sent to one or many destinations: all that a request needs but the destination.
 public struct PushItem: Sendable, Hashable {
-    /// The *ticket*: a number by which the core identifies the item's activity or channel. Opaque here.
-    public var ticket: UInt64
+    /// The *key handle*: a number by which the core identifies the item's activity or channel. Opaque here.
+    public var keyHandle: UInt64
     /// Identifies the core's offer. Lanes copy it into every `LaneReport` on the item.
     public var offer = Offer()
     /// Identifies the producer that supplied the destinations' tokens; 0 if APNs has accepted them before.
@@ -49,9 +49,9 @@ public struct PushItem: Sendable, Hashable {
 
     /// Makes a request to take back a key's offers up to `number`. It travels through the same queues as those offers,
     /// so it cannot overtake them.
-    public init(recalling ticket: UInt64, upTo number: UInt64) {
+    public init(recalling keyHandle: UInt64, upTo number: UInt64) {
         self.init(
-            ticket: ticket, sequence: 0, timestampSeconds: 0, event: .update, important: false, quiet: true,
+            keyHandle: keyHandle, sequence: 0, timestampSeconds: 0, event: .update, important: false, quiet: true,
             priority: 5,
             expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
             layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace))
@@ -61,11 +61,11 @@ public struct PushItem: Sendable, Hashable {
 
     /// Makes an item from its parts.
     public init(
-        ticket: UInt64, sequence: UInt64, timestampSeconds: Int64, event: EventKind, important: Bool, quiet: Bool,
+        keyHandle: UInt64, sequence: UInt64, timestampSeconds: Int64, event: EventKind, important: Bool, quiet: Bool,
         priority: UInt8, expirationSeconds: Int64, expiresAtMilliseconds: Int64?, payload: [UInt8],
         layout: PayloadLayout
     ) {
-        self.ticket = ticket
+        self.keyHandle = keyHandle
         self.sequence = sequence
         self.timestampSeconds = timestampSeconds
         self.event = event

@@ -15,7 +15,7 @@ public struct RefusalRecord: Hashable, Sendable {
         public var isWide = false
 
         fileprivate var destination: Destination
-        fileprivate var ticket: UInt64
+        fileprivate var keyHandle: UInt64
         fileprivate var sequence: UInt64
     }
 
@@ -37,13 +37,13 @@ public struct RefusalRecord: Hashable, Sendable {
         guard var known = streak else {
             streak = Streak(
                 since: now.bootMilliseconds, last: now.bootMilliseconds, reason: reason, destination: destination,
-                ticket: item.ticket, sequence: item.sequence)
+                keyHandle: item.keyHandle, sequence: item.sequence)
             return
         }
         known.last = now.bootMilliseconds
         known.reason = reason
         // A channel stands for many devices, so refusals of two of its events count like refusals for two tokens.
-        let isOther = (known.ticket, known.sequence) != (item.ticket, item.sequence)
+        let isOther = (known.keyHandle, known.sequence) != (item.keyHandle, item.sequence)
         if known.destination != destination || destination.kind == .channel && isOther { known.isWide = true }
         streak = known
     }

@@ -100,7 +100,7 @@ final class TokenTrust {
             ?? Registrant(badTokenBudget: TokenBucket(Self.badTokenBudget, bootMilliseconds: now))
         account.badTokenBudget.refill(bootMilliseconds: now)
         if account.badTokenBudget.holds(1) {
-            account.badTokenBudget.take(1)
+            account.badTokenBudget.debit(1)
         } else {
             account.distrustedUntil = now + Self.distrustMilliseconds
         }

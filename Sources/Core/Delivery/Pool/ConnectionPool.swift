@@ -435,7 +435,7 @@ public final class ConnectionPool {
         assert(!isShuttingDown && !circuit.isOpen, "a stopped pool opens a connection")
         assert(liveCount < settings.connectionsMax, "the pool opens too many connections")
         assert(churn.holds(1), "the pool opens connections too fast")
-        churn.take(1)
+        churn.debit(1)
         lastID += 1
         counters.connects += 1
         let id = ConnectionID(rawValue: lastID)
@@ -459,7 +459,7 @@ public final class ConnectionPool {
     /// Counts a connection that was opened but not used, because another address won the race.
     public func spared(now: Moment) {
         counters.connects += 1
-        if mayTryBeside(now: now) { churn.take(1) }
+        if mayTryBeside(now: now) { churn.debit(1) }
     }
 
     private func noteLoss(_ time: Int64) {

@@ -14,12 +14,12 @@ package struct EnvironmentWatch: Sendable {
     /// The latest failure, unless APNs has served a request since.
     package private(set) var failure: (reason: String, at: Int64)?
 
-    mutating func note(isWaiting: Bool, now: Int64) {
+    mutating func record(isWaiting: Bool, now: Int64) {
         let timeout: Int64 = failure == nil ? Self.timeoutMilliseconds : Self.failingTimeoutMilliseconds
         deadline = isWaiting ? deadline ?? now + timeout : nil
     }
 
-    mutating func note(_ verdict: Verdict, now: Int64) {
+    mutating func record(_ verdict: Verdict, now: Int64) {
         if verdict.blamesEnvironment {
             noteFailure(verdict.response.text, now: now)
         } else if verdict.isServed {

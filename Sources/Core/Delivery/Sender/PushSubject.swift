@@ -1,14 +1,14 @@
 /// Which version of which key a request carries, and to where.
 public struct PushSubject: Sendable {
-    /// Identifies the key that the request is for (`PushItem.ticket`).
-    public let ticket: UInt64
+    /// Identifies the key that the request is for (`PushItem.keyHandle`).
+    public let keyHandle: UInt64
     /// The version of the key that the request carries (`PushItem.sequence`).
     public let sequence: UInt64
     /// The token or channel.
     public let destination: Destination
 
     /// Describes a request.
-    public init(ticket: UInt64, sequence: UInt64, to destination: Destination) {
-        (self.ticket, self.sequence, self.destination) = (ticket, sequence, destination)
+    public init(keyHandle: UInt64, sequence: UInt64, to destination: Destination) {
+        (self.keyHandle, self.sequence, self.destination) = (keyHandle, sequence, destination)
     }
 }

@@ -10,7 +10,7 @@ internal import LiveActivity
 /// - Every `request` effect has an entry in `flights` until `answered` or `failed` is called for it. The first such
 ///   call informs both the lane and the pool, and any later one is ignored.
 /// - A timeout only emits `cancel`. The request still occupies its lane and its stream until the shell reports its end.
-/// - Routes are only appended, and each `Outlet` (group of lanes) belongs to one `Route` (its connection pool).
+/// - Routes are only appended, and each `Outlet` (group of lanes) belongs to one `PoolRoute` (its connection pool).
 /// - A turn visits only the active routes of the `RouteAgenda`. The others have no ready lane and no effect.
 ///
 /// ### Use
@@ -29,7 +29,7 @@ public final class Sender {
     /// The lanes, which hold the items that wait for each destination. Offer new items here.
     public let lanes: LaneTable
     /// The routes of all apps. They are only appended, so an index stays valid.
-    public private(set) var routes: [Route] = []
+    public private(set) var routes: [PoolRoute] = []
 
     private let timeoutMilliseconds: Int64
     /// The node's rate limits, to which every request is charged; nil if the rate is not limited.
@@ -76,7 +76,7 @@ public final class Sender {
             agenda.addRoute(for: outlets)
             let isBroadcastHost: Bool = kinds == [true]
             routes.append(
-                Route(
+                PoolRoute(
                     outlets, isBroadcastHost: isBroadcastHost, settings: pool,
                     delay: isBroadcastHost ? ResponseDelay() : tokenDelay, seed: random.next(), now: now))
         }
@@ -95,10 +95,10 @@ public final class Sender {
     /// connects on demand.
     package func addOtherEnvironment(
         _ environment: Destination.Environment, app: UInt16, pool: PoolSettings, now: Moment
-    ) -> Route {
+    ) -> PoolRoute {
         lanes.addOtherEnvironment(environment, app: app)
         let outlet = Outlet(app: app, broadcast: false, trust: .otherEnvironment)
-        let route = Route(
+        let route = PoolRoute(
             [outlet], isBroadcastHost: false, settings: pool, delay: ResponseDelay(), seed: random.next(), now: now)
         agenda.addRoute(for: [outlet])
         routes.append(route)
@@ -153,7 +153,7 @@ public final class Sender {
     /// How many requests are under way.
     public var inFlight: Int { flights.count }
 
-    /// Until when each key (`PushItem.ticket`) waits for an Android device's rate limit, in milliseconds since boot.
+    /// Until when each key (`PushItem.keyHandle`) waits for an Android device's rate limit, in milliseconds since boot.
     package var pacedUntil: [UInt64: Int64] { lanes.pacer?.heldUntil ?? [:] }
 
     /// The key, version and destination of a request; nil if the request is not in flight.
@@ -165,7 +165,7 @@ public final class Sender {
         if let departure = flights.oldestDeparture { next = min(next, departure + timeoutMilliseconds) }
         next = min(next, agenda.nextDeadline ?? .max)
         for index in activeRoutes {
-            let route: Route = routes[index]
+            let route: PoolRoute = routes[index]
             next = min(
                 min(next, route.pool.nextDeadline ?? .max),
                 min(route.budgetRetryAt ?? .max, route.watch?.deadline ?? .max))
@@ -174,18 +174,18 @@ public final class Sender {
     }
 
     /// How many lanes wait for a connection of the route.
-    public func waiting(for route: Route) -> Int {
+    public func waiting(for route: PoolRoute) -> Int {
         route.outlets.reduce(0) { $0 + lanes.readyCount($1) }
     }
 
     /// Whether `dispatch` would make a request on the route, or ask its pool for a connection.
-    public func canDispatch(_ route: Route) -> Bool {
+    public func canDispatch(_ route: PoolRoute) -> Bool {
         route.budgetRetryAt == nil && waiting(for: route) > 0
             && (!route.knowsOfNeed || route.outlets.contains { room(for: $0, of: route) > 0 })
     }
 
     /// How many ready lanes of the `Outlet` (group of lanes) can send now, given the route's streams and window.
-    private func room(for outlet: Outlet, of route: Route) -> Int {
+    private func room(for outlet: Outlet, of route: PoolRoute) -> Int {
         let ready: Int = lanes.readyCount(outlet)
         return ready == 0 ? 0 : min(ready, route.pool.room, route.bulkRoom + lanes.smallReadyCount(outlet))
     }
@@ -199,15 +199,15 @@ public final class Sender {
         return reach
     }
 
-    private func compareReach(of route: Route) {
+    private func compareReach(of route: PoolRoute) {
         guard route.trust == .proven, route.pool.reach != route.knownReach else { return }
         (route.knownReach, mergedReach) = (route.pool.reach, nil)
     }
 
     /// The failure of a route's pool, if it should be reported for the whole app; otherwise nil. That depends on
-    /// `Route.trust`: always for `proven`, for `new` unless the host has since accepted a request of the app, and never
-    /// for the others.
-    public func problem(of route: Route) -> PoolProblem? {
+    /// `PoolRoute.trust`: always for `proven`, for `new` unless the host has since accepted a request of the app, and
+    /// never for the others.
+    public func problem(of route: PoolRoute) -> PoolProblem? {
         guard route.trust != .otherEnvironment else { return nil }
         guard let problem = route.pool.problem, route.trust != .proven else { return route.pool.problem }
         let isServed = routes[route.siblings].contains { other in
@@ -227,12 +227,12 @@ public final class Sender {
         }
         agenda.activateDue(now: now.bootMilliseconds)
         for index in activeRoutes {
-            let route: Route = routes[index]
+            let route: PoolRoute = routes[index]
             if route.pool.nextDeadline ?? .max <= now.bootMilliseconds { route.pool.tick(now: now) }
             if route.budgetRetryAt ?? .max <= now.bootMilliseconds { route.budgetRetryAt = nil }
             guard route.watch?.deadline ?? .max <= now.bootMilliseconds else { continue }
             route.watch?.noteFailure(route.pool.problem?.reason ?? "APNs does not respond", now: now.bootMilliseconds)
-            route.watch?.note(isWaiting: false, now: now.bootMilliseconds)
+            route.watch?.record(isWaiting: false, now: now.bootMilliseconds)
             lanes.abandon(route.outlets[0], now: now)
         }
         while let (id, flight) = flights.expire(departedBy: now.bootMilliseconds - timeoutMilliseconds) {
@@ -260,7 +260,7 @@ public final class Sender {
         // A lane may move to a later route, which then gets its turn in this same pass.
         while let next = agenda.active.first(above: index) {
             index = next
-            let route: Route = routes[index]
+            let route: PoolRoute = routes[index]
             route.budgetRetryAt = nil
             route.window.expire(now: now.bootMilliseconds)
             defer {
@@ -287,14 +287,14 @@ public final class Sender {
         routes[index].pool.park(route: index, in: agenda)
     }
 
-    private func watchBacklog(of route: Route, _ now: Moment) {
+    private func watchBacklog(of route: PoolRoute, _ now: Moment) {
         let isWaiting: Bool = route.budgetRetryAt == nil && waiting(for: route) > 0
-        route.watch?.note(isWaiting: isWaiting, now: now.bootMilliseconds)
+        route.watch?.record(isWaiting: isWaiting, now: now.bootMilliseconds)
     }
 
     /// The number of waiting requests to report to the pool, which decides from it whether to open more connections. It
     /// is capped at one second of the budget, and at 1 while the pool has unused streams.
-    private func streamsNeeded(by route: Route, _ now: Moment) -> Int {
+    private func streamsNeeded(by route: PoolRoute, _ now: Moment) -> Int {
         let waiting = route.budgetRetryAt == nil ? waiting(for: route) : 0
         if waiting > 1, route.pool.bulkRoom > 0 { return 1 }
         guard waiting > 1, let budget else { return waiting }
@@ -304,14 +304,14 @@ public final class Sender {
 
     /// Asks the budget for up to `room` requests, lets the lanes of `outlet` choose as many as it grants, and refunds
     /// what they do not use.
-    private func chooseRequests(_ outlet: Outlet, of route: Route, room: Int, _ now: Moment) {
+    private func chooseRequests(_ outlet: Outlet, of route: PoolRoute, room: Int, _ now: Moment) {
         let (ready, boot) = (lanes.readyCount(outlet), now.bootMilliseconds)
         guard room > 0 else { return }
         guard let budget else { return lanes.dispatch(outlet, atMost: room, now: now) }
         let claim = BudgetClaims.Claim(
             claimant: loopNumber << 32 | outlet.index, wanted: min(ready, room), waiting: ready,
             urgent: lanes.readyCount(outlet, of: .urgent), starts: lanes.readyCount(outlet, of: .start))
-        let grant = budget.withBudget { $0[outlet.app, boot].take(claim, now: boot) }
+        let grant = budget.withBudget { $0[outlet.app, boot].charge(claim, now: boot) }
         let sentBefore = lanes.counters.sent
         lanes.dispatch(outlet, atMost: grant.count, now: now)
         let unused = grant.count - (lanes.counters.sent - sentBefore)
@@ -346,14 +346,14 @@ public final class Sender {
             return lanes.answered(send.id, dialect.verdictWithoutBody, now: now)
         }
         guard let link else { return lanes.failed(send.id, .unprocessed, now: now) }
-        let route: Route = routes[link.route]
+        let route: PoolRoute = routes[link.route]
         route.pool.requestStarted(link.connection, now: now)
         if shared.item.isBulk { route.window.noteRequest(now: now.bootMilliseconds) }
         let id = flights.insert(
             FlightTable.Flight(
                 send: send.id, operation: Operation(destination.kind), link: link, departure: departure,
                 departedAt: now.bootMilliseconds, bytes: body.count,
-                subject: PushSubject(ticket: shared.item.ticket, sequence: shared.item.sequence, to: destination),
+                subject: PushSubject(keyHandle: shared.item.keyHandle, sequence: shared.item.sequence, to: destination),
                 isBulk: shared.item.isBulk))
         effects.append(.request(PushRequest(id: id, link: link, destination: destination, shared: shared, body: body)))
     }
@@ -373,7 +373,7 @@ public final class Sender {
         let verdict = dialect.verdict(on: response, to: flight.operation)
         if verdict.isAccepted { route.acceptedAt = now.bootMilliseconds }
         if route.trust == .otherEnvironment {
-            route.watch?.note(verdict, now: now.bootMilliseconds)
+            route.watch?.record(verdict, now: now.bootMilliseconds)
         } else if response.status == 429, let subject = flight.subject {
             let boot = now.bootMilliseconds
             budget?.withBudget {

@@ -15,7 +15,7 @@ final class ListingCall: Hashable {
 
     /// Records one owner's response. Returns the merged page or a refusal once every owner has responded or timed out,
     /// and nil until then.
-    func take(_ message: GatewayMessage) -> GatewayMessage? {
+    func collect(_ message: GatewayMessage) -> GatewayMessage? {
         if case .nack(let nack) = message { refusal = nack }
         if let document = message.devicesDocument { parts.append(ActivityListPart(document)) }
         missing -= 1

@@ -17,7 +17,7 @@ final class PartsCall: Hashable {
 
     /// Records the response of the part at `index`. Returns the combined response once every part has responded or
     /// timed out, and nil until then.
-    func take(_ message: GatewayMessage, of index: Int) -> GatewayMessage? {
+    func collect(_ message: GatewayMessage, of index: Int) -> GatewayMessage? {
         responses[index] = message
         let all: [GatewayMessage] = responses.compactMap(\.self)
         guard all.count == responses.count else { return nil }

@@ -75,9 +75,9 @@ extension Gateway {
         let name = DeviceName(app: app, user: Array(request.user.utf8), device: Array(request.device.utf8))
         guard !core.owner.hasDevices(matching: name) else { return false }
         let (state, whole): (SignOutCall, PendingRequest) = (SignOutCall(), pending(request.sequence, .activity, call))
-        func step(awaiting count: Int, _ note: @escaping ([GatewayMessage]) -> Void) -> Call {
+        func step(awaiting count: Int, _ onResponses: @escaping ([GatewayMessage]) -> Void) -> Call {
             let step = Step(awaiting: count) { gateway, responses, _, _ in
-                note(responses)
+                onResponses(responses)
                 if let response = state.takeResponse(sequence: whole.sequence) { gateway.finish(whole, response) }
             }
             return Call(caller: .step(step), user: call.user)

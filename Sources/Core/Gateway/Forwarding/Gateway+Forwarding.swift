@@ -100,7 +100,7 @@ extension Gateway {
 
     /// Removes a request from `requests` that has just left `forwards`.
     private mutating func removeForwarded(_ origin: UInt64) -> PendingRequest? {
-        let request: PendingRequest? = requests.take(origin)
+        let request: PendingRequest? = requests.remove(origin)
         assert(request != nil, "a forwarded request has had a response already")
         return request
     }
@@ -112,7 +112,7 @@ extension Gateway {
     }
 
     /// Handles a response or a receipt from the node to which a request was forwarded.
-    package mutating func take(_ response: Forwarded, _ header: MeshHeader, _ core: NodeCore, now: Moment) {
+    package mutating func handleForwarded(_ response: Forwarded, _ header: MeshHeader, _ core: NodeCore, now: Moment) {
         guard isForThisRun(header, core) else { return counters.forwardsMisaddressed += 1 }
         guard response.isResponse else { return passReceipt(response) }
         guard forwards.answered(response.request, by: header.sender), let request = removeForwarded(response.request)
@@ -137,7 +137,7 @@ extension Gateway {
             effects.append(.receipt(.frames(receipt.frames), to: session.connection))
             if let report = GatewayMessage.movedReport(receipt.frames) { follow(report, for: session) }
         } else if let call = receiptRoutes[receipt.request] {
-            tell(call, .frames(receipt.frames), isResponse: false)
+            sendToPeer(call, .frames(receipt.frames), isResponse: false)
         } else {
             counters.receiptsLost += 1
         }
@@ -155,7 +155,7 @@ extension Gateway {
     // MARK: From other nodes
 
     /// Handles a request that another node has forwarded for a caller.
-    package mutating func take(_ forward: Forward, _ header: MeshHeader, _ core: NodeCore, now: Moment) {
+    package mutating func handleForward(_ forward: Forward, _ header: MeshHeader, _ core: NodeCore, now: Moment) {
         guard isForThisRun(header, core) else { return counters.forwardsMisaddressed += 1 }
         counters.forwardsTaken += 1
         let peer = PeerCall(
@@ -168,7 +168,7 @@ extension Gateway {
         case .frames where forward.request == ListRelay.request: if !mayBeOutdated { takeLists(forward, now: now) }
         case .event(let publish, _) where mayBeOutdated && ProducerMessage.publish(publish).mayUndoLaterOne:
             refuseOutdated(publish.sequence, peer)
-        case .event(let publish, let inspection): take(publish, inspection, call, peer, core, now: now)
+        case .event(let publish, let inspection): handleForwardedEvent(publish, inspection, call, peer, core, now: now)
         case .frames(let frames):
             if let search = TokenSearch(frames) {
                 guard mayUse(search.activity.name, String(decoding: forward.user, as: UTF8.self)) else {
@@ -184,7 +184,7 @@ extension Gateway {
                 return answer(search, call, core)
             }
             switch ProducerMessage.decode(frames) {
-            case .failure(let fault): tell(peer, .message(.nack(Nack(fault))))
+            case .failure(let fault): sendToPeer(peer, .message(.nack(Nack(fault))))
             case .success(let request) where mayBeOutdated && request.mayUndoLaterOne:
                 refuseOutdated(request.sequence, peer)
             case .success(let request):
@@ -203,18 +203,18 @@ extension Gateway {
 
     private mutating func refuseOutdated(_ sequence: Int64, _ peer: PeerCall) {
         counters.forwardsOutdated += 1
-        tell(peer, .message(.nack(Self.outdated(sequence, because: "The way to \(settings.node) took too long"))))
+        sendToPeer(peer, .message(.nack(Self.outdated(sequence, because: "The way to \(settings.node) took too long"))))
     }
 
     private mutating func refuseRight(_ sequence: Int64, _ peer: PeerCall, _ audited: AuditedCommand? = nil) {
         counters.forwardsNotAllowed += 1
         if let audited { effects.append(.command(audited, refusal: Code.notAllowed.slug)) }
         let detail = "The configuration of \(settings.node), which owns this key, does not allow the request"
-        tell(peer, .message(.nack(Nack(.notAllowed, sequence: sequence, detail: detail))))
+        sendToPeer(peer, .message(.nack(Nack(.notAllowed, sequence: sequence, detail: detail))))
     }
 
     /// Handles a forwarded event. The sender has linted the payload, so only the caller's rights are checked again.
-    private mutating func take(
+    private mutating func handleForwardedEvent(
         _ publish: Publish, _ inspection: Inspection, _ call: Call, _ peer: PeerCall, _ core: NodeCore, now: Moment
     ) {
         let user = String(decoding: call.user, as: UTF8.self)
@@ -266,7 +266,7 @@ extension Gateway {
     }
 
     /// Sends a response or a receipt to the node that forwarded the request.
-    mutating func tell(_ call: PeerCall, _ response: Response, isResponse: Bool = true) {
+    mutating func sendToPeer(_ call: PeerCall, _ response: Response, isResponse: Bool = true) {
         let reply = Forwarded(
             request: call.request, session: call.session, isResponse: isResponse, frames: response.frames)
         effects.append(.tell(reply, to: call))

@@ -128,7 +128,7 @@ struct PendingRequest {
 /// for whether receipts are wanted, then the request's serial. The origin alone therefore says which session gets a
 /// receipt, even after the request has left the table.
 ///
-/// A request leaves the table exactly once, by `take` or `takeLate`. The table has no limit of its own: the credit of
+/// A request leaves the table exactly once, by `remove` or `takeLate`. The table has no limit of its own: the credit of
 /// sessions, here and on forwarding nodes, bounds it.
 struct RequestTable {
     /// How long a shard's owner, on this node or another, may take to respond, in milliseconds.
@@ -154,14 +154,14 @@ struct RequestTable {
         return origin
     }
 
-    mutating func take(_ origin: UInt64) -> PendingRequest? { pending.remove(origin) }
+    mutating func remove(_ origin: UInt64) -> PendingRequest? { pending.remove(origin) }
 
     func user(of origin: UInt64) -> [UInt8] { pending[origin]?.user ?? [] }
 
     /// Removes and returns the requests whose deadline has passed.
     mutating func takeLate(now: Int64) -> [PendingRequest] {
         guard now >= searchAt else { return [] }
-        let late = pending.all.filter { $0.value.deadline <= now }.map { $0.key }.sorted().compactMap { take($0) }
+        let late = pending.all.filter { $0.value.deadline <= now }.map { $0.key }.sorted().compactMap { remove($0) }
         searchAt = max(pending.all.lazy.map { $0.value.deadline }.min() ?? .max, now + Self.searchMilliseconds)
         return late
     }

@@ -14,7 +14,7 @@ final class Step: Hashable {
     init(awaiting count: Int, then next: @escaping Next) { (self.count, self.next) = (count, next) }
 
     /// Records a response, and returns whether all awaited responses have now arrived.
-    func take(_ response: GatewayMessage) -> Bool {
+    func collect(_ response: GatewayMessage) -> Bool {
         responses.append(response)
         return responses.count == count
     }

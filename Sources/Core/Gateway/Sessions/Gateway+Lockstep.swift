@@ -9,7 +9,7 @@ extension Gateway {
 
     /// Opens the caller's session at its first request. Returns false if the message was refused.
     mutating func admitLockstep(
-        _ message: Result<ProducerMessage, WireFault>, from connection: Connection, now: Moment, who: () -> Visitor?
+        _ message: Result<ProducerMessage, WireFault>, from connection: Connection, now: Moment, who: () -> Principal?
     ) -> Bool {
         guard case .success(let request) = message else { return true }
         let known: Session? = sessions.session(of: connection.number)
@@ -20,7 +20,7 @@ extension Gateway {
         if case .hello = request { return true }
         guard known == nil else { return true }
         let hello: Hello = Hello(sequence: request.sequence, client: "REQ socket")
-        guard let visitor = who(), let session = open(hello, connection, visitor, now: now) else { return false }
+        guard let principal = who(), let session = open(hello, connection, principal, now: now) else { return false }
         effects.append(.session(session.who, client: hello.client, refusal: nil))
         return true
     }

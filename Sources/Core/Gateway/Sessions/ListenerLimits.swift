@@ -1,4 +1,4 @@
-/// The limits of one caller as `ProducerBook` applies them at the listeners, before the gateway sees a request.
+/// The limits of one caller as `QuotaTracker` applies them at the listeners, before the gateway sees a request.
 package struct ListenerLimits: Hashable, Sendable {
     /// The caller's limits in the gateway, of which the listeners also apply `sessions` and `requestsPerSecond`.
     package var caller: CallerLimits

@@ -12,7 +12,7 @@ package struct RateLimit: Sendable {
     }
 
     /// Charges `count` requests, capped at one burst. Returns false and charges nothing if that would exceed the limit.
-    package mutating func take(_ count: Int = 1, now bootMilliseconds: Int64) -> Bool {
+    package mutating func charge(_ count: Int = 1, now bootMilliseconds: Int64) -> Bool {
         let now = bootMilliseconds * 1_000_000
         let cost = min(costNanoseconds.multipliedReportingOverflow(by: Int64(count)).partialValue, windowNanoseconds)
         let paid = max(paidUntil, now) + cost

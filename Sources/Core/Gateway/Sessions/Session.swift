@@ -32,14 +32,15 @@ final class Session {
     var isGreetedByListener = false
 
     init(
-        _ visitor: Visitor, connection: Connection, allowance: Allowance, credit: NodeCredit, heardAtMilliseconds: Int64
+        _ principal: Principal, connection: Connection, allowance: Allowance, credit: NodeCredit,
+        heardAtMilliseconds: Int64
     ) {
         self.connection = connection
-        credential = visitor.credential
-        user = visitor.user
-        userBytes = Array(visitor.user.utf8)
-        role = visitor.role
-        address = visitor.address
+        credential = principal.credential
+        user = principal.user
+        userBytes = Array(principal.user.utf8)
+        role = principal.role
+        address = principal.address
         self.allowance = allowance
         self.credit = credit
         self.heardAtMilliseconds = heardAtMilliseconds

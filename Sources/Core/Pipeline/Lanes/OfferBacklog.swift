@@ -12,7 +12,7 @@ struct OfferBacklog: Sendable {
     private var slow: OfferQueue = OfferQueue()
     /// The keys with offers in `slow`, each with its events (`Offer.event`) for large audiences since `slow` was last
     /// empty. To keep their order, later offers of these keys go to `slow` too, as do those to tokens in `recalled`.
-    private var slowTickets: [UInt64: Set<UInt64>] = [:]
+    private var slowKeyHandles: [UInt64: Set<UInt64>] = [:]
     /// The most events for large audiences that one key has queued since `slow` was empty.
     private var largeCount: Int = 0
     private var recalled: Set<Destination> = []
@@ -31,31 +31,31 @@ struct OfferBacklog: Sendable {
         let isLarge: Bool = destinations.count > smallAudienceMax
         guard
             isLarge
-                || !slow.isEmpty && (slowTickets[item.ticket] != nil || !recalled.isDisjoint(with: destinations))
+                || !slow.isEmpty && (slowKeyHandles[item.keyHandle] != nil || !recalled.isDisjoint(with: destinations))
         else { return fast.add(item, destinations) }
-        var events: Set<UInt64> = slowTickets[item.ticket] ?? []
+        var events: Set<UInt64> = slowKeyHandles[item.keyHandle] ?? []
         if isLarge { events.insert(item.offer.event) }
-        (slowTickets[item.ticket], largeCount) = (events, max(largeCount, events.count))
+        (slowKeyHandles[item.keyHandle], largeCount) = (events, max(largeCount, events.count))
         if item.isRecall { recalled.formUnion(destinations) }
         slow.add(item, destinations)
     }
 
     /// Removes up to `count` offers and passes each to `body`. Offers in the queue for large audiences are taken only
     /// if the other queue is empty. They use up the room in `large`.
-    mutating func take(atMost count: Int, large: inout Int, _ body: (SharedItem, Destination) -> Void) {
-        guard fast.isEmpty else { return fast.take(atMost: count, body) }
+    mutating func drain(atMost count: Int, large: inout Int, _ body: (SharedItem, Destination) -> Void) {
+        guard fast.isEmpty else { return fast.drain(atMost: count, body) }
         guard !slow.isEmpty, large > 0 else { return }
-        slow.take(atMost: min(count, large), body)
+        slow.drain(atMost: min(count, large), body)
         large -= min(count, large)
         resetIfDrained()
     }
 
     /// Drops the offers of keys that this node no longer owns.
-    mutating func withdraw(_ tickets: Set<UInt64>) {
-        fast.withdraw(tickets)
-        slow.withdraw(tickets)
+    mutating func withdraw(_ keyHandles: Set<UInt64>) {
+        fast.withdraw(keyHandles)
+        slow.withdraw(keyHandles)
         resetIfDrained()
     }
 
-    private mutating func resetIfDrained() { if slow.isEmpty { (largeCount, slowTickets, recalled) = (0, [:], []) } }
+    private mutating func resetIfDrained() { if slow.isEmpty { (largeCount, slowKeyHandles, recalled) = (0, [:], []) } }
 }

@@ -8,8 +8,9 @@ package protocol SenderMailboxes {
     /// Posts each thread its share of `offers`, whole or not at all. Returns the offers that did not fit, in order.
     mutating func post(_ offers: [LaneOffer]) -> [LaneOffer]
 
-    /// Makes the threads drop all earlier offers with these tickets. Returns false if a mailbox had no room for that.
-    mutating func withdraw(tickets: [UInt64]) -> Bool
+    /// Makes the threads drop all earlier offers with these key handles. Returns false if a mailbox had no room for
+    /// that.
+    mutating func withdraw(keyHandles: [UInt64]) -> Bool
 }
 
 /// Passes the core's offers to the sending threads, as fast as their mailboxes allow.
@@ -18,8 +19,8 @@ package protocol SenderMailboxes {
 /// - A full mailbox never loses an offer. Between calls, `offers` holds only those that did not fit, and they leave
 ///   before any from `released`.
 /// - While `offers` is not empty, `isFull` is true, which stops the core from releasing more.
-/// - A withdrawn ticket's offers leave both queues at once. The ticket stays in `withdrawn` until the sending threads
-///   have been told.
+/// - A withdrawn key handle's offers leave both queues at once. The key handle stays in `withdrawn` until the sending
+///   threads have been told.
 struct OfferFeed {
     private let limits: TurnLimits
     /// How many offers an empty mailbox holds.
@@ -27,7 +28,7 @@ struct OfferFeed {
     private var released: OfferBacklog
     /// The offers that were taken from `released` but have not fit into a sending thread's mailbox yet.
     private var offers: [LaneOffer] = []
-    /// The tickets (`PushItem.ticket`) of keys that this node has forgotten or no longer owns.
+    /// The key handles (`PushItem.keyHandle`) of keys that this node has forgotten or no longer owns.
     private var withdrawn: [UInt64] = []
     /// How many times offers have begun to back up because a sending thread's mailbox was full.
     private(set) var queueFullCount: UInt64 = 0
@@ -46,18 +47,18 @@ struct OfferFeed {
     /// Queues an offer of `item` to each of `destinations`, for the next `dispatch`.
     mutating func add(_ item: PushItem, _ destinations: [Destination]) { released.add(item, destinations) }
 
-    /// Drops the offers with these tickets, here and in the sending threads. If a thread's mailbox is full, `dispatch`
-    /// tries again.
-    mutating func withdraw(_ tickets: [UInt64], from senders: inout some SenderMailboxes) {
-        let gone: Set<UInt64> = Set(tickets)
+    /// Drops the offers with these key handles, here and in the sending threads. If a thread's mailbox is full,
+    /// `dispatch` tries again.
+    mutating func withdraw(_ keyHandles: [UInt64], from senders: inout some SenderMailboxes) {
+        let gone: Set<UInt64> = Set(keyHandles)
         released.withdraw(gone)
-        offers.removeAll { gone.contains($0.shared.item.ticket) }
-        withdrawn += tickets
+        offers.removeAll { gone.contains($0.shared.item.keyHandle) }
+        withdrawn += keyHandles
         postWithdrawals(to: &senders)
     }
 
     private mutating func postWithdrawals(to senders: inout some SenderMailboxes) {
-        if !withdrawn.isEmpty, senders.withdraw(tickets: withdrawn) { withdrawn = [] }
+        if !withdrawn.isEmpty, senders.withdraw(keyHandles: withdrawn) { withdrawn = [] }
     }
 
     /// Posts released offers in pieces that fit the mailboxes. Offers that do not fit go first in the next call. Until
@@ -70,7 +71,7 @@ struct OfferFeed {
         var room: Int = released.isEmpty ? 0 : largeRoom(queued: senders.longestQueue, inShortTurns: inShortTurns)
         for _ in 0..<limits.piecesPerTurn {
             if offers.isEmpty {
-                released.take(atMost: min(limits.pieceMax, mailboxCapacity), large: &room) {
+                released.drain(atMost: min(limits.pieceMax, mailboxCapacity), large: &room) {
                     offers.append(LaneOffer($0, destination: $1))
                 }
             }

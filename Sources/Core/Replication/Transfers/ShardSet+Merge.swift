@@ -64,11 +64,12 @@ extension ShardSet {
         merge.surplus = merge.surplus.dropFirst(removed.count)
         for row in removed { shard.table.remove(named: row.content) }
         delete(removed, of: shard, writes: &merge.writes)
-        tell(removed.filter(\.content.hasValue).map { ShardRow($0.content.tombstone, version: $0.version) }, shard)
+        emitRegistryRows(
+            removed.filter(\.content.hasValue).map { ShardRow($0.content.tombstone, version: $0.version) }, shard)
         var rows: [ShardRow] = []
         while removed.count + rows.count < most, let piece = merge.pieces.removeFirst() { rows += piece }
         for row in rows { put(shard, row, version: row.version, rows: &merge.writes) }
-        tell(rows, shard)
+        emitRegistryRows(rows, shard)
     }
 
     /// The table now equals the sender's at the start of the transfer.

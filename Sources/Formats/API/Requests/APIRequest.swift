@@ -185,7 +185,7 @@ public struct APIRequest: Sendable {
         for (name, value) in members { json.member(name, value) }
         var audience = AudienceQuery()
         for (name, value) in query {
-            if route.takesEventID, audience.take(name, value) { continue }
+            if route.takesEventID, audience.accept(name, value) { continue }
             guard let member = route.query.first(where: { $0.name == name }) else { continue }
             guard query.count(where: { $0.0 == name }) == 1 else {
                 return .failure(Refused(HTTPResponse(refusing: .malformed, "Give `\(name)` only once", field: name)))

@@ -5,7 +5,7 @@ internal import Wire
 /// The `apns-priority` and `apns-expiration` request headers. They are defaults for the events of the request.
 struct APNsHeaders {
     /// The headers, for the OpenAPI document.
-    static let members: [Member] = [
+    static let members: [RouteMember] = [
         .word("apns-priority", ["1", "5", "10"], "The priority of events that have no `priority`. 1 is sent as 5."),
         .integer(
             "apns-expiration", 0...plausibleSeconds.upperBound,

@@ -8,23 +8,23 @@ struct AudienceQuery {
     static let names: [String] = ["topic", "user", "device"]
 
     /// The `topic` query parameter. An event in a batch uses `topics` instead.
-    static let topic: Member = Member(
+    static let topic: RouteMember = RouteMember(
         name: "topic", kind: .array(.text(128)), meaning: "For a start: the devices that follow these topics.")
 
     /// The `topics`, `users` and `devices` fields, with which an event in a batch names a start's audience.
-    static let lineMembers: [Member] = [
-        Member(name: "topics", kind: topic.kind, meaning: topic.meaning),
-        Member(name: "users", kind: .array(.text(128)), meaning: "For a start: all devices of these users."),
-        Member(name: "devices", kind: .array(.object(pair)), meaning: "For a start: these devices."),
+    static let lineMembers: [RouteMember] = [
+        RouteMember(name: "topics", kind: topic.kind, meaning: topic.meaning),
+        RouteMember(name: "users", kind: .array(.text(128)), meaning: "For a start: all devices of these users."),
+        RouteMember(name: "devices", kind: .array(.object(pair)), meaning: "For a start: these devices."),
     ]
-    static let pair: [Member] = [
+    static let pair: [RouteMember] = [
         .text("user", 128, "Your ID for the user."), .text("device", 128, "Your ID for the device.", required: true),
     ]
 
     private var values: [String: [String]] = [:]
 
     /// Stores a `topic`, `user` or `device` query parameter and returns true. Returns false for any other name.
-    mutating func take(_ name: String, _ value: String) -> Bool {
+    mutating func accept(_ name: String, _ value: String) -> Bool {
         guard Self.names.contains(name) else { return false }
         values[name, default: []].append(value)
         return true

@@ -63,7 +63,7 @@ package struct BulkUpload: Sendable {
     }
 
     /// Adds the core's response to a batch to the upload's result, or records the failure, and adjusts `window`.
-    package mutating func take(_ message: GatewayMessage, now: Int64) {
+    package mutating func handle(_ message: GatewayMessage, now: Int64) {
         guard let sequence = message.sequence, let (numbers, sentAt) = inFlight.removeValue(forKey: sequence) else {
             return
         }

@@ -8,9 +8,9 @@ package enum EventBody {
     package static let bytesMax: Int = 262_144
 
     /// The fields of a timeline entry besides `payload`.
-    static let entryMembers: [Member] =
+    static let entryMembers: [RouteMember] =
         [
-            Member.time("at_ms", "When the entry is due, in milliseconds since 1970.").required,
+            RouteMember.time("at_ms", "When the entry is due, in milliseconds since 1970.").required,
             .integer("priority", 5...10, "`apns-priority`, 5 or 10. Default: 10."),
             .text(
                 "alert_id", TimelineEntry.alertIDBytesMax, "Your name for the alert, which is then sent once per run."),
@@ -35,7 +35,7 @@ package enum EventBody {
     /// payloads as frames: first the event's, then one for each timeline entry. Fields for which `skips` holds are
     /// left out.
     static func frames(
-        of event: [UInt8], _ known: [Member], into json: inout JSONWriter, skips: (String) -> Bool = { _ in false }
+        of event: [UInt8], _ known: [RouteMember], into json: inout JSONWriter, skips: (String) -> Bool = { _ in false }
     ) throws(APIRequest.Refused) -> [[UInt8]] {
         var (payload, timeline): ([UInt8]?, [UInt8]?) = (nil, nil)
         let refusal = ObjectBody.copy(event, known, bytesMax: bytesMax, into: &json) { name, value in

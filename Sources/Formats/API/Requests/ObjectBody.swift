@@ -7,7 +7,7 @@ enum ObjectBody {
     /// nil on success, or an error response if the JSON is invalid, a field is not in `known`, or a required one is
     /// missing.
     static func copy(
-        _ body: [UInt8], _ known: [Member], bytesMax: Int = 65_536, into json: inout JSONWriter,
+        _ body: [UInt8], _ known: [RouteMember], bytesMax: Int = 65_536, into json: inout JSONWriter,
         takes: (_ name: String, _ value: [UInt8]) -> Bool = { _, _ in false }
     ) -> HTTPResponse? {
         var members: [JSONMember] = []

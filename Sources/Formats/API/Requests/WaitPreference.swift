@@ -1,7 +1,7 @@
 /// The `wait` preference of RFC 7240, with which a publish asks for its outcome.
 package struct WaitPreference: Sendable {
     /// The header, for the OpenAPI document.
-    static let member: Member = .text(
+    static let member: RouteMember = .text(
         "Prefer", 256,
         "`wait=N` waits up to N seconds (at most \(secondsMax)) for the final outcome, and adds it to the response.")
     private static let secondsMax: Int64 = 60

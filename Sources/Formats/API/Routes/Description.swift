@@ -89,7 +89,7 @@ enum Description {
         return all + route.query.map { parameter($0, in: "query", repeats: route.repeats($0.name)) }
     }
 
-    private static func parameter(_ member: Member, in place: String, repeats: Bool = false) -> JSONValue {
+    private static func parameter(_ member: RouteMember, in place: String, repeats: Bool = false) -> JSONValue {
         var schema: Schema = Schema(member.kind)
         if repeats, case .text = member.kind { schema = .either(.list(schema), schema) }
         return [

@@ -6,11 +6,11 @@ extension Route {
     private static let channel = app + "/channels/{channel}"
     private static let activity = app + "/activities/{activity}"
 
-    static let instance = Member.integer(
+    static let instance = RouteMember.integer(
         "instance", 1...Int64(UInt32.max), "The instance number. Default: the latest.")
 
     /// The fields that an event may have besides its payload.
-    static let eventMembers: [Member] = [
+    static let eventMembers: [RouteMember] = [
         instance, .word("event", ["start", "update", "end"], "Optional check: must equal `aps.event`."),
         .flag("important", "Do not let a later update replace this event."),
         .flag("conflate", "Treat an update with an alert as a plain one: priority 5, and a later one may replace it."),
@@ -43,26 +43,26 @@ extension Route {
 
     /// The fields of an event in a batch. They include the target and the ID, which a single publish has in its path
     /// and its `Idempotency-Key` header.
-    static let lineMembers: [Member] =
+    static let lineMembers: [RouteMember] =
         [
             .text("channel", 200, "The target channel."),
             .text("activity", 200, "The target activity. An event may have both a channel and an activity."),
             .text("id", EventID.bytesMax, "The event ID, like `Idempotency-Key` for a single event.", required: true),
         ] + eventMembers + AudienceQuery.lineMembers
 
-    static let tokenEnvironment: Member = .word(
+    static let tokenEnvironment: RouteMember = .word(
         "environment", TokenEnvironment.words, "The APNs environment of the build. Default: the app's.")
 
-    private static let tokenMembers: [Member] = [
+    private static let tokenMembers: [RouteMember] = [
         .text("token", 512, "The token, in hexadecimal digits.", required: true), instance, generation,
         tokenEnvironment,
         .text("user", 128, "Your ID for the user."),
         .text("device", 128, "Your ID for the device."),
     ]
 
-    private static let deviceMembers: [Member] = [
+    private static let deviceMembers: [RouteMember] = [
         .text("token", 512, "The token, in hexadecimal digits.", required: true),
-        Member(
+        RouteMember(
             name: "kind", kind: .word(["start", "ordinary"]),
             meaning: "The push-to-start token of an attributes type, or the token for ordinary notifications.",
             isRequired: true),
@@ -158,7 +158,8 @@ extension Route {
             body: .members(removal(deviceMembers))),
     ]
 
-    private static let channelID = Member.text("channel_id", 256, "Apple's ID of the channel, base64.", required: true)
+    private static let channelID = RouteMember.text(
+        "channel_id", 256, "Apple's ID of the channel, base64.", required: true)
 
     /// The routes that only admins may use. The gateway enforces that, as it does for ZeroMQ.
     private static let administration: [Route] = [
@@ -180,7 +181,7 @@ extension Route {
             .command("shard-recover"),
             query: [
                 .integer("shard", 0...4096, "Default: all stuck shards."),
-                Member(name: "accept_loss", kind: .flag, meaning: "Must be true.", isRequired: true),
+                RouteMember(name: "accept_loss", kind: .flag, meaning: "Must be true.", isRequired: true),
             ]),
         Route(
             .post, "/v1/members/{node}/remove", "Remove a permanently lost node", .command("member-remove"),

@@ -3,15 +3,15 @@ internal import Wire
 /// The routes for single cards, scheduled starts and the list of activities.
 extension Route {
     private static let activity: String = "/v1/apps/{app}/activities/{activity}"
-    private static let holder: [Member] = [
+    private static let holder: [RouteMember] = [
         user, .text("device", 128, "Your ID for the device. Default: all devices of the user."), instance,
     ]
-    private static let startID: Member = .text(
+    private static let startID: RouteMember = .text(
         "id", EventID.bytesMax, "The start's event ID. Default: all unsent starts.")
-    private static let newTime: Member = .integer(
+    private static let newTime: RouteMember = .integer(
         "not_before_ms", ActivityOperation.timesMilliseconds, "The new time, in milliseconds since 1970.")
 
-    private static let withTimeline: Member = .flag("with_timeline", "Move the timeline's entries by as much.")
+    private static let withTimeline: RouteMember = .flag("with_timeline", "Move the timeline's entries by as much.")
 
     static let cards: [Route] = [
         Route(
@@ -34,7 +34,7 @@ extension Route {
     ]
 
     private static func operation(
-        _ command: String, _ action: String, _ summary: String, _ body: [Member], id: String
+        _ command: String, _ action: String, _ summary: String, _ body: [RouteMember], id: String
     ) -> Route {
         Route(
             .post, "\(activity)/\(command)/\(action)", summary, .command(command, ["action": action]),

@@ -16,12 +16,13 @@ extension Route {
             .command("placement", ["action": "resume-app"])),
     ]
 
-    private static let weight: Member = Member(
+    private static let weight: RouteMember = RouteMember(
         name: "weight", kind: .integer(PlacementRequest.weights), meaning: "The node's relative share of the shards.",
         isRequired: true)
 
     private static func change(
-        _ method: Method, _ path: String, _ summary: String, _ action: PlacementRequest.Action, query: [Member] = []
+        _ method: Method, _ path: String, _ summary: String, _ action: PlacementRequest.Action,
+        query: [RouteMember] = []
     ) -> Route {
         Route(
             method, path, summary, .command("placement", ["action": action.rawValue]),

@@ -16,9 +16,9 @@ final class Route: Sendable {
         /// The APNs payload, byte for byte.
         case payload
         /// A JSON object with these members.
-        case members([Member])
+        case members([RouteMember])
         /// One JSON object with these members, or many as NDJSON or an array.
-        case records([Member])
+        case records([RouteMember])
         /// A batch of events, each a JSON object.
         case lines
         /// The plain JSON of a `put` or an `end`.
@@ -72,7 +72,7 @@ final class Route: Sendable {
     let parts: [Part]
     /// The summary in the OpenAPI document.
     let summary: String
-    let query: [Member]
+    let query: [RouteMember]
     let body: Body
     let work: Work
     /// The HTTP status of a successful response.
@@ -82,7 +82,8 @@ final class Route: Sendable {
 
     @inline(never)
     init(
-        _ method: Method, _ path: String, _ summary: String, _ work: Work, query: [Member] = [], body: Body = .none,
+        _ method: Method, _ path: String, _ summary: String, _ work: Work, query: [RouteMember] = [],
+        body: Body = .none,
         success: Int = 200, backend: BackendOperation? = nil
     ) {
         self.method = method

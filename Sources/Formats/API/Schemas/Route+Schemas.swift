@@ -47,7 +47,7 @@ extension Route {
 
     private var isAboutActivity: Bool { parts.contains(.member("activity")) }
 
-    private func record(_ members: [Member]) -> Schema {
+    private func record(_ members: [RouteMember]) -> Schema {
         let token: String = isAboutActivity ? "UpdateToken" : "DeviceToken"
         let names: [String: String] = [
             "devices update": "DeviceUpdate", "devices remove": "SignOut", "devices erase": "Erasure",

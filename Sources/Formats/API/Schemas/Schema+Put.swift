@@ -3,7 +3,7 @@ internal import Wire
 
 /// The OpenAPI schemas of `put` and `end`. `PutBody` says which body has which field.
 extension Schema {
-    private static let putMembers: [Member] =
+    private static let putMembers: [RouteMember] =
         [
             .text("run", 255, "Your ID for this job, ride or match. Another one begins a new run of the name."),
             .text("id", EventID.bytesMax, "An event ID. A call with a known one is a retry."),
@@ -11,19 +11,20 @@ extension Schema {
                 "revision", Int64.min...Int64.max, "Your version of the state. A call with a lower one is refused."),
             .flag("revision_is_clock", "The revision is only the time of the call, and not worth a write of its own."),
             .flag("end", "The entry ends the run."),
-            Member(
+            RouteMember(
                 name: "ignore_changes", kind: .array(.text(ProducerProtocol.textBytesMax)),
                 meaning: "Keys of the state, such as a time of day, whose change alone sends nothing."),
-            Member(
+            RouteMember(
                 name: "topics", kind: .array(.text(128)), meaning: "The devices that follow these topics get a card."),
-            Member(name: "users", kind: .array(.text(128)), meaning: "All devices of these users get a card."),
-            Member(name: "devices", kind: .array(.object(AudienceQuery.pair)), meaning: "These devices get a card."),
+            RouteMember(name: "users", kind: .array(.text(128)), meaning: "All devices of these users get a card."),
+            RouteMember(
+                name: "devices", kind: .array(.object(AudienceQuery.pair)), meaning: "These devices get a card."),
             .text(
                 "attributes_type", ProducerProtocol.attributesTypeBytesMax,
                 "The name of the app's `ActivityAttributes` type. Without it, no cards are started."),
         ] + EventBody.entryMembers + Route.eventMembers
 
-    private static func members(named names: [String]) -> [Member] {
+    private static func members(named names: [String]) -> [RouteMember] {
         names.compactMap { name in putMembers.first { $0.name == name } }
     }
 

@@ -17,7 +17,7 @@ struct Schema: Sendable {
         (self.json, definitions) = (json, parts.flatMap(\.definitions))
     }
 
-    init(_ kind: Member.Kind) {
+    init(_ kind: RouteMember.Kind) {
         switch kind {
         case .text(let most): self = Self.text.with("maxLength", .count(most))
         case .integer(let range):
@@ -50,7 +50,7 @@ struct Schema: Sendable {
 
     /// Returns an object schema for a request body. It forbids unknown fields.
     static func request(
-        _ members: [Member], requiring more: KeyValuePairs<String, Schema> = [:],
+        _ members: [RouteMember], requiring more: KeyValuePairs<String, Schema> = [:],
         optional: KeyValuePairs<String, Schema> = [:]
     ) -> Schema {
         let fields: [(key: String, value: Schema)] = members.map { ($0.name, Schema($0.kind).meaning($0.meaning)) }

@@ -86,7 +86,7 @@ struct PayloadVisitor: JSONVisitor {
         if depth > 2 {
             alert.value(kind, range, depth: depth)
         } else {
-            note(kind, range, depth)
+            record(kind, range, depth)
         }
     }
 
@@ -95,11 +95,11 @@ struct PayloadVisitor: JSONVisitor {
         if depth > 2 {
             alert.close(kind, range, depth: depth)
         } else {
-            note(kind, range, depth)
+            record(kind, range, depth)
         }
     }
 
-    private mutating func note(_ kind: JSONKind, _ range: Range<Int>, _ depth: Int) {
+    private mutating func record(_ kind: JSONKind, _ range: Range<Int>, _ depth: Int) {
         if depth == 2 {
             guard let key else { return }
             members[key.rawValue] = ApsMember(kind: kind, nameStart: nameStart, value: range)

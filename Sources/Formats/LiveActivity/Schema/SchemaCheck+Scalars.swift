@@ -37,7 +37,7 @@ extension SchemaCheck {
         var name: String = ""
         for case .name(let step) in steps() { name = JSONText.string(bytes, step) }
         guard Int64(exactly: value) == nil || Self.suggestsTime(name) else { return }
-        note(
+        recordMismatch(
             .schemaDateInNumber, at: range.lowerBound,
             "\(name.prefix(64)) is a number, not a Date, but its value looks like seconds since 2001")
     }
@@ -77,7 +77,7 @@ extension SchemaCheck {
     }
 
     private mutating func noteType(_ kind: JSONKind, _ range: Range<Int>, _ node: SchemaTable.Node) {
-        note(.schemaType, at: Self.start(kind, range), "\(node.kind.words), found \(kind.words)")
+        recordMismatch(.schemaType, at: Self.start(kind, range), "\(node.kind.words), found \(kind.words)")
     }
 
     private static func start(_ kind: JSONKind, _ range: Range<Int>) -> Int {
@@ -88,14 +88,14 @@ extension SchemaCheck {
         _ kind: JSONKind, _ range: Range<Int>, _ node: SchemaTable.Node, _ bytes: Span<UInt8>
     ) {
         if kind.isString {
-            return note(
+            return recordMismatch(
                 .schemaDateString, at: Self.start(kind, range),
                 "\(node.kind.words), found a string; ISO 8601 is not decoded")
         }
         guard let seconds = Self.number(kind, range, bytes) else { return noteType(kind, range, node) }
         if isBound { checkBound(seconds, range) }
         if seconds > Self.epochFrom, !Self.distantFuture.contains(seconds) {
-            note(
+            recordMismatch(
                 .schemaDateEpoch, at: range.lowerBound,
                 "\(node.kind.words); this date is after 2040, so it is probably Unix time")
         }
@@ -107,7 +107,8 @@ extension SchemaCheck {
             top.lower = value
             top.lowerIsKnown = true
         } else if top.position == 2, top.lowerIsKnown, top.lower > value {
-            note(.schemaType, at: range.lowerBound, "the upper bound of the range is less than its lower bound")
+            recordMismatch(
+                .schemaType, at: range.lowerBound, "the upper bound of the range is less than its lower bound")
         }
     }
 
@@ -125,7 +126,7 @@ extension SchemaCheck {
         // Swift compares strings by canonical equivalence, not by bytes.
         guard !known.contains(text) else { return }
         let hint = known.first { Lookalike.isLike($0, text) }.map { "; the closest is \($0)" } ?? ""
-        note(.schemaEnum, at: range.lowerBound - 1, "expected one of \(names(of: node))\(hint)")
+        recordMismatch(.schemaEnum, at: range.lowerBound - 1, "expected one of \(names(of: node))\(hint)")
     }
 
     private mutating func checkNumber(
@@ -136,7 +137,7 @@ extension SchemaCheck {
         let known = table.numbers[node.first..<node.first + node.count]
         guard !known.contains(value) else { return }
         let list = known.prefix(12).map(String.init).joined(separator: ", ")
-        note(.schemaEnum, at: range.lowerBound, "expected one of \(list)")
+        recordMismatch(.schemaEnum, at: range.lowerBound, "expected one of \(list)")
     }
 
     /// Whether the value is a whole number within the range of `type`, even if it is written like `1.0` or `1e3`.

@@ -94,7 +94,7 @@ struct SchemaCheck: JSONVisitor {
             enter(found, range, bytes)
         case .dictionary(keysAreIntegers: true):
             if Int64(JSONText.string(bytes, range)) == nil {
-                note(.schemaType, at: range.lowerBound - 1, "expected an integer as the dictionary key")
+                recordMismatch(.schemaType, at: range.lowerBound - 1, "expected an integer as the dictionary key")
             }
         default: break
         }
@@ -109,7 +109,8 @@ struct SchemaCheck: JSONVisitor {
             top.expected = -1
             if advice.unknownKeys || advice.misspelledKeys && isMisspelled(JSONText.string(bytes, range), in: node) {
                 let known = node.count == 0 ? "no keys" : names(of: node)
-                note(.schemaUnknownKey, at: range.lowerBound - 1, "the device ignores this key: the type has \(known)")
+                recordMismatch(
+                    .schemaUnknownKey, at: range.lowerBound - 1, "the device ignores this key: the type has \(known)")
             }
             return
         }
@@ -141,7 +142,7 @@ struct SchemaCheck: JSONVisitor {
         }
         guard node.kind.isWritten(as: kind) else {
             passedOver = depth
-            return note(.schemaType, at: offset, "\(node.kind.words), found \(kind.words)")
+            return recordMismatch(.schemaType, at: offset, "\(node.kind.words), found \(kind.words)")
         }
         if self.depth > 0 { outer.append(top) }
         top = Frame(node: node, index: index, offset: offset, expected: node.first)
@@ -189,13 +190,13 @@ struct SchemaCheck: JSONVisitor {
                     code: .schemaMissingKey, offset: frame.offset, steps: steps(), detail: "",
                     missing: (frame.index, range)))
         case .cases where frame.found == 0 && frame.position > 0:
-            note(.schemaEnum, at: frame.name.lowerBound - 1, "expected one of the cases \(names(of: node))")
+            recordMismatch(.schemaEnum, at: frame.name.lowerBound - 1, "expected one of the cases \(names(of: node))")
         case .cases where frame.found != 1:
-            note(.schemaType, at: frame.offset, "\(node.kind.words), found \(frame.found) cases")
+            recordMismatch(.schemaType, at: frame.offset, "\(node.kind.words), found \(frame.found) cases")
         case .range where frame.position < 2, .duration where frame.position < 2:
-            note(.schemaType, at: frame.offset, "\(node.kind.words), found \(frame.position) elements")
+            recordMismatch(.schemaType, at: frame.offset, "\(node.kind.words), found \(frame.position) elements")
         case .pairs where frame.position % 2 != 0:
-            note(.schemaType, at: frame.offset, "\(node.kind.words), found an odd number of elements")
+            recordMismatch(.schemaType, at: frame.offset, "\(node.kind.words), found an odd number of elements")
         default: break
         }
     }
@@ -203,7 +204,7 @@ struct SchemaCheck: JSONVisitor {
     // MARK: - Mismatches
 
     /// Records a mismatch at the current value.
-    mutating func note(_ code: Code, at offset: Int, _ detail: String) {
+    mutating func recordMismatch(_ code: Code, at offset: Int, _ detail: String) {
         add(Mismatch(code: code, offset: offset, steps: steps(), detail: detail))
     }
 

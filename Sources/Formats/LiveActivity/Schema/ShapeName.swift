@@ -36,14 +36,14 @@ private struct ShapeNameReader {
 
     mutating func type(depth: Int) -> ValueType? {
         guard depth < Self.depthMax, var shape = base(depth) else { return nil }
-        while take("?") {
+        while consume("?") {
             if !shape.isOptional { shape = .optional(shape) }
         }
         return shape
     }
 
     private mutating func base(_ depth: Int) -> ValueType? {
-        if take("[") { return collection(depth) }
+        if consume("[") { return collection(depth) }
         let name = word()
         if let integer = Shape.IntegerType(named: name) { return .integer(integer) }
         switch name {
@@ -64,14 +64,14 @@ private struct ShapeNameReader {
     }
 
     private mutating func range(_ depth: Int) -> ValueType? {
-        guard take("<"), let bound = type(depth: depth + 1), bound.isOrdered, take(">") else { return nil }
+        guard consume("<"), let bound = type(depth: depth + 1), bound.isOrdered, consume(">") else { return nil }
         return .range(bound)
     }
 
     private mutating func collection(_ depth: Int) -> ValueType? {
         guard let first = type(depth: depth + 1) else { return nil }
-        guard take(":") else { return take("]") ? .array(first) : nil }
-        guard let value = type(depth: depth + 1), take("]") else { return nil }
+        guard consume(":") else { return consume("]") ? .array(first) : nil }
+        guard let value = type(depth: depth + 1), consume("]") else { return nil }
         return .dictionary(from: first, to: value)
     }
 
@@ -82,7 +82,7 @@ private struct ShapeNameReader {
         return String(decoding: text[start..<position], as: UTF8.self)
     }
 
-    private mutating func take(_ character: Character) -> Bool {
+    private mutating func consume(_ character: Character) -> Bool {
         skipSpaces()
         guard position < text.count, text[position] == character.asciiValue else { return false }
         position += 1

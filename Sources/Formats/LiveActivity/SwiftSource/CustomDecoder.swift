@@ -30,11 +30,11 @@ struct CustomDecoder {
             if token.isWord("if") || token.isWord("guard") || token.isWord("while") { isCondition = true }
             parser.advance()
             if isCondition { continue }
-            if parser.take(sequence: ["=", "try", argument, ".", "container"]) {
+            if parser.consume(sequence: ["=", "try", argument, ".", "container"]) {
                 var call = parser
-                guard call.take(sequence: ["(", "keyedBy", ":"]), call.ahead(2).isWord("self") else { return }
+                guard call.consume(sequence: ["(", "keyedBy", ":"]), call.ahead(2).isWord("self") else { return }
                 (container, keysName) = (token.text, call.token.text)
-            } else if keysName != nil, parser.take(sequence: ["=", "try", container, "."]) {
+            } else if keysName != nil, parser.consume(sequence: ["=", "try", container, "."]) {
                 noteRead(parser)
             }
         }
@@ -42,16 +42,16 @@ struct CustomDecoder {
 
     private mutating func noteRead(_ start: SourceParser) {
         var parser = start
-        let isOptional = parser.take(sequence: ["decodeIfPresent", "("])
-        guard isOptional || parser.take(sequence: ["decode", "("]), var type = try? parser.spelling(depth: 0) else {
+        let isOptional = parser.consume(sequence: ["decodeIfPresent", "("])
+        guard isOptional || parser.consume(sequence: ["decode", "("]), var type = try? parser.spelling(depth: 0) else {
             return
         }
         if case .named(let path, let arguments, let place) = type, path.count > 1, path.last == "self" {
             type = .named(Array(path.dropLast()), arguments: arguments, place)
-        } else if !parser.take(sequence: [".", "self"]) {
+        } else if !parser.consume(sequence: [".", "self"]) {
             return
         }
-        guard parser.take(sequence: [",", "forKey", ":", "."]), parser.ahead().isMark(")") else { return }
+        guard parser.consume(sequence: [",", "forKey", ":", "."]), parser.ahead().isMark(")") else { return }
         reads[parser.token.text] = isOptional ? .optional(type) : type
     }
 }

@@ -21,7 +21,7 @@ extension SourceParser {
             let name = token.text
             advance()
             if let property = try property(name, isConstant, start, &scope.computed) { found.append(property) }
-        } while take(",")
+        } while consume(",")
         guard prefix.modifiers.isDisjoint(with: ["static", "class", "lazy"]) else { return }
         fillTypes(&found)
         if let wrapper = prefix.customAttribute {
@@ -48,7 +48,7 @@ extension SourceParser {
         _ name: String, _ isConstant: Bool, _ start: SourcePlace, _ computed: inout [String: TypeSpelling]
     ) throws(SourceFailure) -> SourceProperty? {
         var property = SourceProperty(name: name, type: nil, isDecoded: true, problem: nil, place: start)
-        if take(":") { property.type = try declaredType() }
+        if consume(":") { property.type = try declaredType() }
         if token.isMark("="), !ahead().isMark("=") {
             advance()
             property.hasValue = true
@@ -72,7 +72,7 @@ extension SourceParser {
     /// else. The caller must check that this consumed the whole expression.
     private mutating func inferredType() -> TypeSpelling? {
         let start = place
-        _ = take("-")
+        _ = consume("-")
         if let name = literalType {
             advance()
             return .named([name], arguments: [], start)
@@ -84,8 +84,10 @@ extension SourceParser {
         }
         let hasArguments = !ahead().isMark(")")
         guard (try? skipBalanced()) != nil else { return nil }
-        if type.name == "UUID", take(sequence: [".", "uuidString"]) { return .named(["String"], arguments: [], start) }
-        return take("!") ? type : .call(type, hasArguments: hasArguments)
+        if type.name == "UUID", consume(sequence: [".", "uuidString"]) {
+            return .named(["String"], arguments: [], start)
+        }
+        return consume("!") ? type : .call(type, hasArguments: hasArguments)
     }
 
     private var literalType: String? {
@@ -122,14 +124,14 @@ extension SourceParser {
             let values = token.isMark("(") ? try associatedValues() : []
             var rawValue: SourceToken?
             var isNegative = false
-            if take("=") {
-                isNegative = take("-")
+            if consume("=") {
+                isNegative = consume("-")
                 rawValue = token
                 try skipExpression()
             }
             scope.cases.append(
                 SourceCase(name: name, rawValue: rawValue, isNegative: isNegative, values: values, place: start))
-        } while take(",")
+        } while consume(",")
     }
 
     private mutating func associatedValues() throws(SourceFailure) -> [(label: String?, type: TypeSpelling)] {
@@ -147,8 +149,10 @@ extension SourceParser {
                 for _ in 0..<3 { advance() }
             }
             values.append((label, try declaredType()))
-            if take("=") { try skipExpression(inBrackets: true) }
-            guard take(",") || token.isMark(")") else { throw failure("expected ',' or ')' after an associated value") }
+            if consume("=") { try skipExpression(inBrackets: true) }
+            guard consume(",") || token.isMark(")") else {
+                throw failure("expected ',' or ')' after an associated value")
+            }
         }
         advance()
         return values
@@ -200,12 +204,12 @@ extension SourceParser {
         let start = index
         do throws(SourceFailure) {
             advance()
-            repeat { _ = try spelling(depth: 0) } while take(",")
+            repeat { _ = try spelling(depth: 0) } while consume(",")
         } catch {
             index = start
             return false
         }
-        guard take(">") else {
+        guard consume(">") else {
             index = start
             return false
         }

@@ -47,12 +47,12 @@ extension SourceParser {
     private mutating func base(_ depth: Int) throws(SourceFailure) -> TypeSpelling {
         let start = place
         if token.isMark("(") { return try parenthesised(depth) }
-        if take("[") {
+        if consume("[") {
             let first = try spelling(depth: depth + 1)
-            if take("]") { return .array(first) }
-            guard take(":") else { throw failure("expected a type") }
+            if consume("]") { return .array(first) }
+            guard consume(":") else { throw failure("expected a type") }
             let value = try spelling(depth: depth + 1)
-            guard take("]") else { throw failure("expected a type") }
+            guard consume("]") else { throw failure("expected a type") }
             return .dictionary(key: first, value: value)
         }
         guard token.isName else { throw failure("expected a type") }
@@ -74,8 +74,8 @@ extension SourceParser {
             advance()
             if token.isMark("<"), token.touches {
                 advance()
-                repeat { arguments.append(try spelling(depth: depth + 1)) } while take(",")
-                guard take(">") else { throw failure("expected a type") }
+                repeat { arguments.append(try spelling(depth: depth + 1)) } while consume(",")
+                guard consume(">") else { throw failure("expected a type") }
             }
         } while takeDot()
         return .named(path, arguments: arguments, start)
@@ -95,7 +95,7 @@ extension SourceParser {
         if token.isName || token.isMark("[") || token.isMark("(") {
             do throws(SourceFailure) {
                 let inner = try spelling(depth: depth + 1)
-                if take(")") { return inner }
+                if consume(")") { return inner }
             } catch {}
         }
         index = opening

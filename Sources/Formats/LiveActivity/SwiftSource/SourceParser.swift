@@ -34,14 +34,14 @@ struct SourceParser {
 
     mutating func advance() { if index < tokens.count - 1 { index += 1 } }
 
-    mutating func take(_ character: Character) -> Bool {
+    mutating func consume(_ character: Character) -> Bool {
         guard token.isMark(character) else { return false }
         advance()
         return true
     }
 
     /// Consumes the next tokens and returns true if their texts equal `texts`. Otherwise consumes nothing.
-    mutating func take(sequence texts: [String]) -> Bool {
+    mutating func consume(sequence texts: [String]) -> Bool {
         guard texts.indices.allSatisfy({ ahead($0).text == texts[$0] }) else { return false }
         for _ in texts { advance() }
         return true
@@ -126,7 +126,7 @@ struct SourceParser {
         var path = [token.text]
         var type = SourceType(kind: kind, name: token.text, place: place)
         advance()
-        while take(".") {
+        while consume(".") {
             path.append(token.text)
             advance()
         }
@@ -135,7 +135,7 @@ struct SourceParser {
         type.macro = prefix.customAttribute
         type.genericParameters = genericParameters()
         try inheritance(&type)
-        guard take("{") else { throw failure("\(type.name) has no body") }
+        guard consume("{") else { throw failure("\(type.name) has no body") }
         while !token.isMark("}") {
             guard token.kind != .end else { throw failure("\(type.name) has no closing '}'") }
             try declaration(&type, depth: depth + 1)
@@ -162,7 +162,7 @@ struct SourceParser {
     private mutating func inheritance(_ type: inout SourceType) throws(SourceFailure) {
         var isConstraint = false
         while token.kind != .end, !token.isMark("{") {
-            if take("@") || token.isWord("nonisolated") || ahead().isMark(".") {
+            if consume("@") || token.isWord("nonisolated") || ahead().isMark(".") {
                 advance()
                 continue
             }
@@ -182,7 +182,7 @@ struct SourceParser {
         let name = token.text
         advance()
         let parameters = genericParameters()
-        guard take("=") else { return skipLine() }
+        guard consume("=") else { return skipLine() }
         let first = index
         var alias = SourceType(kind: .alias(try declaredType()), name: name, place: start)
         alias.genericParameters = parameters
@@ -198,7 +198,7 @@ struct SourceParser {
         let isOverload = ahead().isWord("decode") || ahead().isWord("decodeIfPresent")
         advance()
         if isOverload { advance() }
-        if isInitializer, take("?") || take("!") { scope.hasFailableInitializer = true }
+        if isInitializer, consume("?") || consume("!") { scope.hasFailableInitializer = true }
         let generics = isInitializer || isOverload ? genericParameters() : []
         let parameter = firstParameter()
         while token.kind != .end, !token.isMark("{"), !token.isMark("}") {
@@ -217,12 +217,12 @@ struct SourceParser {
 
     private func firstParameter() -> (label: String, name: String, type: String)? {
         var parser = self
-        guard parser.take("("), parser.token.isName else { return nil }
+        guard parser.consume("("), parser.token.isName else { return nil }
         let label = parser.token.text
         if parser.ahead().isName { parser.advance() }
         let name = parser.token.text
         parser.advance()
-        guard parser.take(":") else { return nil }
+        guard parser.consume(":") else { return nil }
         if parser.token.isWord("any") { parser.advance() }
         return (label, name, (try? parser.spelling(depth: 0))?.name ?? "")
     }

@@ -69,7 +69,7 @@ package struct RecordSplitter: Sendable {
                 if index == input.count { break }
             }
             let byte = input[index]
-            if byte == 0x0A || byte == 0x0D { endLine(byte) } else { take(byte) }
+            if byte == 0x0A || byte == 0x0D { endLine(byte) } else { consumeByte(byte) }
             previous = byte
             index += 1
         }
@@ -82,7 +82,7 @@ package struct RecordSplitter: Sendable {
         (isLineBlank, indent) = (true, 0)
     }
 
-    private mutating func take(_ byte: UInt8) {
+    private mutating func consumeByte(_ byte: UInt8) {
         // A line that begins with `{` here starts a new record, so end the unfinished one before it swallows that.
         if isLineBlank, byte == UInt8(ascii: "{"), depth == 1 || !isArray && indent <= recordIndent {
             endRecord()

@@ -9,7 +9,7 @@ public enum SipHash {
             var state = State(seed: seed)
             let whole = bytes.count & ~7
             for offset in stride(from: 0, to: whole, by: 8) {
-                state.take(UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self)))
+                state.compress(UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self)))
             }
             let rest = bytes[whole...].reversed().reduce(0) { $0 << 8 | UInt64($1) }
             return state.finish(rest | UInt64(bytes.count & 0xff) << 56)
@@ -26,7 +26,7 @@ public enum SipHash {
             v3 = seed.1 ^ 0x7465_6462_7974_6573
         }
 
-        mutating func take(_ word: UInt64) {
+        mutating func compress(_ word: UInt64) {
             v3 ^= word
             round()
             round()
@@ -34,7 +34,7 @@ public enum SipHash {
         }
 
         mutating func finish(_ last: UInt64) -> UInt64 {
-            take(last)
+            compress(last)
             v2 ^= 0xff
             for _ in 0..<4 { round() }
             return v0 ^ v1 ^ v2 ^ v3

@@ -67,12 +67,12 @@ struct LineCoder {
 
     /// Reads or writes a text field whose length in bytes must be in `sizes`. It is required unless `sizes` includes 0.
     mutating func text(_ name: StaticString, _ value: inout [UInt8], _ sizes: ClosedRange<Int> = 0...128) {
-        if let member = take(name, isRequired: sizes.lowerBound > 0) { value = string(member, name, sizes) }
+        if let member = removeMember(name, isRequired: sizes.lowerBound > 0) { value = string(member, name, sizes) }
         if !value.isEmpty { writer?.string(name, value) }
     }
 
     mutating func text(_ name: StaticString, _ value: inout String, _ sizes: ClosedRange<Int> = 0...128) {
-        if let member = take(name, isRequired: sizes.lowerBound > 0) {
+        if let member = removeMember(name, isRequired: sizes.lowerBound > 0) {
             value = String(decoding: string(member, name, sizes), as: UTF8.self)
         }
         writer?.text(name, value)
@@ -81,12 +81,12 @@ struct LineCoder {
     mutating func integer<Number: FixedWidthInteger>(
         _ name: StaticString, _ value: inout Number, _ range: ClosedRange<Number>
     ) {
-        if let member = take(name, isRequired: true) { value = number(member, name, range) }
+        if let member = removeMember(name, isRequired: true) { value = number(member, name, range) }
         writer?.integer(name, Int64(clamping: value))
     }
 
     mutating func optional(_ name: StaticString, _ value: inout Int64?, _ range: ClosedRange<Int64>) {
-        if let member = take(name) { value = number(member, name, range) }
+        if let member = removeMember(name) { value = number(member, name, range) }
         writer?.integer(name, value)
     }
 
@@ -94,7 +94,7 @@ struct LineCoder {
 
     mutating func flag(_ name: StaticString, _ value: inout Bool) {
         writer?.flag(name, value)
-        guard let member = take(name) else { return }
+        guard let member = removeMember(name) else { return }
         value = line[member.value].elementsEqual("true".utf8)
         let isValid: Bool = value || line[member.value].elementsEqual("false".utf8)
         require(isValid, name, "must be true or false")
@@ -177,12 +177,12 @@ struct LineCoder {
     }
 
     mutating func object(_ name: StaticString, _ value: inout some LineCoded) {
-        if let member = take(name, isRequired: true) { value = nested(member, name) }
+        if let member = removeMember(name, isRequired: true) { value = nested(member, name) }
         writer?.json(name, String(decoding: Self.write(value), as: UTF8.self))
     }
 
     mutating func optional<Fields: LineCoded>(_ name: StaticString, _ value: inout Fields?) {
-        if let member = take(name) { value = nested(member, name) as Fields }
+        if let member = removeMember(name) { value = nested(member, name) as Fields }
         if !isReading, var present = value { object(name, &present) }
     }
 
@@ -202,7 +202,7 @@ struct LineCoder {
         }
     }
 
-    private mutating func take(_ name: StaticString, isRequired: Bool = false) -> HeaderMember? {
+    private mutating func removeMember(_ name: StaticString, isRequired: Bool = false) -> HeaderMember? {
         if let index = position(of: name) { return unread.remove(at: index) }
         require(!isRequired, name, "is required")
         return nil
@@ -229,7 +229,7 @@ struct LineCoder {
     }
 
     private mutating func elements(_ name: StaticString, atMost count: Int) -> [HeaderMember] {
-        guard let member = take(name) else { return [] }
+        guard let member = removeMember(name) else { return [] }
         let parts: [HeaderMember] = member.kind == .array ? HeaderScanner.parts(of: member.value, in: line) : []
         require(member.kind == .array && parts.count <= count, name, "must be an array of at most \(count) entries")
         return fault == nil ? parts : []

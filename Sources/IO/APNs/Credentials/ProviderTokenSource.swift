@@ -50,12 +50,12 @@ final class ProviderTokenSource: Sendable {
 
     /// Returns the provider token to send with, signing a new one if that is due, or else how long to wait for one.
     func current(_ now: Moment) -> Response {
-        let (response, fault) = state.withLock { state in take(&state, now) }
+        let (response, fault) = state.withLock { state in obtainToken(&state, now) }
         if let fault { notice(fault) }
         return response
     }
 
-    private func take(_ state: inout State, _ now: Moment) -> (Response, Fault?) {
+    private func obtainToken(_ state: inout State, _ now: Moment) -> (Response, Fault?) {
         switch state.schedule.decide(bootMilliseconds: now.bootMilliseconds, wallMilliseconds: now.wallMilliseconds) {
         case .hold(let until): return (.hold(untilMilliseconds: until), nil)
         case .keep:

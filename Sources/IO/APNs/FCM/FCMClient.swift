@@ -70,7 +70,7 @@ private final class FCMClient: ProviderClient {
         FCMAccess.read(response, nowMilliseconds: now.wallMilliseconds)
     }
 
-    func note(_ verdict: Verdict, serial: UInt32, _ now: Moment) {
+    func record(_ verdict: Verdict, serial: UInt32, _ now: Moment) {
         switch verdict.reaction {
         case .accepted: hasAccepted = true
         case .signAgain: source?.refused(serial: serial, now: now.bootMilliseconds)

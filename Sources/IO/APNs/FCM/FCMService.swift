@@ -69,8 +69,8 @@ package final class FCMService: Sendable {
 
     var runningLoops: [SendLoop] { state.withLock { $0.loops } }
 
-    /// The keys (`PushItem.ticket`) that wait for an Android device's rate limit. It may be a tenth of a second old.
-    package var pacedTickets: Set<UInt64> {
+    /// The keys (`PushItem.keyHandle`) that wait for an Android device's rate limit. It may be a tenth of a second old.
+    package var pacedKeyHandles: Set<UInt64> {
         let since: Int64 = Clock.bootMilliseconds() - Self.pacedFlightMilliseconds
         return Set(runningLoops.flatMap { $0.metrics.withLock { $0.pacedUntil }.filter { $0.value > since }.keys })
     }

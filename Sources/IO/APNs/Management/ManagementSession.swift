@@ -151,7 +151,7 @@ final class ManagementSession {
         let boot = now.bootMilliseconds
         guard phase == .open, endsAt == nil, trust.mayReplaceAt(boot) <= boot else { return }
         replace(reason, now)
-        if let address { memory.note(endpoint) { $0.noteNotServing(address, now: now) } }
+        if let address { memory.update(endpoint) { $0.noteNotServing(address, now: now) } }
         retire(now)
     }
 
@@ -166,7 +166,7 @@ final class ManagementSession {
         trust.gaveUp(now.bootMilliseconds)
         let replacement = ProviderStatistics.Replacement(
             connection: connectionNumber, reason: reason, atMilliseconds: now.wallMilliseconds)
-        for context in contexts { context.management.note(replacement) }
+        for context in contexts { context.management.record(replacement) }
         let detail = "management connection \(connectionNumber): \(reason)"
         let fault = Fault(.apnsConnectionReplaced, detail, at: endpoint.authority)
         contexts[0].reporter.raise(.management, .warning, fault, app: contexts[0].index)

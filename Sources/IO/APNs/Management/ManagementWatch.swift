@@ -22,7 +22,7 @@ final class ManagementWatch: Sendable {
     var replacements: (count: Int, last: ProviderStatistics.Replacement?) { replaced.withLock { $0 } }
 
     /// Records that a degraded management connection was replaced.
-    func note(_ replacement: ProviderStatistics.Replacement) {
+    func record(_ replacement: ProviderStatistics.Replacement) {
         replaced.withLock { known in
             known.count += 1
             known.last = replacement

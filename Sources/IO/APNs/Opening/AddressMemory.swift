@@ -16,7 +16,7 @@ final class AddressMemory: Sendable {
     }
 
     /// Updates a host's book under the lock.
-    func note(_ endpoint: APNsEndpoint, _ change: (inout AddressBook<SocketAddress>) -> Void) {
+    func update(_ endpoint: APNsEndpoint, _ change: (inout AddressBook<SocketAddress>) -> Void) {
         books.withLock { change(&$0[endpoint, default: AddressBook()]) }
     }
 }

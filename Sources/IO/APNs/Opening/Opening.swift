@@ -99,7 +99,7 @@ final class Opening {
     }
 
     private func drop(_ address: SocketAddress, _ now: Moment) {
-        memory.note(endpoint) { $0.failed(address, now: now) }
+        memory.update(endpoint) { $0.failed(address, now: now) }
         for runner in runners where runner.address == address { close(runner) }
         runners.removeAll { $0.address == address }
     }
@@ -107,7 +107,7 @@ final class Opening {
     private func fail(_ address: SocketAddress, _ fault: Fault, isHeard: Bool, _ now: Moment) {
         // Prefer the fault of a peer that responded, which is more informative.
         if isHeard || problem.code == .apnsUnreachable { problem = fault }
-        memory.note(endpoint) { book in
+        memory.update(endpoint) { book in
             if isHeard { book.noteNotServing(address, now: now) } else { book.failed(address, now: now) }
         }
         race?.failed(address, isHeard: isHeard)
@@ -145,7 +145,7 @@ final class Opening {
     private func win(_ at: Int, _ events: [ClientEvent], _ now: Moment) -> Winner {
         let winner = runners.remove(at: at)
         let slower = race?.overtaken(by: winner.address) ?? []
-        memory.note(endpoint) { book in
+        memory.update(endpoint) { book in
             for address in slower { book.failed(address, now: now) }
             book.served(winner.address)
         }
@@ -157,7 +157,7 @@ final class Opening {
     /// Ends the opening after its timeout, and marks the addresses being tried as failed. Returns the fault to report.
     func timeOut(_ now: Moment) -> Fault {
         defer { end() }
-        for runner in runners { memory.note(endpoint) { $0.failed(runner.address, now: now) } }
+        for runner in runners { memory.update(endpoint) { $0.failed(runner.address, now: now) } }
         if runners.contains(where: \.connection.awaitsTunnel) {
             let detail: String = "CONNECT \(endpoint.authority): the proxy did not respond in time"
             return endpoint.attributed(Fault(.proxyRefused, detail))

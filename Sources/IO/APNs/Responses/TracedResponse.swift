@@ -33,7 +33,7 @@ struct ResponseSampler {
 
     mutating func keeps(_ subject: PushSubject, isAccepted: Bool) -> Bool {
         let version: UInt64 = subject.sequence << 1 | (isAccepted ? 1 : 0)
-        let hash: UInt64 = subject.ticket &* 0xD6E8_FEB8_6659_FD93 &+ version &* 0x9E37_79B9_7F4A_7C15
+        let hash: UInt64 = subject.keyHandle &* 0xD6E8_FEB8_6659_FD93 &+ version &* 0x9E37_79B9_7F4A_7C15
         let slot = Int(hash >> 54)
         if counts[slot].hash != hash { counts[slot] = (hash, 0) }
         counts[slot].count += 1

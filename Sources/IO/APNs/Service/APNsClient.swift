@@ -61,7 +61,7 @@ final class APNsClient: ProviderClient {
 
     func read(_ response: ClientResponse, _ now: Moment) -> ProviderResponse { ResponseReader.read(response) }
 
-    func note(_ verdict: Verdict, serial: UInt32, _ now: Moment) {
+    func record(_ verdict: Verdict, serial: UInt32, _ now: Moment) {
         if verdict.isAccepted { hasAccepted = true } else { context.judge(verdict, tokenSerial: serial, now) }
         if verdict.provesCredentials { acceptedSerial = serial }
     }
@@ -92,7 +92,7 @@ extension AppContext: SendingApp {
             Origin(APNsClient(self, isBroadcastHost: $0.isBroadcastHost), route: $0)
         }
         guard let other else { return origins }
-        let route: Route = sender.addOtherEnvironment(
+        let route: PoolRoute = sender.addOtherEnvironment(
             other.app.environment == .sandbox ? .sandbox : .production, app: index, pool: pool, now: now)
         return origins + [Origin(APNsClient(other, isBroadcastHost: false), route: route)]
     }

@@ -19,7 +19,7 @@ final class DNSFallback: Sendable {
 
         /// Records a lookup's outcome. Returns it, or the last known addresses if it failed, with a warning when an
         /// outage begins. A late success does not end the outage, or a slow name server would warn on every connection.
-        mutating func take(_ outcome: Outcome, isLate: Bool) -> (Outcome, warning: Fault?) {
+        mutating func apply(_ outcome: Outcome, isLate: Bool) -> (Outcome, warning: Fault?) {
             switch outcome {
             case .success(let fresh):
                 addresses = fresh
@@ -55,16 +55,16 @@ final class DNSFallback: Sendable {
         }
         _ = done.wait(milliseconds: settings.timeoutMilliseconds)
         return update(endpoint) { known in
-            if let outcome = known.finished.take() { return known.take(outcome, isLate: false) }
+            if let outcome = known.finished.take() { return known.apply(outcome, isLate: false) }
             known.isOverdue = true
             let fault = Fault(.resolveFailed, "the DNS lookup timed out", at: endpoint.host)
-            return known.take(.failure(fault), isLate: true)
+            return known.apply(.failure(fault), isLate: true)
         }
     }
 
     /// Remembers a success, or replaces a failure with the last known addresses if there are any.
     func record(_ outcome: Outcome, for endpoint: APNsEndpoint) -> Outcome {
-        update(endpoint) { $0.take(outcome, isLate: false) }
+        update(endpoint) { $0.apply(outcome, isLate: false) }
     }
 
     /// Starts a lookup on a new thread. Returns a latch that opens when it has finished; nil if no thread can be
@@ -75,7 +75,7 @@ final class DNSFallback: Sendable {
             let outcome = lookUp(endpoint)
             _ = update(endpoint) { known in
                 defer { known.isOverdue = false }
-                if known.isOverdue { return known.take(outcome, isLate: true) }
+                if known.isOverdue { return known.apply(outcome, isLate: true) }
                 known.finished = outcome
                 return (outcome, nil)
             }

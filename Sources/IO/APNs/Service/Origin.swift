@@ -5,15 +5,15 @@ internal import CarillonTelemetry
 internal import Codes
 internal import Loops
 
-/// One app's connections to one host on one loop: a `Route` of the sender together with the actual sockets.
+/// One app's connections to one host on one loop: a `PoolRoute` of the sender together with the actual sockets.
 ///
 /// Threads: one, the loop that owns it.
 final class Origin {
     let client: any ProviderClient
     let host: PushHost
-    let route: Route
+    let route: PoolRoute
     /// The established connections. There are only a few, so a linear search is faster than a dictionary.
-    var links: [Link] = []
+    var links: [SendLink] = []
     /// While there is no usable provider or access token: when to ask again, in milliseconds since boot. Otherwise 0.
     private(set) var heldUntilMilliseconds: Int64 = 0
     var metrics = AppMetrics()
@@ -25,7 +25,9 @@ final class Origin {
     var pool: ConnectionPool { route.pool }
     var endpoint: APNsEndpoint { host.endpoint }
 
-    init(_ client: any ProviderClient, route: Route) { (self.client, host, self.route) = (client, client.host, route) }
+    init(_ client: any ProviderClient, route: PoolRoute) {
+        (self.client, host, self.route) = (client, client.host, route)
+    }
 
     /// Has the client get its current provider or access token. Returns false if it has none, so nothing may be sent.
     func prepare(_ now: Moment) -> Bool {
@@ -35,15 +37,15 @@ final class Origin {
     }
 
     /// The open connection that the pool calls `id`.
-    func link(_ id: ConnectionID) -> Link? {
+    func link(_ id: ConnectionID) -> SendLink? {
         for link in links where link.id.connection == id { return link }
         return nil
     }
 
     /// Records a response in the metrics, and lets the client update the state of its credentials.
-    func note(_ verdict: Verdict, tokenSerial: UInt32, nanoseconds: Int64, _ now: Moment) {
+    func record(_ verdict: Verdict, tokenSerial: UInt32, nanoseconds: Int64, _ now: Moment) {
         metrics.latency.record(nanoseconds)
         if verdict.isAccepted { metrics.accepted += 1 } else { metrics.countRefusal(verdict.response) }
-        client.note(verdict, serial: tokenSerial, now)
+        client.record(verdict, serial: tokenSerial, now)
     }
 }

@@ -34,7 +34,7 @@ protocol ProviderClient: AnyObject {
     /// Extracts the status, reason and `Retry-After` from a response other than 200.
     func read(_ response: ClientResponse, _ now: Moment) -> ProviderResponse
     /// Notes what a response says about the provider or access token with this `serial`, such as that it has expired.
-    func note(_ verdict: Verdict, serial: UInt32, _ now: Moment)
+    func record(_ verdict: Verdict, serial: UInt32, _ now: Moment)
     /// Reports this turn's successes to the token source and the reporter.
     func endTurn()
     /// Builds the fault that tells the operator that the provider refuses the credentials for this reason.
@@ -46,8 +46,8 @@ protocol SendingApp: Sendable {
     var index: UInt16 { get }
     /// Whether the app has credentials for this provider. It turns false if a reload removes its FCM service account.
     var isConfigured: Bool { get }
-    /// The most connections of one `Route` (pool) over all loops, the most concurrent requests on each, and the rate
-    /// limit for new connections.
+    /// The most connections of one `PoolRoute` (pool) over all loops, the most concurrent requests on each, and the
+    /// rate limit for new connections.
     var limits: (connections: Int, streams: Int, churn: Budget) { get }
 
     /// Adds the app's routes to the sender, and returns an `Origin` for each, in the same order.

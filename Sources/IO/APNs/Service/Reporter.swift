@@ -78,7 +78,7 @@ final class Reporter: Sendable {
     }
 
     /// Reports a fault without deduplication; for rare events.
-    func tell(_ level: ProviderNotice.Level, _ fault: Fault, app: UInt16?) {
+    func emit(_ level: ProviderNotice.Level, _ fault: Fault, app: UInt16?) {
         sink(ProviderNotice(level, fault, app: app))
     }
 

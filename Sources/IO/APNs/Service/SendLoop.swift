@@ -11,9 +11,9 @@ internal import Loops
 final class SendLoop: Sendable {
     enum Command: Sendable {
         case resolved(opening: UInt64, Result<[SocketAddress], Fault>)
-        /// Withdraws the items of these keys (`PushItem.ticket`) among the first `position` offers. Later offers are
+        /// Withdraws the items of these keys (`PushItem.keyHandle`) among the first `position` offers. Later offers are
         /// not affected.
-        case withdraw(tickets: [UInt64], position: UInt64)
+        case withdraw(keyHandles: [UInt64], position: UInt64)
     }
 
     private static let commandsMax = 65_536

@@ -49,14 +49,14 @@ extension SendWorker {
     /// Reports the replacement of a degraded connection, and makes the next one prefer another address.
     private func noteReplaced(_ index: Int, _ id: ConnectionID, _ degradation: Degradation, _ response: String?) {
         if let address = origins[index].link(id)?.address {
-            resolver.memory.note(origins[index].endpoint) { $0.noteNotServing(address, now: now) }
+            resolver.memory.update(origins[index].endpoint) { $0.noteNotServing(address, now: now) }
         }
         let reason = degradation.text + (response.map { " (\($0))" } ?? "")
         origins[index].lastReplaced = ProviderStatistics.Replacement(
             connection: id.rawValue, reason: reason, atMilliseconds: now.wallMilliseconds)
         let host = origins[index].host
         let detail = "connection \(id.rawValue) for \(origins[index].client.subject): \(reason)"
-        host.reporter.tell(
+        host.reporter.emit(
             .warning, Fault(.apnsConnectionReplaced, detail, at: origins[index].endpoint.authority), app: host.app)
     }
 
@@ -84,20 +84,20 @@ extension SendWorker {
         guard let link = links[readiness.tag] else { return readOpening(readiness) }
         link.connection.ready(readable: readiness.readable, writable: readiness.writable, into: &link.events)
         if readiness.readable, link.isOpen { origins[link.id.route].pool.heard(link.id.connection, now: now) }
-        note(link)
+        queueEvents(link)
         markForFlush(link)
     }
 
     /// Resets the connection if the lease has ended and it has unsent or undelivered requests. They cannot be removed
     /// from the TLS stream, and the kernel must not deliver them later. Call it right before writing.
-    func holdBack(_ link: Link?) {
+    func holdBack(_ link: SendLink?) {
         guard let link, !loop.fence.isOpen,
             link.connection.hasUnsentRequests || link.connection.hasUndeliveredRequests
         else { return }
         origins[link.id.route].metrics.heldBack += 1
         link.isAsked = true
         link.connection.abandon(into: &link.events)
-        note(link)
+        queueEvents(link)
     }
 
     /// Resets all connections with undelivered requests once the lease has ended, so that none of those requests
@@ -108,29 +108,29 @@ extension SendWorker {
     }
 
     /// Closes a connection gracefully, unless that would send requests without a lease.
-    func end(_ link: Link) {
+    func end(_ link: SendLink) {
         holdBack(link)
         guard !link.connection.isClosed else { return }
         link.isAsked = true
         link.connection.close(into: &link.events)
-        note(link)
+        queueEvents(link)
     }
 
     /// Queues a connection for `settle` to handle its events, if it has any.
-    func note(_ link: Link) {
+    func queueEvents(_ link: SendLink) {
         guard !link.events.isEmpty, !link.isPending else { return }
         link.isPending = true
         pending.append(link)
     }
 
     /// Queues a connection so that its pending bytes are written at the end of the turn.
-    func markForFlush(_ link: Link) {
+    func markForFlush(_ link: SendLink) {
         guard !link.isDirty else { return }
         link.isDirty = true
         dirty.append(link)
     }
 
-    func watch(_ link: Link) {
+    func watch(_ link: SendLink) {
         guard !link.connection.isClosed, link.connection.wantsWrite != link.waitsForWrite else { return }
         link.waitsForWrite = link.connection.wantsWrite
         poller.change(link.connection.descriptor, tag: link.tag, writable: link.waitsForWrite)
@@ -138,14 +138,14 @@ extension SendWorker {
 
     // MARK: Events
 
-    func handle(_ link: Link) {
+    func handle(_ link: SendLink) {
         var events: [ClientEvent] = []
         swap(&events, &link.events)
         events.drain { handle($0, link, link.id.route) }
         if link.events.isEmpty { swap(&events, &link.events) }
     }
 
-    private func handle(_ event: ClientEvent, _ link: Link, _ at: Int) {
+    private func handle(_ event: ClientEvent, _ link: SendLink, _ at: Int) {
         switch event {
         case .response(let response): answered(response, origins[at])
         case .streamFailed(let tag, let failure): failed(tag, failure, link)
@@ -168,7 +168,7 @@ extension SendWorker {
         }
     }
 
-    private func leave(_ code: ErrorCode, _ debugData: [UInt8], _ link: Link, _ at: Int) {
+    private func leave(_ code: ErrorCode, _ debugData: [UInt8], _ link: SendLink, _ at: Int) {
         let reason = ResponseBody.reason(in: debugData).reason.map { Reason($0) }
         if code != .noError || reason != nil, !origins[at].route.isDoubtful {
             let fault = Fault(.apnsGoAway, reason?.text ?? code.description, at: origins[at].endpoint.authority)
@@ -178,7 +178,7 @@ extension SendWorker {
         origins[at].pool.goAway(link.id.connection, reason: reason, calm: code == .enhanceYourCalm, now: now)
     }
 
-    private func closed(_ fault: Fault?, _ link: Link, _ at: Int) {
+    private func closed(_ fault: Fault?, _ link: SendLink, _ at: Int) {
         poller.remove(link.connection.descriptor)
         isUnpublished = true
         links[link.tag] = nil

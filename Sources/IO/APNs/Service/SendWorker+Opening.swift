@@ -9,7 +9,7 @@ struct PendingLink {
     let opening: Opening
 }
 
-/// Opens the connections that pools request, and turns each into a `Link` or reports its failure.
+/// Opens the connections that pools request, and turns each into a `SendLink` or reports its failure.
 extension SendWorker {
     func connect(_ id: LinkID) {
         lastTag += 1
@@ -73,13 +73,13 @@ extension SendWorker {
         guard let winner = pending.opening.ready(readiness, now) else { return advance(tag, pending) }
         openings[tag] = nil
         for _ in 0..<winner.spared { origins[pending.id.route].pool.spared(now: now) }
-        let link = Link(
+        let link = SendLink(
             tag: tag, id: pending.id, address: winner.address, connection: winner.connection,
             events: winner.events)
         origins[pending.id.route].links.append(link)
         links[tag] = link
         poller.change(link.connection.descriptor, tag: tag, writable: link.waitsForWrite)
-        note(link)
+        queueEvents(link)
         markForFlush(link)
     }
 

@@ -45,7 +45,7 @@ extension SendWorker {
         }
         turnCount += 1
         if answeredOrigins.last !== origin { answeredOrigins.append(origin) }
-        origin.note(
+        origin.record(
             verdict, tokenSerial: departure.tokenSerial, nanoseconds: nanoseconds - departure.nanoseconds, now)
         if nanoseconds - lastDateNanoseconds >= 1_000_000_000, let date = response.headers["date"] {
             lastDateNanoseconds = nanoseconds
@@ -63,7 +63,7 @@ extension SendWorker {
         loop.responses.withLock { $0.append(traced) }
     }
 
-    func failed(_ tag: UInt64, _ failure: StreamFailure, _ link: Link) {
+    func failed(_ tag: UInt64, _ failure: StreamFailure, _ link: SendLink) {
         let mayHaveArrived = failure != .unprocessed
         guard
             sender.failed(

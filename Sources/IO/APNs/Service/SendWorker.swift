@@ -35,13 +35,13 @@ final class SendWorker {
     private var lastApp: (index: UInt16, isServed: Bool)?
     /// The origins that have had a response in this turn.
     var answeredOrigins: [Origin] = []
-    var links: [UInt64: Link] = [:]
+    var links: [UInt64: SendLink] = [:]
     /// Connections that are not ready yet, by their tags.
     var openings: [UInt64: PendingLink] = [:]
-    /// The last poller tag given to an `Opening` (a connection attempt). The resulting `Link` keeps that tag.
+    /// The last poller tag given to an `Opening` (a connection attempt). The resulting `SendLink` keeps that tag.
     var lastTag: UInt64 = 0
-    var pending: [Link] = []
-    var dirty: [Link] = []
+    var pending: [SendLink] = []
+    var dirty: [SendLink] = []
     /// Reports for offers that failed without reaching a lane, because their app is unknown or has no credentials.
     private var refusals: [LaneReport] = []
     var now = Moment.now()
@@ -192,7 +192,7 @@ final class SendWorker {
             let reason: String = loop.provider == .fcm ? FCMClassifier.notConfigured : "unknown app"
             return refusals.append(LaneReport(shared.item, to: destination, .failed(status: 0, reason: reason)))
         }
-        if withdrawals.covers(ticket: shared.item.ticket, at: offersTaken) {
+        if withdrawals.covers(keyHandle: shared.item.keyHandle, at: offersTaken) {
             sender.lanes.countWithdrawn(shared.item)
         } else {
             sender.lanes.offer(shared, to: destination, now: now)
@@ -241,7 +241,7 @@ final class SendWorker {
         for command in commands {
             switch command {
             case .resolved(let tag, let result): resolved(tag, result)
-            case .withdraw(let tickets, let position): withdrawals.add(tickets, position: position)
+            case .withdraw(let keyHandles, let position): withdrawals.add(keyHandles, position: position)
             }
         }
     }
@@ -275,7 +275,7 @@ final class SendWorker {
             link.isDirty = false
             holdBack(link)
             link.connection.flush(into: &link.events)
-            note(link)
+            queueEvents(link)
             watch(link)
             settle()
         }

@@ -45,7 +45,7 @@ public final class ClientConnection {
     private var hasMoreInput = false
     private var lastStreamID: Int32 = 0
     var encoder = HeaderEncoder()
-    private var block = HeaderWriter()
+    private var block = HeadersFrameWriter()
 
     /// The number of requests that were submitted and have had neither a `response` nor a `streamFailed` event.
     public internal(set) var openStreams = 0
@@ -304,7 +304,7 @@ public final class ClientConnection {
             deferred.append(.streamFailed(tag: tag, .unprocessed))
             return true
         }
-        guard let index = table.take() else { return false }
+        guard let index = table.acquire() else { return false }
         let slot = table.slots + index
         slot.pointee.start(tag: tag, template: request.template, body: request.body)
         slot.pointee.keepValues(request)

@@ -58,7 +58,7 @@ struct HeaderEncoder {
     /// `lengths` has their lengths. A variable field of length 0 is left out.
     mutating func encode(
         _ template: RequestTemplate, values: UnsafePointer<UInt8>, lengths: InlineArray<5, Int32>,
-        into block: inout HeaderWriter
+        into block: inout HeadersFrameWriter
     ) {
         if mustReset {
             mustReset = false
@@ -82,7 +82,7 @@ struct HeaderEncoder {
 
     private static func copy(
         _ part: Encoded, _ values: UnsafePointer<UInt8>, _ lengths: InlineArray<5, Int32>,
-        into block: inout HeaderWriter
+        into block: inout HeadersFrameWriter
     ) {
         block.append(part.head)
         block.appendString(values, Int(lengths[0]))
@@ -101,7 +101,7 @@ struct HeaderEncoder {
     /// The encoding is cached only if the table did not change.
     private mutating func encodeAnew(
         _ template: RequestTemplate, _ values: UnsafePointer<UInt8>, _ lengths: InlineArray<5, Int32>,
-        into block: inout HeaderWriter
+        into block: inout HeadersFrameWriter
     ) {
         let before = tableVersion
         var head: [UInt8] = []

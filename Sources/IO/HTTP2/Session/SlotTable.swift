@@ -3,7 +3,7 @@
 ///
 /// The table grows by doubling up to `limit`, which therefore bounds the open streams.
 public struct SlotTable<Slot> {
-    /// All slots, free or taken, by index. The pointer is valid until the next `take`.
+    /// All slots, free or taken, by index. The pointer is valid until the next `acquire`.
     public private(set) var slots: UnsafeMutablePointer<Slot>
     private(set) var capacity: Int
     private var free: [Int32]
@@ -23,12 +23,12 @@ public struct SlotTable<Slot> {
     var isEmpty: Bool { free.count == capacity }
 
     /// Reserves a free slot and returns its index, or nil when `limit` slots are taken.
-    public mutating func take() -> Int? {
+    public mutating func acquire() -> Int? {
         if free.isEmpty { grow() }
         return free.popLast().map { Int($0) }
     }
 
-    /// Frees the slot at `index`, which `take` returned, for reuse.
+    /// Frees the slot at `index`, which `acquire` returned, for reuse.
     public mutating func release(_ index: Int) { free.append(Int32(index)) }
 
     private mutating func grow() {

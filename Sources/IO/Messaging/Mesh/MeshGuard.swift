@@ -38,13 +38,13 @@ struct MeshGuard {
         if let known = names[userID] { return known }
         var name = snapshot.role(of: userID) == .node ? Certificate.name(ofUserID: userID) : nil
         if name != nil, name == sharedName { name = "" }
-        if let name { note(userID, of: name) }
+        if let name { record(userID, of: name) }
         if names.count >= Self.sendersMax { names.removeAll(keepingCapacity: true) }
         names[userID] = .some(name)
         return name
     }
 
-    private mutating func note(_ userID: String, of name: String) {
+    private mutating func record(_ userID: String, of name: String) {
         let key = snapshot.certificates(of: name).first { $0.userID == userID }?.publicKey
         guard let key, proven[name] != key else { return }
         proven[name] = key

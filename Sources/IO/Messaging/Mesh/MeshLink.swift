@@ -137,7 +137,7 @@ final class MeshLink {
 
     /// Replaces the peer's public keys, and returns the next step. Returns nil, changing nothing, if `keys` lacks the
     /// key that the link was dialled with; the caller must then replace the link.
-    func take(_ keys: [PublicKey]) -> Step? {
+    func replaceKeys(_ keys: [PublicKey]) -> Step? {
         guard keys != self.keys else { return .nothing }
         if let dialledKey, !keys.contains(dialledKey) { return nil }
         let isElsewhere = dialledKey != nil && keys.first != self.keys.first && keys.first != dialledKey

@@ -44,7 +44,7 @@ extension MeshPort {
         let inlet = self[plane]
         guard let peer = inlet.connections.cut(found.descriptor) else { return }
         inlet.statistics.cut += 1
-        Descriptor.cut(found.descriptor, of: peer)
+        SocketDescriptor.cut(found.descriptor, of: peer)
         let fault: Fault =
             switch found.excess {
             case .withdrawn: Fault(.keyWithdrawn)

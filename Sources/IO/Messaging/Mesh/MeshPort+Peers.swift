@@ -77,7 +77,7 @@ extension MeshPort {
             drop(entry, plane)
             return
         }
-        if let link = entry[plane], link.text == text, let step = link.take(keys) {
+        if let link = entry[plane], link.text == text, let step = link.replaceKeys(keys) {
             return carryOut(step, name, link, now)
         }
         let endpoint = try TCPEndpoint(text)

@@ -247,14 +247,14 @@ public final class MeshPort {
         let inlet = self[plane]
         while let event = inlet.monitor.next() {
             inlet.statistics.count(event)
-            if case .listening(let descriptor) = event { Descriptor.keepSegmentsSmall(descriptor) }
+            if case .listening(let descriptor) = event { SocketDescriptor.keepSegmentsSmall(descriptor) }
             var peer: PeerAddress?
             if case .accepted(let descriptor) = event {
                 peer = PeerAddress(descriptor)
                 inlet.connections.accepted(descriptor, from: peer, at: Clock.bootMilliseconds())
             }
             if case .disconnected(let descriptor) = event { inlet.connections.closed(descriptor) }
-            if let refused = inlet.handshakes.note(event, from: peer?.host ?? "") { settings.whenRefused(refused) }
+            if let refused = inlet.handshakes.observe(event, from: peer?.host ?? "") { settings.whenRefused(refused) }
         }
     }
 

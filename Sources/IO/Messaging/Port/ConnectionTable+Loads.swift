@@ -2,14 +2,14 @@
 extension ConnectionTable {
     /// The descriptors of the connections whose peers have not yet acknowledged, in TCP, all bytes sent to them.
     var backedUp: [Int32] {
-        open.filter { $0.value.sentBytes > Descriptor.bytes($0.key)?.confirmed ?? .max }.map(\.key)
+        open.filter { $0.value.sentBytes > SocketDescriptor.bytes($0.key)?.confirmed ?? .max }.map(\.key)
     }
 
     /// Returns the buffered bytes of every open connection, which costs one or two system calls per connection.
     /// `isEmpty` says that the socket has no message waiting; `messages` is the total number read from it.
     mutating func loads(isEmpty: Bool, messages: UInt64) -> [ProducerPort.Load] {
         open.compactMap { descriptor, entry in
-            guard !entry.isCut, let bytes = Descriptor.bytes(descriptor) else { return nil }
+            guard !entry.isCut, let bytes = SocketDescriptor.bytes(descriptor) else { return nil }
             guard entry.number == 0 else {
                 let read = isEmpty ? settle(descriptor, receivedBytes: bytes.received) : entry.readBytes
                 return ProducerPort.Load(
@@ -42,6 +42,6 @@ extension ConnectionTable {
 
     /// How many of a connection's `receivedBytes` libzmq has already read from the kernel.
     private func taken(_ descriptor: Int32, of receivedBytes: Int64) -> Int64 {
-        receivedBytes - (Descriptor.unreadBytes(descriptor) ?? receivedBytes)
+        receivedBytes - (SocketDescriptor.unreadBytes(descriptor) ?? receivedBytes)
     }
 }

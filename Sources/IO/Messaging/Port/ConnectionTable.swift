@@ -85,8 +85,8 @@ struct ConnectionTable {
         changes.append(.ended(.init(number: entry.number, userID: entry.userID)))
     }
 
-    /// Marks a connection as cut, and returns its peer's address for `Descriptor.cut`. Returns nil if the connection or
-    /// its address is unknown, or if it is already cut.
+    /// Marks a connection as cut, and returns its peer's address for `SocketDescriptor.cut`. Returns nil if the
+    /// connection or its address is unknown, or if it is already cut.
     mutating func cut(_ descriptor: Int32) -> PeerAddress? {
         guard let entry = open[descriptor], !entry.isCut else { return nil }
         open[descriptor]?.isCut = true
@@ -151,7 +151,7 @@ struct ConnectionTable {
 
     mutating func replace(_ descriptor: Int32, by entry: Entry) { open[descriptor] = entry }
 
-    mutating func note(_ change: ProducerPort.Change) { changes.append(change) }
+    mutating func record(_ change: ProducerPort.Change) { changes.append(change) }
 
     /// Returns the changes since the last call.
     mutating func takeChanges() -> [ProducerPort.Change] {

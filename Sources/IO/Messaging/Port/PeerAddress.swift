@@ -37,7 +37,7 @@ struct PeerAddress: Equatable {
 }
 
 /// Inspects and controls, through their file descriptors, the TCP sockets that libzmq owns.
-enum Descriptor {
+enum SocketDescriptor {
     /// The offset of `tcpi_bytes_acked` in the kernel's `tcp_info` since Linux 4.1; `tcpi_bytes_received` follows it.
     /// glibc's declaration of the struct lacks both fields.
     private static let bytesOffset = 120

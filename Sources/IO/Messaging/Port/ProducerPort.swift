@@ -148,12 +148,12 @@ public final class ProducerPort {
         // Read the monitor first, because its `accepted` event for this connection precedes the first message.
         readMonitor()
         if let count = identities.finishProbe(with: buffer) {
-            connections.note(.hidden(count: count))
+            connections.record(.hidden(count: count))
             return false
         }
         guard !identities.isClaimed(by: buffer.identity, handshakes: counters.handshakesSucceeded) else {
             counters.claims += 1
-            connections.note(.claimed(Connection(number: buffer.connection, userID: buffer.userID)))
+            connections.record(.claimed(Connection(number: buffer.connection, userID: buffer.userID)))
             cut(buffer.descriptor)
             return false
         }
@@ -162,7 +162,7 @@ public final class ProducerPort {
         if noteRead(buffer), identities.heard(buffer.identity),
             let entry = connections.open[buffer.descriptor], entry.acceptedAt <= countedAt
         {
-            connections.note(.wasHidden(Connection(number: buffer.connection, userID: buffer.userID)))
+            connections.record(.wasHidden(Connection(number: buffer.connection, userID: buffer.userID)))
         }
         return true
     }
@@ -218,14 +218,14 @@ public final class ProducerPort {
     public func cut(_ descriptor: Int32) {
         guard let peer = connections.cut(descriptor) else { return }
         counters.cut += 1
-        Descriptor.cut(descriptor, of: peer)
+        SocketDescriptor.cut(descriptor, of: peer)
     }
 
     private func readMonitor() {
         while let event = monitor.next() {
             var peer: PeerAddress?
             if case .accepted(let descriptor) = event { peer = PeerAddress(descriptor) }
-            if let refused = handshakes.note(event, from: peer?.host ?? "") { whenRefused(refused) }
+            if let refused = handshakes.observe(event, from: peer?.host ?? "") { whenRefused(refused) }
             switch event {
             case .accepted(let descriptor):
                 counters.accepted += 1

@@ -38,7 +38,7 @@ struct HandshakeWatch {
 
     /// Takes the next monitor event. Returns a refusal if it is the disconnect of a connection that failed before
     /// presenting a key, and otherwise nil. With an `accepted` event, pass the peer's `address`.
-    mutating func note(_ event: SocketMonitor.Event, from address: String = "") -> RefusedConnection? {
+    mutating func observe(_ event: SocketMonitor.Event, from address: String = "") -> RefusedConnection? {
         switch event {
         case .accepted(let descriptor): guests[descriptor] = Guest(address: address, verdictsBefore: verdicts)
         case .handshakeSucceeded, .handshakeRefused: verdicts += 1

@@ -24,7 +24,7 @@ package enum PackedFrames {
 
     /// Passes on each frame inside `packed`. Returns false, perhaps after some frames, unless it is a whole packed
     /// message of at most `framesMax` frames.
-    static func unpack(_ packed: UnsafeRawBufferPointer, framesMax: Int, _ take: (UnsafeRawBufferPointer) -> Void)
+    static func unpack(_ packed: UnsafeRawBufferPointer, framesMax: Int, _ body: (UnsafeRawBufferPointer) -> Void)
         -> Bool
     {
         guard packed.count > 4, packed.loadUnaligned(as: UInt32.self) == tag.bigEndian else { return false }
@@ -33,7 +33,7 @@ package enum PackedFrames {
             guard position + 2 <= packed.count else { break }
             let end: Int = position + 2 + (Int(packed[position]) << 8 | Int(packed[position + 1]))
             guard end <= packed.count else { break }
-            take(UnsafeRawBufferPointer(rebasing: packed[position + 2..<end]))
+            body(UnsafeRawBufferPointer(rebasing: packed[position + 2..<end]))
             position = end
         }
         return position == packed.count

@@ -39,13 +39,13 @@ final class PhoneSite: HTTPHandler {
         owners = (0..<max(2, Self.sessions / intake.threads)).map { (owner(2 * $0), owner(2 * $0 + 1)) }
     }
 
-    /// Accepts every request's body, up to the size limit. The JWT is checked only in `take`, so that a slow body
+    /// Accepts every request's body, up to the size limit. The JWT is checked only in `handle`, so that a slow body
     /// cannot outlast the JWT's expiry or its key.
     func begin(_ exchange: HTTPExchange) -> HTTPOpening { .read(bytesMax: PhoneRequest.bodyBytesMax) }
 
     /// Handles a complete request: returns a refusal, or nil if it was passed to the core. Under overload it is refused
     /// before its JWT is verified, and does not count against the phone's quota.
-    func take(_ exchange: HTTPExchange) -> HTTPResponse? {
+    func handle(_ exchange: HTTPExchange) -> HTTPResponse? {
         let call: PhoneRequest
         do { call = try PhoneRequest(exchange.request) } catch { return error.response }
         if let refusal = admit(call, exchange) { return refusal }
@@ -158,7 +158,7 @@ final class PhoneSite: HTTPHandler {
     func end(_ exchange: HTTPExchange) {}
 
     /// Handles the core's response to a pending request.
-    func take(response: GatewayMessage) {
+    func handle(response: GatewayMessage) {
         guard let number = response.sequence, let request = pending.removeValue(forKey: number) else { return }
         release(request)
         intake.quotas.withLock { $0.settle(request.chain.call, request.phone, by: response) }

@@ -82,7 +82,7 @@ public final class HTTPExchange {
         case .reading:
             connection?.deadline = .max
             if let refusal { return send(refusal) }
-            if let response = server.handler.take(self) { return send(response) }
+            if let response = server.handler.handle(self) { return send(response) }
             if stream != nil { return true }
             phase = .waiting
             MHD_suspend_connection(pointer)
@@ -197,7 +197,7 @@ public final class HTTPExchange {
         server.shared.counts.withLock { $0.noteTurnedAway(reason, now: Clock.bootMilliseconds()) }
     }
 
-    /// Sends the response to a request for which `HTTPHandler.take` returned nil. Does nothing if the request is not
+    /// Sends the response to a request for which `HTTPHandler.handle` returned nil. Does nothing if the request is not
     /// waiting for one, as when its client has gone.
     public func respond(_ response: HTTPResponse) {
         guard case .waiting = phase else { return }
@@ -210,7 +210,7 @@ public final class HTTPExchange {
         server.isDue = true
     }
 
-    /// Responds with a stream whose first bytes are `beginning`. Call it from `HTTPHandler.take`, which must then
+    /// Responds with a stream whose first bytes are `beginning`. Call it from `HTTPHandler.handle`, which must then
     /// return nil, or later.
     func startStream(contentType: String, _ beginning: [UInt8], feed: HTTPFeed = HTTPFeed()) -> HTTPStream {
         let stream = HTTPStream(self, pointer, connection, beginning, feed)

@@ -10,7 +10,7 @@ public protocol HTTPHandler: AnyObject {
     /// Called when a request's header has arrived. Returns the limit for its body, or a refusal.
     func begin(_ exchange: HTTPExchange) -> HTTPOpening
     /// Handles a complete request. Return nil to respond with `HTTPExchange.respond` or `startStream` instead.
-    func take(_ exchange: HTTPExchange) -> HTTPResponse?
+    func handle(_ exchange: HTTPExchange) -> HTTPResponse?
     /// Called when the response has been sent, or the client is gone.
     func end(_ exchange: HTTPExchange)
     /// Is shown every response but a stream, including the server's own refusals.

@@ -200,12 +200,12 @@ final class APISite: HTTPHandler {
         return refusal
     }
 
-    func take(_ exchange: HTTPExchange) -> HTTPResponse? {
+    func handle(_ exchange: HTTPExchange) -> HTTPResponse? {
         if let visit = exchange.note as? ConsoleSite.Visit {
             let fault = recheck(AccessTokens.password(in: exchange.request), of: visit.owner, exchange)
             if let refusal = fault.map({ HTTPResponse(page: $0) }) ?? overspent(visit.owner.name) { return refusal }
             budget.chargePage(to: visit.owner.name, now: arrivals.turnBegan)
-            return console.take(exchange, visit)
+            return console.handle(exchange, visit)
         }
         guard let work = exchange.note as? APICall else { return HTTPResponse(refusing: .internalTrouble) }
         if let owner = work.owner, let fault = recheck(AccessTokens.token(in: exchange.request), of: owner, exchange) {
@@ -248,7 +248,7 @@ final class APISite: HTTPHandler {
             case .success(let linter):
                 return HTTPResponse(linting: exchange.request.body, for: target, linter, nowMilliseconds: now)
             }
-        case .success(.schema): return schemas.take(exchange)
+        case .success(.schema): return schemas.handle(exchange)
         case .success(.budget): return collect(.budget, exchange, work)
         case .success(.log(let query)): return collect(.log(query), exchange, work)
         case .success(.ask(let items)): return ask(items, exchange, work)
@@ -340,7 +340,7 @@ final class APISite: HTTPHandler {
             if node.asked.post([.message(message, caller)]) {
                 waiting[lastNumber] = exchange
             } else {
-                work.upload?.take(
+                work.upload?.handle(
                     .nack(Nack(.overloaded, sequence: lastNumber, retryMilliseconds: 1000)), now: arrivals.turnBegan)
             }
         }
@@ -379,17 +379,17 @@ final class APISite: HTTPHandler {
 
     /// Routes a message from the core for the caller `name` to the request or receipt stream that awaits it. With
     /// `isFinal`, a refusal goes to the client instead of being held for a retry.
-    func take(_ message: GatewayMessage, for name: String, isFinal: Bool = false) {
+    func handle(_ message: GatewayMessage, for name: String, isFinal: Bool = false) {
         guard let number = message.sequence else {
             if case .receipt = message { keep(message, for: name) }
             return
         }
-        if ConsoleSite.asked(number) { return console.take(message, number) }
-        if ChangesSite.asked(number) { return changes.take(message, number) }
-        if OutcomeSite.asked(number) { return outcomes.take(message, number, now: arrivals.turnBegan) }
+        if ConsoleSite.asked(number) { return console.handle(message, number) }
+        if ChangesSite.asked(number) { return changes.handle(message, number) }
+        if OutcomeSite.asked(number) { return outcomes.handle(message, number, now: arrivals.turnBegan) }
         guard let exchange = waiting.removeValue(forKey: number), let work = exchange.note as? APICall else { return }
         if work.upload != nil {
-            work.upload?.take(message, now: arrivals.turnBegan)
+            work.upload?.handle(message, now: arrivals.turnBegan)
             if let response = advanceUpload(exchange, work) { exchange.respond(response) }
             return
         }
@@ -422,7 +422,7 @@ final class APISite: HTTPHandler {
             if node.asked.post([.message(request, caller)]) { continue }
             refused.append(Nack(.overloaded, sequence: number, retryMilliseconds: 1000))
         }
-        for nack in refused { take(.nack(nack), for: call(nack.sequence)?.owner?.name ?? "", isFinal: true) }
+        for nack in refused { handle(.nack(nack), for: call(nack.sequence)?.owner?.name ?? "", isFinal: true) }
     }
 
     // MARK: Receipts

@@ -77,12 +77,12 @@ final class ChangesSite {
     }
 
     /// Handles the core's response to the poll with sequence number `number`: streams a new state, or refuses watchers.
-    func take(_ message: GatewayMessage, _ number: Int64) {
+    func handle(_ message: GatewayMessage, _ number: Int64) {
         guard let subject = questions.removeValue(forKey: number), all[subject] != nil else { return }
         all[subject]?.askedAt = nil
         switch message {
-        case .state(let state): tell(StateChange(state), to: subject)
-        case .nack(let nack) where nack.known == .unknownKey: tell(nil, to: subject)
+        case .state(let state): broadcast(StateChange(state), to: subject)
+        case .nack(let nack) where nack.known == .unknownKey: broadcast(nil, to: subject)
         case .nack(let nack) where nack.retryMilliseconds == nil && nack.known?.retryable != true: refuse(nack, subject)
         // Open streams survive a retryable refusal; the next `look` polls again.
         case .nack(let nack): refuseWhoWaits(subject, HTTPResponse(refusing: nack))
@@ -90,7 +90,7 @@ final class ChangesSite {
         }
     }
 
-    private func tell(_ newest: StateChange?, to subject: Subject) {
+    private func broadcast(_ newest: StateChange?, to subject: Subject) {
         guard var followed = all[subject] else { return }
         let isNew = newest != nil && newest?.id != followed.newest?.id
         followed.newest = newest ?? followed.newest

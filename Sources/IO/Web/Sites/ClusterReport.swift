@@ -16,12 +16,12 @@ enum ClusterReport {
         return nodes.map { Question(log: query, of: $0) }
     }
 
-    func response(_ statuses: [NodeResponse], _ responses: [Question: Knowledge.Response]) -> HTTPResponse {
+    func response(_ statuses: [NodeResponse], _ responses: [Question: PageData.Response]) -> HTTPResponse {
         let document: JSONValue
         switch self {
         case .budget: document = BudgetReport(statuses).json
         case .log(let query):
-            let logs: [(node: String, result: Knowledge.Response)] = statuses.map {
+            let logs: [(node: String, result: PageData.Response)] = statuses.map {
                 ($0.name, responses[Question(log: query, of: $0.name)] ?? .failure(Fault(.noAnswer)))
             }
             document = LogReport(query, merging: logs).json

@@ -23,7 +23,7 @@ final class ConsoleSite {
         var own: JSONValue?
         var names: [String] = []
         var phones: SimulatedPhones?
-        var responses: [Question: Knowledge.Response] = [:]
+        var responses: [Question: PageData.Response] = [:]
         /// The queries to nodes that have no response yet, by sequence number.
         var waiting: [Int64: Question] = [:]
 
@@ -107,11 +107,11 @@ final class ConsoleSite {
         let visit = Visit(nil, owner, deadline: Clock.bootMilliseconds() + Self.timeoutMilliseconds)
         visit.report = report
         exchange.note = visit
-        return take(exchange, visit)
+        return handle(exchange, visit)
     }
 
     /// Handles a complete request. Returns nil if the response follows later.
-    func take(_ exchange: HTTPExchange, _ visit: Visit) -> HTTPResponse? {
+    func handle(_ exchange: HTTPExchange, _ visit: Visit) -> HTTPResponse? {
         let own = visits.values.count { ($0.note as? Visit)?.owner.name == visit.owner.name }
         guard visits.count < Self.visitsMax, own < Self.ownVisitsMax,
             node.limitReached(visit.owner.name, own + 1, 0) == nil
@@ -123,13 +123,14 @@ final class ConsoleSite {
             return askStatus(exchange, visit)
         }
         do throws(Fault) {
-            try simulator.ask(exchange.request, of: visit.owner) { [weak self] in self?.take($0, $1, exchange, visit) }
+            try simulator.ask(exchange.request, of: visit.owner) { [weak self] in self?.handle($0, $1, exchange, visit)
+            }
         } catch { return visit.refusal(error) }
         return nil
     }
 
     /// Handles the simulator's response. After a successful form submission, the browser is redirected to the page.
-    private func take(_ phones: SimulatedPhones, _ form: PhoneForm?, _ exchange: HTTPExchange, _ visit: Visit) {
+    private func handle(_ phones: SimulatedPhones, _ form: PhoneForm?, _ exchange: HTTPExchange, _ visit: Visit) {
         guard visits[ObjectIdentifier(exchange)] != nil else { return }
         visit.phones = phones
         if PhoneScript.isSent(exchange.request), let result = phones.listing {
@@ -161,10 +162,10 @@ final class ConsoleSite {
 
     /// A fresh cached response for the visitor's role, if there is one.
     private func recent(_ question: Question, for visit: Visit) -> JSONValue? {
-        guard let known = shared[Asked(question: question, role: visit.owner.role)],
-            Clock.bootMilliseconds() - known.at < Self.freshMilliseconds
+        guard let cached = shared[Asked(question: question, role: visit.owner.role)],
+            Clock.bootMilliseconds() - cached.at < Self.freshMilliseconds
         else { return nil }
-        return known.document
+        return cached.document
     }
 
     func end(_ exchange: HTTPExchange, _ visit: Visit) {
@@ -198,7 +199,7 @@ final class ConsoleSite {
     // MARK: Responses
 
     /// Handles a response from the core, or from another node through it.
-    func take(_ message: GatewayMessage, _ number: Int64) {
+    func handle(_ message: GatewayMessage, _ number: Int64) {
         guard let exchange = numbers.removeValue(forKey: number), let visit = exchange.note as? Visit,
             let question = visit.waiting.removeValue(forKey: number)
         else { return }
@@ -219,7 +220,7 @@ final class ConsoleSite {
         if visit.waiting.isEmpty { exchange.respond(page(visit)) }
     }
 
-    private static func read(_ message: GatewayMessage) -> Knowledge.Response {
+    private static func read(_ message: GatewayMessage) -> PageData.Response {
         switch message {
         case .nodeStatus(_, let bytes), .devices(_, let bytes): NodeResponse.read(bytes)
         case .nack(let nack): .failure(Fault(nack))
@@ -258,16 +259,16 @@ final class ConsoleSite {
             let response =
                 isOwn ? .success(own) : visit.responses[Question(.status, of: name)] ?? .failure(Fault(.noAnswer))
             if case .success(let document) = response {
-                earlier[name] = histories[name, default: History()].note(document, at: now)
+                earlier[name] = histories[name, default: History()].record(document, at: now)
             }
             return NodeResponse(name: name, result: response)
         }
         guard let page = visit.page else { return visit.report.response(nodes, visit.responses) }
-        var known = Knowledge(
+        var data = PageData(
             own: ownName, nodes: nodes, responses: visit.responses, earlier: earlier, now: Clock.wallMilliseconds())
-        known.mergeTraffic(with: &traffic)
-        known.phones = visit.phones
-        return page.response(known)
+        data.mergeTraffic(with: &traffic)
+        data.phones = visit.phones
+        return page.response(data)
     }
 
     // MARK: Time

@@ -70,7 +70,7 @@ final class OutcomeSite {
         }
     }
 
-    func take(_ message: GatewayMessage, _ number: Int64, now: Int64) {
+    func handle(_ message: GatewayMessage, _ number: Int64, now: Int64) {
         guard let poll = inFlight.removeValue(forKey: number), poll.wait.remaining > 0 else { return }
         let work: APICall = poll.wait.work
         let pause: Int64 = (now - work.askedAt) / 4

@@ -39,7 +39,7 @@ final class ProbeSite: HTTPHandler {
         return .read(bytesMax: 0)
     }
 
-    func take(_ exchange: HTTPExchange) -> HTTPResponse? {
+    func handle(_ exchange: HTTPExchange) -> HTTPResponse? {
         guard let probe = Probe(target: exchange.request.target) else { return Probe.unknown }
         let now = Clock.bootMilliseconds()
         let question = Question(probe: probe, exchange: exchange, askedAt: now)
@@ -79,7 +79,7 @@ final class ProbeSite: HTTPHandler {
 
     /// Responds to the liveness or readiness probe that waited for the core's `ListenerResponse.pulse` with this
     /// `number`.
-    func take(_ number: Int64, isReady: Bool, isLive: Bool) {
+    func handle(_ number: Int64, isReady: Bool, isLive: Bool) {
         if pulseNumber == number { pulseNumber = nil }
         for question in questions.removeValue(forKey: number) ?? [] {
             let isWell = question.probe == .live ? isLive : isReady && !isStopping
@@ -90,7 +90,7 @@ final class ProbeSite: HTTPHandler {
     }
 
     /// Caches the core's status document, and responds to the probes that waited for it.
-    func take(_ number: Int64, _ bytes: [UInt8]) {
+    func handle(_ number: Int64, _ bytes: [UInt8]) {
         if statusNumber == number { statusNumber = nil }
         // If the document cannot be parsed, the probes keep waiting until `look` times them out.
         guard let document = try? JSONValue(parsing: bytes.span, limits: .nodeReport) else { return }

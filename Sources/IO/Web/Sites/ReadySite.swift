@@ -10,7 +10,7 @@ final class ReadySite: HTTPHandler {
     init(_ probes: ProbeSite, beside others: any HTTPHandler) { (self.probes, self.others) = (probes, others) }
 
     func begin(_ exchange: HTTPExchange) -> HTTPOpening { site(exchange).begin(exchange) }
-    func take(_ exchange: HTTPExchange) -> HTTPResponse? { site(exchange).take(exchange) }
+    func handle(_ exchange: HTTPExchange) -> HTTPResponse? { site(exchange).handle(exchange) }
     func end(_ exchange: HTTPExchange) { site(exchange).end(exchange) }
 
     func willSend(_ response: HTTPResponse, for exchange: HTTPExchange) {

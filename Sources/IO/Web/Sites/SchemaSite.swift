@@ -15,7 +15,7 @@ final class SchemaSite {
 
     /// Starts parsing the request's body and returns nil; `finish` responds later. Returns a refusal if another source
     /// is being parsed or no thread can be started.
-    func take(_ exchange: HTTPExchange) -> HTTPResponse? {
+    func handle(_ exchange: HTTPExchange) -> HTTPResponse? {
         guard work == nil else {
             return HTTPResponse(refusing: .overloaded, "Another schema request is in progress", retryMilliseconds: 1000)
         }

@@ -62,10 +62,10 @@ extension SectionDescription {
             fields: BudgetSettings.channelFields),
         .plain("limits", LimitSettings(), "Resource limits of a node."),
         .plain("membership", MembershipSettings(), "Failure detection and gossip."),
-        .plain("coordinator", CoordinatorSettings(), "Elections, leases and rebalancing."),
+        .plain("coordinator", CoordinatorSection(), "Elections, leases and rebalancing."),
         .plain("storage", StorageSettings(), "The node's database. Acknowledged events are always on disk."),
         .plain("log", LogSettings(), "Logging to stderr."),
-        .plain("simulator", SimulatorSettings(), "The APNs simulator, `carillon apns-simulator`."),
+        .plain("simulator", SimulatorSection(), "The APNs simulator, `carillon apns-simulator`."),
         .plain("demo", DemoSettings(), "The size of `carillon demo`."),
     ]
     /// The example settings that `carillon config default` prints for the node `n<number>`; `number` counts from 1.

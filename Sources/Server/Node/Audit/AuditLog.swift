@@ -40,7 +40,7 @@ final class AuditLog: Sendable {
 
     private func brokenOff(_ fault: Fault, from address: String) {
         let leftOut = brokenOffPace.withLock {
-            $0.take("\(address) \(fault.place)", .stranger, perMinute: 1, now: Clock.bootMilliseconds())
+            $0.admit("\(address) \(fault.place)", .stranger, perMinute: 1, now: Clock.bootMilliseconds())
         }
         guard let leftOut else { return }
         log.info("handshake aborted", fields(of: fault, from: address, leftOut))
@@ -53,7 +53,7 @@ final class AuditLog: Sendable {
             // Many phones, each with its own address, keep using a JWT until it is refused. Lines about invalid JWTs
             // are therefore rate-limited by reason instead of by address.
             fault.code == .phoneTokenInvalid
-                ? pace.take("phones: \(fault.detail)", .stranger, perMinute: 1, now: now)
+                ? pace.admit("phones: \(fault.detail)", .stranger, perMinute: 1, now: now)
                 : pace.takeRefusal(of: fault.code.slug, from: address, now: now)
         }
         guard let leftOut else { return }
@@ -65,7 +65,7 @@ final class AuditLog: Sendable {
         eventLog.add(refusal)
         let (app, fault): (String, Fault) = (refusal.sender?.app ?? "", Fault(refusal.code, refusal.detail))
         let (source, now): (String, Int64) = ("phones of \(app): \(fault.code.slug)", Clock.bootMilliseconds())
-        guard let leftOut = pace.withLock({ $0.take(source, perMinute: 1, now: now) }) else { return }
+        guard let leftOut = pace.withLock({ $0.admit(source, perMinute: 1, now: now) }) else { return }
         let line: LogFields = fields(["app": .string(app), "about": .string(refusal.activity)], 0)
         log.warning("phone request refused", line + fields(of: fault, from: "", leftOut))
     }
@@ -73,7 +73,7 @@ final class AuditLog: Sendable {
     /// Logs a caller's request to open a session (`hello`); `refusal` is nil if it was opened.
     func session(_ who: Who, client: String, refusal: Code?) {
         let leftOut = pace.withLock {
-            $0.take("session \(who.user)", perMinute: AuditPace.sessionsPerMinute, now: Clock.bootMilliseconds())
+            $0.admit("session \(who.user)", perMinute: AuditPace.sessionsPerMinute, now: Clock.bootMilliseconds())
         }
         guard let leftOut else { return }
         log.log(

@@ -8,7 +8,7 @@ internal import CarillonGateway
 /// Invariants:
 /// - Each table has at most `accountsMax` sources, plus the account that all further sources share.
 /// - An account's `leftOut` counts the lines suppressed since its last logged line. That count is returned once, by
-///   `take` or by `forgetQuiet`.
+///   `admit` or by `forgetQuiet`.
 struct AuditPace {
     /// The kind of party that a line is about.
     enum Kind: CaseIterable {
@@ -44,14 +44,14 @@ struct AuditPace {
 
     /// Counts one audit line against the limit of `source`. Returns nil if the line must be suppressed, otherwise the
     /// number of that source's lines that were suppressed since its last logged one.
-    mutating func take(_ source: String, _ kind: Kind = .named, perMinute: Int, now: Int64) -> Int? {
+    mutating func admit(_ source: String, _ kind: Kind = .named, perMinute: Int, now: Int64) -> Int? {
         let source = isTracked(source, kind) ? source : ""
         var account =
             accounts[kind]?[source]
             ?? Account(limit: RateLimit(perMinute, inMilliseconds: 60_000, burst: perMinute), usedAt: now)
         defer { accounts[kind, default: [:]][source] = account }
         account.usedAt = now
-        guard account.limit.take(now: now) else {
+        guard account.limit.charge(now: now) else {
             account.leftOut += 1
             return nil
         }
@@ -63,14 +63,14 @@ struct AuditPace {
     /// lines. A permitted command from an authenticated caller of this node is never suppressed, because the caller
     /// could otherwise hide one among many harmless ones. The gateway limits those commands instead.
     mutating func takeCommand(of user: String, through node: String, wasAllowed: Bool, now: Int64) -> Int? {
-        guard node.isEmpty else { return take("command \(node)", .node, perMinute: Self.commandsPerMinute, now: now) }
-        return wasAllowed && !user.isEmpty ? 0 : take("command \(user)", perMinute: Self.commandsPerMinute, now: now)
+        guard node.isEmpty else { return admit("command \(node)", .node, perMinute: Self.commandsPerMinute, now: now) }
+        return wasAllowed && !user.isEmpty ? 0 : admit("command \(user)", perMinute: Self.commandsPerMinute, now: now)
     }
 
     /// Allows one audit line per minute for a failed command that its client keeps retrying. `attempt` is the line's
     /// whole content. Returns nil to suppress the line, or else the count of earlier suppressed repeats.
     mutating func takeRetry(_ attempt: String, now: Int64) -> Int? {
-        isTracked(attempt, .retry) ? take(attempt, .retry, perMinute: 1, now: now) : 0
+        isTracked(attempt, .retry) ? admit(attempt, .retry, perMinute: 1, now: now) : 0
     }
 
     private func isTracked(_ source: String, _ kind: Kind) -> Bool {
@@ -86,12 +86,12 @@ struct AuditPace {
         // fill `accounts`, which gets an entry for each mistake.
         if let account = accounts[.stranger]?[source] {
             var limit = account.limit
-            guard limit.take(now: now) else {
-                return take(source, .stranger, perMinute: Self.refusalsPerMinute, now: now)
+            guard limit.charge(now: now) else {
+                return admit(source, .stranger, perMinute: Self.refusalsPerMinute, now: now)
             }
         }
-        guard let same = take("\(source) \(mistake)", .stranger, perMinute: 1, now: now) else { return nil }
-        return take(source, .stranger, perMinute: Self.refusalsPerMinute, now: now).map { $0 + same }
+        guard let same = admit("\(source) \(mistake)", .stranger, perMinute: 1, now: now) else { return nil }
+        return admit(source, .stranger, perMinute: Self.refusalsPerMinute, now: now).map { $0 + same }
     }
 
     /// Forgets quiet sources, and returns those with suppressed lines that have not been reported yet.

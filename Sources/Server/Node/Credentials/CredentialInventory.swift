@@ -12,7 +12,7 @@ struct CredentialInventory {
     private let core: NodeCore
     private let credentials: NodeCredentials
     private let allowList: AllowList?
-    private let web: WebEnd?
+    private let web: HTTPBridge?
 
     init(_ parts: borrowing CoreLoop.Parts) {
         (core, credentials, allowList, web) = (parts.core, parts.credentials, parts.allowList, parts.web)

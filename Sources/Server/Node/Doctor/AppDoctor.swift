@@ -16,25 +16,25 @@ package struct AppDoctor {
     private let diagnoser: ResponseDiagnoser
     private let timeoutMilliseconds: Int64
     private let ignoredProxyHint: String?
-    private var results: [Diagnosis] = []
+    private var results: [DoctorDiagnosis] = []
 
     /// Runs the checks, blocking for at most `timeoutMilliseconds` at each step.
     package static func examine(
         _ app: AppSettings, in settings: Settings, checksBroadcast: Bool, update: TestUpdate?,
         timeoutMilliseconds: Int64
-    ) -> [Diagnosis] {
+    ) -> [DoctorDiagnosis] {
         var doctor = AppDoctor(
             app: app, target: APNsApp(app, settings), diagnoser: ResponseDiagnoser(app: app),
             timeoutMilliseconds: timeoutMilliseconds, ignoredProxyHint: settings.network.ignoredProxyHint)
-        if !checksBroadcast { doctor.results.append(Diagnosis(.broadcast, .skipped, "Excluded by --skip")) }
+        if !checksBroadcast { doctor.results.append(DoctorDiagnosis(.broadcast, .skipped, "Excluded by --skip")) }
         if let probe = doctor.loadKey() {
             doctor.checkSending(probe, update: update)
             if checksBroadcast { doctor.checkBroadcast(probe) }
         }
-        let checks: [Diagnosis.Check] = [.keys, .dns, .tls, .credentials, .clock, .broadcast]
-        var ordered = (checks + (update == nil ? [] : [.push])).flatMap { check -> [Diagnosis] in
+        let checks: [DoctorDiagnosis.Check] = [.keys, .dns, .tls, .credentials, .clock, .broadcast]
+        var ordered = (checks + (update == nil ? [] : [.push])).flatMap { check -> [DoctorDiagnosis] in
             let found = doctor.results.filter { $0.check == check }
-            return found.isEmpty ? [Diagnosis(check, .skipped, "An earlier check failed")] : found
+            return found.isEmpty ? [DoctorDiagnosis(check, .skipped, "An earlier check failed")] : found
         }
         ordered += AndroidDoctor.examine(app, in: settings, timeoutMilliseconds: timeoutMilliseconds)
         for index in ordered.indices { ordered[index].app = app.name }
@@ -44,12 +44,14 @@ package struct AppDoctor {
     private mutating func loadKey() -> APNsProbe? {
         do throws(Fault) {
             let probe = try APNsProbe(app: target, timeoutMilliseconds: timeoutMilliseconds)
-            results += probe.warnings.map { Diagnosis(.keys, .warning, $0) }
-            if probe.warnings.isEmpty { results.append(Diagnosis(.keys, .ok, "The provider key is a valid P-256 key")) }
+            results += probe.warnings.map { DoctorDiagnosis(.keys, .warning, $0) }
+            if probe.warnings.isEmpty {
+                results.append(DoctorDiagnosis(.keys, .ok, "The provider key is a valid P-256 key"))
+            }
             return probe
         } catch {
             // The provider key is loaded before the CA file, so a TLS error means that the key is fine.
-            if error.code == .tlsSettings { results.append(Diagnosis(.keys, .ok, "The provider key was loaded")) }
+            if error.code == .tlsSettings { results.append(DoctorDiagnosis(.keys, .ok, "The provider key was loaded")) }
             fail(error.code == .tlsSettings ? .tls : .keys, error)
             return nil
         }
@@ -62,7 +64,7 @@ package struct AppDoctor {
             results += [diagnoser.credentials(response), diagnoser.clock(response)]
         } catch { fail(.credentials, error) }
         guard let update else { return }
-        results += update.warnings.map { Diagnosis(.push, .warning, $0) }
+        results += update.warnings.map { DoctorDiagnosis(.push, .warning, $0) }
         do throws(Fault) {
             // Use a new connection, because APNs may have closed the first one after the push to `unusedToken`.
             let fresh = try probe.connect(target.send, addresses: addresses)
@@ -85,15 +87,16 @@ package struct AppDoctor {
     {
         let place = "\(endpoint.host):\(endpoint.port)" + (endpoint.proxy.map { " through the proxy \($0)" } ?? "")
         let resolved: String = endpoint.proxy.map { "The proxy \($0)" } ?? endpoint.host
-        var check: Diagnosis.Check = .dns
+        var check: DoctorDiagnosis.Check = .dns
         do throws(Fault) {
             let addresses = try probe.resolve(endpoint)
             let shown = addresses.prefix(2).map(\.description).joined(separator: ", ")
             let more = addresses.count > 2 ? " and \(addresses.count - 2) more" : ""
-            results.append(Diagnosis(.dns, .ok, "\(resolved) resolves to \(shown)\(more)"))
+            results.append(DoctorDiagnosis(.dns, .ok, "\(resolved) resolves to \(shown)\(more)"))
             check = .tls
             let connection = try probe.connect(endpoint, addresses: addresses)
-            results.append(Diagnosis(.tls, .ok, "\(place): \(connection.tlsVersion), HTTP/2, trusted certificate"))
+            results.append(
+                DoctorDiagnosis(.tls, .ok, "\(place): \(connection.tlsVersion), HTTP/2, trusted certificate"))
             return (connection, addresses)
         } catch {
             fail(check, Fault(error.code, error.detail, at: place))
@@ -101,7 +104,7 @@ package struct AppDoctor {
         }
     }
 
-    private mutating func fail(_ check: Diagnosis.Check, _ fault: Fault) {
+    private mutating func fail(_ check: DoctorDiagnosis.Check, _ fault: Fault) {
         // These errors suggest that the simulator is not running. It also creates the provider key and the CA file.
         let needSimulator: [Code] = [.providerKeyMissing, .tlsSettings, .connectFailed]
         var remedy: String?
@@ -112,6 +115,6 @@ package struct AppDoctor {
         if let ignoredProxyHint, fault.code == .resolveFailed || fault.code == .connectFailed {
             remedy = "\(remedy ?? fault.code.action) \(ignoredProxyHint)"
         }
-        results.append(Diagnosis(check, .failed, fault, remedy: remedy))
+        results.append(DoctorDiagnosis(check, .failed, fault, remedy: remedy))
     }
 }

@@ -13,7 +13,7 @@ struct ResponseDiagnoser {
 
     /// Decides from the response to a push for a made-up token whether APNs accepts the app's key. APNs authenticates
     /// before it looks at the token, so an error about the token counts as success.
-    func credentials(_ response: ProbeResponse) -> Diagnosis {
+    func credentials(_ response: ProbeResponse) -> DoctorDiagnosis {
         guard isAuthenticated(response) else { return refusal(.credentials, response) }
         let server = app.environment == .simulator ? "The simulator" : "APNs (\(app.environment.rawValue))"
         return result(.credentials, .ok, "\(server) accepts key \(app.keyID) of team \(app.teamID)", response)
@@ -21,22 +21,23 @@ struct ResponseDiagnoser {
 
     /// Checks this machine's clock against the `Date` header of an APNs response or, without that header, by whether
     /// APNs accepted a new provider token.
-    func clock(_ response: ProbeResponse) -> Diagnosis {
+    func clock(_ response: ProbeResponse) -> DoctorDiagnosis {
         if let ahead = response.clockAheadSeconds {
             let detail = "The clock is \(abs(ahead)) s \(ahead < 0 ? "behind" : "ahead of") APNs"
             return abs(ahead) < ProbeResponse.skewSecondsMin
-                ? Diagnosis(.clock, .ok, detail) : Diagnosis(.clock, .failed, detail, remedy: Self.setClock)
+                ? DoctorDiagnosis(.clock, .ok, detail) : DoctorDiagnosis(.clock, .failed, detail, remedy: Self.setClock)
         }
         if response.response.reason?.text == "ExpiredProviderToken" {
-            return Diagnosis(.clock, .failed, "APNs considers a new provider token expired", remedy: Self.setClock)
+            return DoctorDiagnosis(
+                .clock, .failed, "APNs considers a new provider token expired", remedy: Self.setClock)
         }
-        guard isAuthenticated(response) else { return Diagnosis(.clock, .skipped, "APNs sent no Date header") }
-        return Diagnosis(
+        guard isAuthenticated(response) else { return DoctorDiagnosis(.clock, .skipped, "APNs sent no Date header") }
+        return DoctorDiagnosis(
             .clock, .ok, "APNs accepts the token's issue time. Without a Date header, errors under an hour go unseen")
     }
 
     /// Interprets the response to a request that lists all channels.
-    func broadcast(_ response: ProbeResponse) -> Diagnosis {
+    func broadcast(_ response: ProbeResponse) -> DoctorDiagnosis {
         guard response.response.status == 200, let count = response.channelCount else {
             return refusal(.broadcast, response)
         }
@@ -47,7 +48,7 @@ struct ResponseDiagnoser {
     }
 
     /// Interprets the response to the test update.
-    func push(_ response: ProbeResponse, hasContent: Bool) -> Diagnosis {
+    func push(_ response: ProbeResponse, hasContent: Bool) -> DoctorDiagnosis {
         guard response.response.status == 200 else { return refusal(.push, response) }
         var remedy: String = """
             APNs also accepts an update for a push-to-start token, but the phone then shows nothing. Use the token \
@@ -66,7 +67,7 @@ struct ResponseDiagnoser {
         }
     }
 
-    private func refusal(_ check: Diagnosis.Check, _ response: ProbeResponse) -> Diagnosis {
+    private func refusal(_ check: DoctorDiagnosis.Check, _ response: ProbeResponse) -> DoctorDiagnosis {
         result(check, .failed, summary(response), response, remedy: remedy(response.response))
     }
 
@@ -79,11 +80,11 @@ struct ResponseDiagnoser {
     }
 
     private func result(
-        _ check: Diagnosis.Check, _ status: Diagnosis.Status, _ detail: String, _ response: ProbeResponse,
+        _ check: DoctorDiagnosis.Check, _ status: DoctorDiagnosis.Status, _ detail: String, _ response: ProbeResponse,
         remedy: String = ""
-    ) -> Diagnosis {
+    ) -> DoctorDiagnosis {
         func json(_ text: String?) -> JSONValue { text.map { .string($0) } ?? .null }
-        var result = Diagnosis(check, status, detail, remedy: remedy)
+        var result = DoctorDiagnosis(check, status, detail, remedy: remedy)
         result.response = .object([
             .init("status", .integer(Int64(response.response.status))),
             .init("reason", json(response.response.reason?.text)),

@@ -54,10 +54,10 @@ struct ActivityDocuments {
     }
 
     private func busiestKeys(now: Moment) -> [WaitingReport.BusyKey] {
-        let busiest = history.eventLog.busiest(now: now.wallMilliseconds)
+        let busiest = history.acceptedEvents.busiest(now: now.wallMilliseconds)
         var rows: [WaitingReport.BusyKey] = []
-        for (ticket, events) in busiest.counts where rows.count < 8 {
-            guard let key = inspector.key(ofTicket: ticket), let view = inspector.view(of: key, now: now) else {
+        for (keyHandle, events) in busiest.counts where rows.count < 8 {
+            guard let key = inspector.key(ofKeyHandle: keyHandle), let view = inspector.view(of: key, now: now) else {
                 continue
             }
             var row: WaitingReport.BusyKey = WaitingReport.BusyKey()
@@ -91,10 +91,10 @@ struct ActivityDocuments {
         (report.key, report.startCounts) = (judged(view.row, starts: starts, now: now), ReportMap(sorting: starts))
         report.stateFields = stateFields(of: name)
         report.newest = view.record.map { RecordReport($0, showsPayload: showsPayloads) }
-        let states: [SentStates.State] = history.sentStates.states(of: view.ticket)
+        let states: [SentStates.State] = history.sentStates.states(of: view.keyHandle)
         report.stateTimes = states.map(\.atMilliseconds)
         if showsPayloads {
-            report.accepted = history.sentStates.last(of: view.ticket).map { KeyPageReport.SentState($0) }
+            report.accepted = history.sentStates.last(of: view.keyHandle).map { KeyPageReport.SentState($0) }
         }
         if showsPayloads, let time {
             report.earlier = states.last { $0.atMilliseconds <= time }.map { KeyPageReport.SentState($0) }
@@ -199,7 +199,7 @@ struct ActivityDocuments {
         }
         guard row.isTokenless, starts.isEmpty, let view = inspector.view(of: row.key, now: now) else { return details }
         let superseded = view.events.filter { $0.outcome == .superseded && $0.instance == row.key.instance }.map(\.mark)
-        details.isStartSuperseded = history.eventLog.records(of: row.key, atMost: view.events.count).contains {
+        details.isStartSuperseded = history.acceptedEvents.records(of: row.key, atMost: view.events.count).contains {
             $0.event == .start && superseded.contains(EventID.mark(of: $0.eventID))
         }
         return details
@@ -217,7 +217,8 @@ struct ActivityDocuments {
     private func events(of view: KeyView, showsPayloads: Bool) -> [RecentEventReport] {
         let times = history.trace.times(of: view.row.key)
         let records =
-            (view.record.map { [$0] } ?? []) + history.eventLog.records(of: view.row.key, atMost: view.events.count)
+            (view.record.map { [$0] } ?? [])
+            + history.acceptedEvents.records(of: view.row.key, atMost: view.events.count)
         return view.events.map { event in
             var report: RecentEventReport = RecentEventReport()
             report.instance = Int64(clamping: event.instance)

@@ -21,12 +21,12 @@ final class Documents {
     private let status: StatusDocument
     private let keys: KeysDocument
     private let fcm: FCMService
-    private let web: WebEnd?
-    private var shelf: DocumentShelf = DocumentShelf()
+    private let web: HTTPBridge?
+    private var throttle: ReportThrottle = ReportThrottle()
 
     init(
         core: NodeCore, reloader: Reloader, history: EventHistory, status: StatusDocument, keys: KeysDocument,
-        fcm: FCMService, web: WebEnd?
+        fcm: FCMService, web: HTTPBridge?
     ) {
         (self.core, self.reloader, self.history) = (core, reloader, history)
         (self.status, self.keys, self.fcm, self.web) = (status, keys, fcm, web)
@@ -34,7 +34,7 @@ final class Documents {
 
     private var nodeName: String { reloader.nodeName }
 
-    func clearCache() { shelf.clear() }
+    func clearCache() { throttle.clear() }
 
     /// Returns the JSON document that `query` asks for, possibly from the cache. `asker` is the caller's connection
     /// number. Returns nil if queries have used up their share of the core's time.
@@ -43,13 +43,13 @@ final class Documents {
     ) -> [UInt8]? {
         let start = Clock.monotonicNanoseconds()
         let isShared: Bool = query.list == nil && payloadApps.isEmpty
-        if isShared, let recent = shelf.recent(query.subject, now: start) { return recent }
-        guard shelf.claimTurn(query.subject, now: start) else { return nil }
+        if isShared, let recent = throttle.recent(query.subject, now: start) { return recent }
+        guard throttle.claimTurn(query.subject, now: start) else { return nil }
         let document = write(query, gateway, asker: asker, payloadApps: payloadApps, now: now)
         if isShared {
-            shelf.wrote(query.subject, document, from: start, to: Clock.monotonicNanoseconds())
+            throttle.wrote(query.subject, document, from: start, to: Clock.monotonicNanoseconds())
         } else {
-            shelf.charge(Clock.monotonicNanoseconds() - start)
+            throttle.charge(Clock.monotonicNanoseconds() - start)
         }
         return document
     }
@@ -57,7 +57,7 @@ final class Documents {
     private func write(
         _ query: DocumentQuery, _ gateway: Gateway, asker: UInt64, payloadApps: Set<String>, now: Moment
     ) -> [UInt8] {
-        core.owner.inspector.use(pacedTickets: fcm.pacedTickets)
+        core.owner.inspector.use(pacedKeyHandles: fcm.pacedKeyHandles)
         let activities = ActivityDocuments(
             core: core, gateway: gateway, history: history, settings: reloader.settings, nodeName: nodeName)
         return switch query.subject {

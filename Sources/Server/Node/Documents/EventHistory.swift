@@ -16,7 +16,7 @@ final class EventHistory {
     private let core: NodeCore
     private let apns: ProviderService
     private(set) var trace = EventTrace()
-    private(set) var eventLog: EventLog = EventLog()
+    private(set) var acceptedEvents: AcceptedEvents = AcceptedEvents()
     private(set) var traffic: TrafficHistory = TrafficHistory()
     private(set) var sentStates = SentStates()
     private(set) var responseNanoseconds = LatencyHistogram()
@@ -26,41 +26,43 @@ final class EventHistory {
         self.apns = apns
     }
 
-    func note(_ eventID: [UInt8], _ key: Key, _ step: EventStep, now: Moment) {
-        trace.note(eventID, key, step, at: now.wallMilliseconds)
+    func record(_ eventID: [UInt8], _ key: Key, _ step: EventStep, now: Moment) {
+        trace.record(eventID, key, step, at: now.wallMilliseconds)
     }
 
-    func note(_ ack: Acknowledgement, now: Moment) { trace.note(ack, at: now.wallMilliseconds) }
+    func record(_ ack: Acknowledgement, now: Moment) { trace.record(ack, at: now.wallMilliseconds) }
 
-    func note(_ reports: [LaneReport]) {
-        var last: (ticket: UInt64, sequence: UInt64) = (0, 0)
+    func record(_ reports: [LaneReport]) {
+        var last: (keyHandle: UInt64, sequence: UInt64) = (0, 0)
         for index in reports.indices where reports[index].isAccepted {
-            guard last != (reports[index].ticket, reports[index].sequence) else { continue }
-            last = (reports[index].ticket, reports[index].sequence)
-            sentStates.taken(ticket: last.ticket, sequence: last.sequence)
+            guard last != (reports[index].keyHandle, reports[index].sequence) else { continue }
+            last = (reports[index].keyHandle, reports[index].sequence)
+            sentStates.taken(keyHandle: last.keyHandle, sequence: last.sequence)
         }
     }
 
     /// Records how long a request that was just answered took. `nanoseconds` is its arrival on the monotonic clock.
     func noteServed(since nanoseconds: Int64) { responseNanoseconds.record(Clock.monotonicNanoseconds() - nanoseconds) }
 
-    func note(_ id: TraceID, _ stage: TraceStage, now: Moment) {
-        if case .accepted(let record, let ticket) = stage {
-            eventLog.add(record, id: id, ticket: ticket, at: now.wallMilliseconds)
+    func record(_ id: TraceID, _ stage: TraceStage, now: Moment) {
+        if case .accepted(let record, let keyHandle) = stage {
+            acceptedEvents.add(record, id: id, keyHandle: keyHandle, at: now.wallMilliseconds)
         } else {
-            trace.note(id, stage, at: now.wallMilliseconds)
+            trace.record(id, stage, at: now.wallMilliseconds)
         }
     }
 
     func noteOffer(_ item: PushItem, now: Moment) {
         if !item.isRecall { sentStates.offered(item, atMilliseconds: now.wallMilliseconds) }
-        guard item.traceMark != 0, let id = core.owner.inspector.traceID(eventMark: item.traceMark, ticket: item.ticket)
+        guard item.traceMark != 0,
+            let id = core.owner.inspector.traceID(eventMark: item.traceMark, keyHandle: item.keyHandle)
         else {
             return
         }
-        trace.note(
+        trace.record(
             id, .dispatch, at: now.wallMilliseconds,
-            .dispatched(ticket: item.ticket, sequence: item.sequence, provider: item.envelope == nil ? .apns : .fcm))
+            .dispatched(
+                keyHandle: item.keyHandle, sequence: item.sequence, provider: item.envelope == nil ? .apns : .fcm))
     }
 
     func sampleTraffic(now: Moment) {
@@ -80,8 +82,8 @@ final class EventHistory {
 
     func traceDocument(of id: EventID, nodeName: String) -> [UInt8] {
         TraceDocument(
-            trace.notesByKey(of: id.bytes), responses: { apns.responses(tickets: $0) },
-            key: { core.owner.inspector.key(ofTicket: $0) }
+            trace.notesByKey(of: id.bytes), responses: { apns.responses(keyHandles: $0) },
+            key: { core.owner.inspector.key(ofKeyHandle: $0) }
         ).bytes(node: nodeName)
     }
 }

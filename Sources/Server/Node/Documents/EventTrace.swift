@@ -26,7 +26,7 @@ struct EventTrace {
         case from(String)
         case handedOn(to: String)
         case replicated(replicaCount: Int)
-        case dispatched(ticket: UInt64, sequence: UInt64, provider: PushProvider = .apns)
+        case dispatched(keyHandle: UInt64, sequence: UInt64, provider: PushProvider = .apns)
         case retried(reason: String)
         case settled(EventOutcome)
 
@@ -39,7 +39,8 @@ struct EventTrace {
     init(capacity: Int = 65_536) { notes = Ring(capacity: capacity) }
 
     /// Appends a note that the event `id` has reached `stage`. `text` says what happened there, in a few words.
-    mutating func note(_ id: TraceID, key: Key? = nil, _ stage: Stage, at milliseconds: Int64, _ text: consuming Text) {
+    mutating func record(_ id: TraceID, key: Key? = nil, _ stage: Stage, at milliseconds: Int64, _ text: consuming Text)
+    {
         notes.append(Note(id: id, key: key, atMilliseconds: milliseconds, text: text, stage: stage))
     }
 
@@ -99,31 +100,31 @@ extension EventTrace.Text: CustomStringConvertible {
 
 extension EventTrace {
     /// Records a step that the gateway reports for an event.
-    mutating func note(_ eventID: [UInt8], _ key: Key, _ step: EventStep, at milliseconds: Int64) {
+    mutating func record(_ eventID: [UInt8], _ key: Key, _ step: EventStep, at milliseconds: Int64) {
         let id = TraceID(eventID, key)
         switch step {
-        case .taken(let user): note(id, key: key, .ingest, at: milliseconds, .from(user))
-        case .takenFromNode: note(id, key: key, .ingest, at: milliseconds, "received from another node")
-        case .ownedHere: note(id, .route, at: milliseconds, "this node owns the key")
-        case .handedOn(let name): note(id, .route, at: milliseconds, .handedOn(to: name))
+        case .taken(let user): record(id, key: key, .ingest, at: milliseconds, .from(user))
+        case .takenFromNode: record(id, key: key, .ingest, at: milliseconds, "received from another node")
+        case .ownedHere: record(id, .route, at: milliseconds, "this node owns the key")
+        case .handedOn(let name): record(id, .route, at: milliseconds, .handedOn(to: name))
         }
     }
 
     /// Records an ack as the end of the Replicate stage, unless the event is a duplicate.
-    mutating func note(_ ack: Acknowledgement, at milliseconds: Int64) {
+    mutating func record(_ ack: Acknowledgement, at milliseconds: Int64) {
         guard !ack.isRepeated else { return }
         let id = TraceID(event: EventID.mark(of: ack.eventID), key: ack.keyHash)
-        note(id, .replicate, at: milliseconds, .replicated(replicaCount: ack.replicaCount))
+        record(id, .replicate, at: milliseconds, .replicated(replicaCount: ack.replicaCount))
     }
 
     /// Records a step that the core reports for an event.
-    mutating func note(_ id: TraceID, _ stage: TraceStage, at milliseconds: Int64) {
-        func note(_ stage: Stage, _ text: Text) {
-            self.note(id, stage, at: milliseconds, text)
+    mutating func record(_ id: TraceID, _ stage: TraceStage, at milliseconds: Int64) {
+        func record(_ stage: Stage, _ text: Text) {
+            self.record(id, stage, at: milliseconds, text)
         }
         switch stage {
         case .accepted: break
-        case .admitted: note(.admit, "released")
+        case .admitted: record(.admit, "released")
         case .admittedAfter(let cause):
             let text: Text =
                 switch cause {
@@ -132,10 +133,10 @@ extension EventTrace {
                 case .app: "released after waiting for the app's rate limit"
                 case .notBefore: "released at its scheduled time"
                 }
-            note(.admit, text)
-        case .timestampRenewed: note(.admit, "timestamp refreshed before sending")
-        case .retried(let reason): note(.dispatch, .retried(reason: reason))
-        case .settled(let outcome): note(.settle, .settled(outcome))
+            record(.admit, text)
+        case .timestampRenewed: record(.admit, "timestamp refreshed before sending")
+        case .retried(let reason): record(.dispatch, .retried(reason: reason))
+        case .settled(let outcome): record(.settle, .settled(outcome))
         }
     }
 }

@@ -7,13 +7,13 @@ internal import Messaging
 /// reads it before it revokes a key.
 struct KeysDocument {
     private let port: ProducerPort
-    private let book: Lock<ProducerBook>
+    private let quotaTracker: Lock<QuotaTracker>
     private let ownKey: PublicKey?
     private let allowLists: [AllowList]
 
-    init(port: ProducerPort, book: Lock<ProducerBook>, ownKey: PublicKey?, allowLists: [AllowList]) {
+    init(port: ProducerPort, quotaTracker: Lock<QuotaTracker>, ownKey: PublicKey?, allowLists: [AllowList]) {
         self.port = port
-        self.book = book
+        self.quotaTracker = quotaTracker
         self.ownKey = ownKey
         self.allowLists = allowLists
     }
@@ -30,7 +30,7 @@ struct KeysDocument {
         (report.node, report.ownKey) = (nodeName, ownKey?.description ?? "")
         for certificate in allowLists.flatMap({ $0.snapshot.certificates(of: name) }) {
             // Also count connections that have sent no message, because revoking the key would close them too.
-            let silent = book.withLock { $0.silentCount(of: name, as: certificate.userID) }
+            let silent = quotaTracker.withLock { $0.silentCount(of: name, as: certificate.userID) }
             report.keys.append(
                 KeysReport.Entry(
                     role: certificate.role.rawValue, publicKey: certificate.publicKey.description,

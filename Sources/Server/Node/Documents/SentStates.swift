@@ -12,17 +12,17 @@ internal import CarillonDelivery
 struct SentStates {
     /// One state of a key that was offered to the lanes. `isTaken` is set once APNs or FCM has accepted it.
     struct State {
-        let ticket: UInt64
+        let keyHandle: UInt64
         let sequence: UInt64
         let payload: [UInt8]
         let atMilliseconds: Int64
         var isTaken = false
     }
 
-    /// Hashes a key's ticket and a state's sequence number into a key for `places`. If two states collide, the later
+    /// Hashes a key's handle and a state's sequence number into a key for `places`. If two states collide, the later
     /// one is not stored.
-    private static func identity(_ ticket: UInt64, _ sequence: UInt64) -> UInt64 {
-        ticket &+ sequence &* 0x9e37_79b9_7f4a_7c15
+    private static func identity(_ keyHandle: UInt64, _ sequence: UInt64) -> UInt64 {
+        keyHandle &+ sequence &* 0x9e37_79b9_7f4a_7c15
     }
 
     /// The maximum number of states returned for one key.
@@ -45,19 +45,19 @@ struct SentStates {
 
     /// Records a state that is handed to its lanes.
     mutating func offered(_ item: PushItem, atMilliseconds now: Int64) {
-        offered(State(ticket: item.ticket, sequence: item.sequence, payload: item.payload, atMilliseconds: now))
+        offered(State(keyHandle: item.keyHandle, sequence: item.sequence, payload: item.payload, atMilliseconds: now))
     }
 
     mutating func offered(_ state: State) {
-        let identity = Self.identity(state.ticket, state.sequence)
+        let identity = Self.identity(state.keyHandle, state.sequence)
         guard places[identity] == nil else { return }
         places.set(Int32(next % formerMax), for: identity)
         keep(state)
     }
 
     /// Marks a state as accepted by APNs or FCM for at least one token or channel.
-    mutating func taken(ticket: UInt64, sequence: UInt64) {
-        if let place = places[Self.identity(ticket, sequence)] { former[Int(place)]?.isTaken = true }
+    mutating func taken(keyHandle: UInt64, sequence: UInt64) {
+        if let place = places[Self.identity(keyHandle, sequence)] { former[Int(place)]?.isTaken = true }
     }
 
     private mutating func keep(_ state: State) {
@@ -65,7 +65,7 @@ struct SentStates {
         while bytes > bytesMax || next - oldest >= formerMax, oldest < next {
             if let old = former[oldest % formerMax].take() {
                 bytes -= old.payload.count + Self.overhead
-                places.remove(Self.identity(old.ticket, old.sequence))
+                places.remove(Self.identity(old.keyHandle, old.sequence))
             }
             oldest += 1
         }
@@ -73,18 +73,18 @@ struct SentStates {
         next += 1
     }
 
-    /// The last state that APNs or FCM accepted for the key whose `PushItem.ticket` is `ticket`; nil if none is in the
-    /// history.
-    func last(of ticket: UInt64) -> State? {
-        states(of: ticket).last
+    /// The last state that APNs or FCM accepted for the key whose `PushItem.keyHandle` is `keyHandle`; nil if none is
+    /// in the history.
+    func last(of keyHandle: UInt64) -> State? {
+        states(of: keyHandle).last
     }
 
-    /// The states that APNs or FCM accepted for the key whose `PushItem.ticket` is `ticket`, oldest first: the latest
-    /// `toldMax` at most.
-    func states(of ticket: UInt64) -> [State] {
+    /// The states that APNs or FCM accepted for the key whose `PushItem.keyHandle` is `keyHandle`, oldest first: the
+    /// latest `toldMax` at most.
+    func states(of keyHandle: UInt64) -> [State] {
         var found: [State] = []
         for number in (oldest..<next).reversed() {
-            guard let state = former[number % formerMax], state.ticket == ticket, state.isTaken else { continue }
+            guard let state = former[number % formerMax], state.keyHandle == keyHandle, state.isTaken else { continue }
             found.append(state)
             if found.count == Self.toldMax { break }
         }

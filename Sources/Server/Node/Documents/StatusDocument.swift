@@ -62,7 +62,7 @@ struct StatusDocument {
     private var settings: Settings { reloader.settings }
 
     func bytes(_ gateway: Gateway, now: Moment) -> [UInt8] {
-        let readings: Readings = readings(gateway, now: now)
+        let readings: MetricReadings = readings(gateway, now: now)
         var status: StatusReport = StatusReport()
         (status.format, status.node, status.nodeCount) = (1, reloader.nodeName, settings.nodes.count)
         if settings.isClusterOfOne { status.note = "single-node cluster: data is not replicated" }
@@ -90,7 +90,7 @@ struct StatusDocument {
         status.webhooks = webhooks.readings.map { .init(name: $0.name, metrics: Metrics.webhooks.values($0)) }
         status.listeners = producers.httpListeners.map { .init(name: $0.name, metrics: Metrics.listeners.values($0)) }
         // Rows that hold nothing would only lengthen the document, by six for each producer.
-        status.limits = health.fillings(gateway).filter { $0.count > 0 || $0.holder.isEmpty }.map {
+        status.limits = health.usages(gateway).filter { $0.count > 0 || $0.holder.isEmpty }.map {
             StatusReport.Limit(name: $0.capacity.rawValue, holder: $0.holder, metrics: Metrics.limits.values($0))
         }
         status.eventLog = Metrics.eventLog.values(eventLog)
@@ -99,7 +99,7 @@ struct StatusDocument {
         return status.bytes
     }
 
-    private func stages(_ readings: Readings) -> StatusReport.Stages {
+    private func stages(_ readings: MetricReadings) -> StatusReport.Stages {
         var stages: StatusReport.Stages = StatusReport.Stages()
         stages.ingest = Metrics.ingest.values(readings)
         stages.route = Metrics.route.values(readings)
@@ -116,7 +116,7 @@ struct StatusDocument {
         return stages
     }
 
-    private func apps(_ readings: Readings) -> [StatusReport.App] {
+    private func apps(_ readings: MetricReadings) -> [StatusReport.App] {
         let channels: [String: Int] = core.owner.status.channelCounts
         return zip(settings.apps, readings.apns.apps).map { app, apns in
             var report: StatusReport.App = StatusReport.App()
@@ -131,7 +131,7 @@ struct StatusDocument {
         }
     }
 
-    private func androidApps(_ readings: Readings) -> [StatusReport.AndroidApp]? {
+    private func androidApps(_ readings: MetricReadings) -> [StatusReport.AndroidApp]? {
         let apps: [StatusReport.AndroidApp] = settings.apps.enumerated().compactMap { index, app in
             guard let fcm = readings.apns.android[UInt16(index)] else { return nil }
             var report: StatusReport.AndroidApp = StatusReport.AndroidApp()
@@ -149,7 +149,7 @@ struct StatusDocument {
         counts.map { .init(status: Int64($0.status), reason: $0.reason, metrics: section.values($0)) }
     }
 
-    private func budgets(_ readings: Readings, now: Moment) -> [StatusReport.Budget] {
+    private func budgets(_ readings: MetricReadings, now: Moment) -> [StatusReport.Budget] {
         let starts: [UInt16: Int] = core.owner.status.waitingStarts(now: now)
         let settings: Settings = settings
         return zip(settings.apps.indices, readings.apns.apps).map { index, apns in
@@ -179,22 +179,22 @@ struct StatusDocument {
     }
 
     /// Callers by certificate name, each with its connections and the limits that it has exceeded.
-    private func callers(_ reports: [ProducerBook.Report], as section: MetricSection<ProducerBook.Report>)
+    private func callers(_ reports: [QuotaTracker.Report], as section: MetricSection<QuotaTracker.Report>)
         -> [StatusReport.Named]
     {
         reports.prefix(Self.producersShown).map { .init(name: $0.name, metrics: section.values($0)) }
     }
 
-    private func readings(_ gateway: Gateway, now: Moment) -> Readings {
+    private func readings(_ gateway: Gateway, now: Moment) -> MetricReadings {
         let age = core.ageOfNewestUnsent(now: now)
         let counters = LoopCounters(
             receipts: producers.receipts, receiptsDropped: producers.receiptsDropped, storeFull: store.queueFullCount,
             dispatchFull: pipeline.queueFullCount, meshUndecodable: mesh.undecodable, impostors: mesh.impostors,
             turns: poll.turns)
-        return Readings(
+        return MetricReadings(
             ageOfNewestUnsent: age, gateway: gateway.counters, sessions: gateway.sessionCount, credit: gateway.credit,
             requests: gateway.requestCount, forwards: gateway.forwardCount, port: producers.statistics,
-            owner: core.owner.counters, held: Readings.Held(core.owner), heldBack: core.heldBackCount,
+            owner: core.owner.counters, held: MetricReadings.Held(core.owner), heldBack: core.heldBackCount,
             admission: core.owner.status.admissionCounters, node: core.counters, membership: core.membershipCounters,
             consensus: core.consensusCounters, shards: core.shardCounters, loop: counters,
             ackNanoseconds: history.responseNanoseconds, apns: senders.statistics(), store: store.statistics(),

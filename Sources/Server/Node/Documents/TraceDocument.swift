@@ -24,28 +24,28 @@ struct TraceDocument {
 
     init(_ notesByKey: [[EventTrace.Note]], responses: (Set<UInt64>) -> [TracedResponse], key: (UInt64) -> Key?) {
         keyCount = notesByKey.count
-        let tickets: Set<UInt64> = Set(notesByKey.flatMap { Self.sequencesByTicket($0).keys })
-        let byTicket = Dictionary(grouping: responses(tickets), by: \.subject.ticket)
+        let keyHandles: Set<UInt64> = Set(notesByKey.flatMap { Self.sequencesByKeyHandle($0).keys })
+        let byKeyHandle = Dictionary(grouping: responses(keyHandles), by: \.subject.keyHandle)
         var room = Self.stepsMax
         for all in notesByKey.reversed() {
             let notes = Array(all.prefix(Self.stepsMax / 2))
-            let sent = Self.sequencesByTicket(notes)
-            let own = sent.flatMap { ticket, sequences in
-                (byTicket[ticket] ?? []).filter { sequences.contains($0.subject.sequence) }
+            let sent = Self.sequencesByKeyHandle(notes)
+            let own = sent.flatMap { keyHandle, sequences in
+                (byKeyHandle[keyHandle] ?? []).filter { sequences.contains($0.subject.sequence) }
             }.suffix(Self.stepsMax / 2)
             room -= notes.count + own.count
             guard room >= 0 else { break }
             // The key is normally in the Ingest note. After a failover there is none, so look the key up by the
-            // `PushItem.ticket` of its pushes.
+            // `PushItem.keyHandle` of its pushes.
             let known: Key? = notes.compactMap(\.key).first ?? sent.keys.compactMap(key).first
             groups.append(Group(notes: notes, responses: Array(own), key: known))
         }
     }
 
-    private static func sequencesByTicket(_ notes: [EventTrace.Note]) -> [UInt64: Set<UInt64>] {
+    private static func sequencesByKeyHandle(_ notes: [EventTrace.Note]) -> [UInt64: Set<UInt64>] {
         var found: [UInt64: Set<UInt64>] = [:]
-        for case .dispatched(let ticket, let sequence, _) in notes.map(\.text) {
-            found[ticket, default: []].insert(sequence)
+        for case .dispatched(let keyHandle, let sequence, _) in notes.map(\.text) {
+            found[keyHandle, default: []].insert(sequence)
         }
         return found
     }

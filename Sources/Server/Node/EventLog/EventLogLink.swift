@@ -73,7 +73,7 @@ final class EventLogLink {
     func ask(_ query: LogQuery, origin: UInt64, now: Moment) {
         if query.view == .entries { collectAccepted(now: now) }
         guard jobs.post(.query(query, origin: origin)) else {
-            return pipeline.gateway.refuse(origin, DocumentShelf.noTime)
+            return pipeline.gateway.refuse(origin, ReportThrottle.noTime)
         }
         openQueryCount += 1
     }

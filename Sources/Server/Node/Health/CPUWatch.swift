@@ -7,7 +7,7 @@ struct CPUWatch {
     private var samples: [(at: Int64, waited: Int64)] = []
 
     /// `waited` is the thread's total, and `now` the time since boot, both in milliseconds.
-    mutating func note(waited: Int64, now: Int64) {
+    mutating func record(waited: Int64, now: Int64) {
         samples.append((now, waited))
         while samples.count > 1, now - samples[1].at >= Self.windowMilliseconds { samples.removeFirst() }
     }

@@ -94,7 +94,7 @@ final class HealthMonitor {
         facts.isLeftBehind = core.isLeftBehind
         facts.shardsTooNew = core.shardsTooNew
         facts.rowsTooNew = core.owner.loader.rowsTooNew
-        (facts.fillings, facts.memory) = (fillings(gateway), core.memory.own)
+        (facts.usages, facts.memory) = (usages(gateway), core.memory.own)
         facts.clockSkewSeconds = sending.clockSkewSeconds
         facts.timestampsAhead = core.owner.status.timestampsAhead(now: now)
         producers.addFacts(to: &facts, now: now)
@@ -117,14 +117,16 @@ final class HealthMonitor {
         return NodeHealth.conditions(facts).map(Remedies(facts).added).deferringToSetupMistakes
     }
 
-    func fillings(_ gateway: Gateway) -> [Filling] {
-        let reports: [String: [ProducerBook.Report]] = Dictionary(grouping: producers.reports, by: \.name)
-        let connections: [Filling] = settings.producers.map { producer in
+    func usages(_ gateway: Gateway) -> [CapacityUsage] {
+        let reports: [String: [QuotaTracker.Report]] = Dictionary(grouping: producers.reports, by: \.name)
+        let connections: [CapacityUsage] = settings.producers.map { producer in
             let count: Int = reports[producer.name]?.first?.connections ?? 0
-            return Filling(.producerConnections, of: producer.name, count: count, most: producer.limits.connections)
+            return CapacityUsage(
+                .producerConnections, of: producer.name, count: count, most: producer.limits.connections)
         }
-        let sessions: Filling = Filling(.sessions, count: gateway.sessionCount, most: settings.limits.producers)
-        return core.owner.status.fillings + [sessions] + connections
+        let sessions: CapacityUsage = CapacityUsage(
+            .sessions, count: gateway.sessionCount, most: settings.limits.producers)
+        return core.owner.status.usages + [sessions] + connections
     }
 
     private func noteRefusal(in facts: inout NodeFacts, now: Moment) {
@@ -155,7 +157,7 @@ final class HealthMonitor {
         let boot = now.bootMilliseconds
         watchStore()
         hostMemory = HostMemory.current
-        if let waited = RunQueue.waitedMilliseconds { cpu.note(waited: waited, now: boot) }
+        if let waited = RunQueue.waitedMilliseconds { cpu.record(waited: waited, now: boot) }
         let view = ClusterView(core, settings, reloader.nodeName, now: now)
         let (begun, ended) = conditionWatch.look(conditions(view, gateway, apns.statistics(), now: now), now: boot)
         for problem in begun {

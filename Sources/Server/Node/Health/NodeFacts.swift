@@ -186,7 +186,7 @@ struct NodeFacts {
     var tokens: [(app: String, refused: Int, all: Int)] = []
     /// How many keys recently had their last state rejected or expire, and the names of some of them.
     var missed: (count: Int, names: [String]) = (0, [])
-    var fillings: [Filling] = []
+    var usages: [CapacityUsage] = []
     var pausedApps: [String] = []
     var memory: MemoryLoad?
     var hostMemory: HostMemory?

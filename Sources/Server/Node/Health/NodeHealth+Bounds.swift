@@ -6,16 +6,16 @@ internal import Loops
 /// Health rules for limits, memory, file descriptors, certificates and clocks. These conditions can occur even while
 /// every device has its newest state.
 extension NodeHealth {
-    static func filling(_ code: Code, isFull: Bool) -> Rule {
+    static func usage(_ code: Code, isFull: Bool) -> Rule {
         Rule(code) { facts in
-            let near: [Filling] = facts.fillings.filter(\.isNear)
-            return near.filter { ($0.isFull && $0.capacity.stopsAllProducers) == isFull }.map { filling in
-                let capacity: Capacity = filling.capacity
-                let holder: String = filling.holder.isEmpty ? facts.name : "\(filling.holder), on \(facts.name),"
-                let remedy: String = filling.followsMemory ? Capacity.memoryRemedy : capacity.remedy
-                let about: String = [facts.name, capacity.rawValue, filling.holder].filter { !$0.isEmpty }.joined(
+            let near: [CapacityUsage] = facts.usages.filter(\.isNear)
+            return near.filter { ($0.isFull && $0.capacity.stopsAllProducers) == isFull }.map { usage in
+                let capacity: Capacity = usage.capacity
+                let holder: String = usage.holder.isEmpty ? facts.name : "\(usage.holder), on \(facts.name),"
+                let remedy: String = usage.followsMemory ? Capacity.memoryRemedy : capacity.remedy
+                let about: String = [facts.name, capacity.rawValue, usage.holder].filter { !$0.isEmpty }.joined(
                     separator: " ")
-                return (about, "\(holder) is using \(filling.count) of \(filling.most) \(capacity.things); \(remedy)")
+                return (about, "\(holder) is using \(usage.count) of \(usage.most) \(capacity.things); \(remedy)")
             }
         }
     }

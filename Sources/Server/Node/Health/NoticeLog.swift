@@ -31,7 +31,7 @@ final class NoticeLog {
     // MARK: Deliveries
 
     /// Logs a notice about events, starts, tokens or channels.
-    func note(_ notice: Notice) {
+    func emit(_ notice: Notice) {
         switch notice {
         case .feedback: break
         case .storeFailed(let batch):
@@ -156,7 +156,7 @@ final class NoticeLog {
     // MARK: The cluster
 
     /// Logs a notice about the cluster.
-    func note(_ notice: ClusterNotice) {
+    func emit(_ notice: ClusterNotice) {
         switch notice {
         case .bootstrapped(let cluster, let voters):
             log.notice("cluster bootstrapped", ["cluster_uuid": .string("\(cluster)"), "voters": .count(voters)])
@@ -266,7 +266,7 @@ final class NoticeLog {
     }
 
     /// Logs which admin has asked for `shard recover` or `node remove`, which can lose data, even if the command fails.
-    func note(_ word: ProducerMessage, by user: [UInt8]) {
+    func emit(_ word: ProducerMessage, by user: [UInt8]) {
         let admin = LogValue.string(String(decoding: user, as: UTF8.self))
         switch word {
         case .recover(let recovery):

@@ -59,7 +59,7 @@ struct Readiness {
     }
 
     /// Adds `peer` to `confirmedBy` if its status shows this run of the node (`generation`) as alive and in sync.
-    mutating func take(_ response: Forwarded, from peer: NodeID, generation: UInt64) {
+    mutating func handle(_ response: Forwarded, from peer: NodeID, generation: UInt64) {
         guard !hasCaughtUp, case .success(.nodeStatus(_, let bytes)) = GatewayMessage.decode(response.frames),
             let status = try? JSONValue(parsing: bytes.span, limits: .nodeReport),
             isConfirmed(by: StatusReport(json: status), generation: generation)

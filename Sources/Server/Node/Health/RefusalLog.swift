@@ -16,19 +16,19 @@ struct RefusalLog {
 
     init(log: Logger) { self.log = log }
 
-    mutating func note(_ reply: Reply, now: Moment, caller: () -> String) {
+    mutating func report(_ reply: Reply, now: Moment, caller: () -> String) {
         switch reply {
-        case .refused(let fault, _): note(fault, caller, now: now)
+        case .refused(let fault, _): report(fault, caller, now: now)
         case .devices(.updated(_, _, let refusals, _)):
-            for refusal in refusals { note(refusal.fault, caller, now: now) }
-        case .acknowledged(let ack): note(ack, caller, now: now)
+            for refusal in refusals { report(refusal.fault, caller, now: now) }
+        case .acknowledged(let ack): report(ack, caller, now: now)
         case .acknowledgedBoth(let channel, let activity):
-            note(channel.matchesEarlierRun ? channel : activity, caller, now: now)
+            report(channel.matchesEarlierRun ? channel : activity, caller, now: now)
         default: break
         }
     }
 
-    mutating func note(_ limit: CallerLimit, of user: String, now: Moment) {
+    mutating func report(_ limit: CallerLimit, of user: String, now: Moment) {
         guard [.requestsPerSecond, .commands, .connections].contains(limit) else { return }
         write(
             "\(user) has reached its limit of \(limit.rawValue)", "A later retry can succeed.", kind: limit.rawValue,
@@ -36,7 +36,7 @@ struct RefusalLog {
     }
 
     /// A start fails long after its request was acknowledged, so only a counter tells of it.
-    mutating func note(_ counters: OwnerCounters, now: Moment) {
+    mutating func report(_ counters: OwnerCounters, now: Moment) {
         let added: Int = Int(counters.startsAtTokenLimit - failedStarts)
         failedStarts = counters.startsAtTokenLimit
         guard added > 0 else { return }
@@ -45,7 +45,7 @@ struct RefusalLog {
             now, cases: added)
     }
 
-    private mutating func note(_ fault: Fault, _ caller: () -> String, now: Moment) {
+    private mutating func report(_ fault: Fault, _ caller: () -> String, now: Moment) {
         guard let kind = Self.limit(behind: fault) else { return }
         let isPermanent: Bool = ["device_tokens", "channels", "per_activity"].contains(where: kind.hasSuffix)
         let cause: String = fault.detail.isEmpty ? "a node's memory is full" : fault.detail
@@ -63,7 +63,7 @@ struct RefusalLog {
         }
     }
 
-    private mutating func note(_ ack: Acknowledgement, _ caller: () -> String, now: Moment) {
+    private mutating func report(_ ack: Acknowledgement, _ caller: () -> String, now: Moment) {
         guard ack.matchesEarlierRun, let count = takeCount(of: Code.idOfEarlierRun.slug, now) else { return }
         log.warning(
             "event not sent: an earlier run used its ID",

@@ -86,7 +86,7 @@ package final class CarillonNode: Sendable {
         let phoneKeys = try PhoneKeys(settings, node: name)
         let rules = Lock(GatewaySettings(settings, node: name, schemas))
         log.noteProxy(settings)
-        let apns = try ProviderService(settings: APNsSettings(settings)) { log.note($0, apps: rules.withLock(\.apps)) }
+        let apns = try ProviderService(settings: APNsSettings(settings)) { log.emit($0, apps: rules.withLock(\.apps)) }
         let webhooks = try Webhooks(settings, log: log)
         try DataMigration.runAtStart(settings, node, log: log)
         let store = try Store.open(
@@ -114,10 +114,10 @@ package final class CarillonNode: Sendable {
                     authenticator?.reloadSoon()
                     return readSettings?() ?? .success(LoadedSettings(settings: settings))
                 }, nodeName: name, log: log.with("core"), audit: transport.audit, port: transport.port,
-                web: web.map { WebEnd($0) }, mesh: mesh, allowList: transport.allowList, credentials: credentials,
-                identity: transport.identity,
-                book: transport.book, members: transport.members, store: store, apns: apns, rules: rules, core: core,
-                mailboxes: mailboxes, webhooks: webhooks, hasBegunAnew: hasBegunAnew, whenOver: whenOver))
+                web: web.map { HTTPBridge($0) }, mesh: mesh, allowList: transport.allowList, credentials: credentials,
+                identity: transport.identity, quotaTracker: transport.quotaTracker, members: transport.members,
+                store: store, apns: apns, rules: rules, core: core, mailboxes: mailboxes, webhooks: webhooks,
+                hasBegunAnew: hasBegunAnew, whenOver: whenOver))
         store.start { batch, failure in mailboxes.commits.post(.transaction(upTo: batch, failure: failure)) }
         apns.start { reports in mailboxes.reports.post(reports) }
         webhooks.start()

@@ -20,9 +20,9 @@ struct ProducerTransport {
     /// The audit log, to which both the ZAP handler and the core write.
     let audit: AuditLog
     /// Tracks each caller's connections against its limits. The ZAP handler and the core thread share it.
-    let book: Lock<ProducerBook>
+    let quotaTracker: Lock<QuotaTracker>
     /// Tracks the connections of the other nodes against their limits, by the names in their certificates.
-    let members = Lock(ProducerBook([]))
+    let members = Lock(QuotaTracker([]))
     private let security: MeshSettings.Security?
     /// The node's own public key and, in a cluster, the allow-list of the other nodes; nil without certificates.
     let identity: (own: PublicKey, nodes: AllowList?)?
@@ -35,8 +35,8 @@ struct ProducerTransport {
         context = node.hasMesh ? MessagingContext(ioThreads: 2, socketsMax: 4096) : MessagingContext()
         let audit = AuditLog(log)
         (self.audit, self.credentials) = (audit, credentials)
-        let book = Lock(ProducerBook(settings.producers))
-        self.book = book
+        let quotaTracker = Lock(QuotaTracker(settings.producers))
+        self.quotaTracker = quotaTracker
         var options = SocketOptions()
         options.framesMax = ProducerProtocol.requestFramesMax
         options.frameBytesMax = Int64(settings.limits.frameBytes)
@@ -54,7 +54,7 @@ struct ProducerTransport {
         var producers = Authenticator.Domain(Self.domain, list, roles: [.producer, .reader, .admin]) {
             certificate, connection in
             let name = Certificate.name(ofUserID: certificate.userID)
-            return book.withLock {
+            return quotaTracker.withLock {
                 $0.allowsCaller(connection, of: name, as: certificate.userID, now: Clock.bootMilliseconds())
             }
         }
@@ -101,7 +101,7 @@ struct ProducerTransport {
     }
 
     private static func meshSecurity(
-        _ certificate: Certificate, _ nodes: AllowList, _ keys: KeySettings, _ members: Lock<ProducerBook>
+        _ certificate: Certificate, _ nodes: AllowList, _ keys: KeySettings, _ members: Lock<QuotaTracker>
     ) -> MeshSettings.Security {
         var security = MeshSettings.Security(certificate: certificate, allowList: nodes)
         guard !keys.sharedNodeKey.isEmpty else { return security }

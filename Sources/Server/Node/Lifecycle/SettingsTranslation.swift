@@ -197,8 +197,8 @@ extension ListenerLimits {
     }
 }
 
-extension ProducerBook {
-    /// Creates a `ProducerBook` with the limits of these producers. All other callers get `ProducerLimits.operators`.
+extension QuotaTracker {
+    /// Creates a `QuotaTracker` with the limits of these producers. All other callers get `ProducerLimits.operators`.
     init(_ producers: [ProducerSettings]) {
         self.init(limits: ListenerLimits.byName(producers), otherLimits: ListenerLimits(.operators))
     }
@@ -301,7 +301,7 @@ extension StoreSettings {
 extension Logger {
     /// Logs a notice from the APNs or FCM client. `apps` has the app names by index. The name is left empty for a new
     /// app that a reload is still checking.
-    func note(_ notice: ProviderNotice, apps: [String]) {
+    func emit(_ notice: ProviderNotice, apps: [String]) {
         let app: String = notice.app.flatMap { apps.dropFirst(Int($0)).first } ?? ""
         let level: LogLevel =
             switch notice.level {
@@ -325,7 +325,7 @@ extension AdmissionSettings {
         appDefault = Budget(settings.budgets.app)
         channelStored = Budget(settings.budgets.channelStored)
         channelUnstored = Budget(settings.budgets.channelUnstored)
-        ticketsMax = settings.limits.keys
+        keyHandlesMax = settings.limits.keys
         if settings.budgets.app.priority10PerHour > 0 { priority10PerHour = settings.budgets.app.priority10PerHour }
     }
 }

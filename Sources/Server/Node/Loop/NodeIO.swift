@@ -23,7 +23,7 @@ final class NodeIO: PipelineIO {
 
     let producers: ProducerListener
     /// The core thread's end of the HTTP listeners; nil when the node has none.
-    let web: WebEnd?
+    let web: HTTPBridge?
     let mesh: MeshTransport
     let store: StoreLink
     let senders: SenderLink
@@ -56,7 +56,8 @@ final class NodeIO: PipelineIO {
         credentials = CredentialPoll(parts, writer: handle.reloads)
         poll = LoopPoll(wakeup: parts.thread.wakeup, port: parts.port, mesh: parts.mesh)
         producers = ProducerListener(
-            port: parts.port, web: web, allowList: parts.allowList, book: parts.book, core: core, log: log,
+            port: parts.port, web: web, allowList: parts.allowList, quotaTracker: parts.quotaTracker, core: core,
+            log: log,
             startedAtMilliseconds: startedAt)
         mesh = MeshTransport(mesh: parts.mesh, members: parts.members, core: core, log: log, settings: settings)
         store = StoreLink(store: parts.store, commits: parts.mailboxes.commits, log: log, settings: settings.storage)
@@ -74,7 +75,8 @@ final class NodeIO: PipelineIO {
             senders: senders, pipeline: pipeline, history: history, health: health, webhooks: webhooks,
             eventLog: audit.eventLog, credentials: CredentialInventory(parts), log: log,
             startedAtMilliseconds: startedAt)
-        let keys = KeysDocument(port: parts.port, book: parts.book, ownKey: parts.identity?.own, allowLists: allowLists)
+        let keys = KeysDocument(
+            port: parts.port, quotaTracker: parts.quotaTracker, ownKey: parts.identity?.own, allowLists: allowLists)
         documents = Documents(
             core: core, reloader: reloader, history: history, status: status, keys: keys, fcm: apns.fcm, web: web)
     }
@@ -118,7 +120,7 @@ final class NodeIO: PipelineIO {
         audit.tellLeftOut(now: now.bootMilliseconds)
         store.followErasures(revision: core.owner.erasureRevision, now: now)
         web?.followErasures(revision: core.owner.erasureRevision)
-        refusals.note(core.owner.counters, now: now)
+        refusals.report(core.owner.counters, now: now)
         health.check(pipeline.gateway, now: now)
     }
 
@@ -128,7 +130,7 @@ final class NodeIO: PipelineIO {
         (isRepeat || poll.controlWaits) && mesh.takeControl(now: now)
     }
 
-    func beginRequests(from listener: Listener, now: Moment) -> Bool {
+    func beginRequests(from listener: RequestSource, now: Moment) -> Bool {
         guard listener == .http else {
             return producers.beginBatch(isReadable: poll.producersWait, &pipeline.gateway, now: now)
         }
@@ -140,19 +142,19 @@ final class NodeIO: PipelineIO {
                 isLive: pipeline.gateway.stage != .serving || senders.areLive(now: now)
             )
         } status: {
-            // Probes need no authentication, so `DocumentShelf` bounds the cost of rendering the status. It never
+            // Probes need no authentication, so `ReportThrottle` bounds the cost of rendering the status. It never
             // refuses that document, so `?? []` is not reached.
             documents.document(DocumentQuery(sequence: 0), pipeline.gateway, asker: 0, now: now) ?? []
         }
         return producers.acceptsRequests(now: now) && web.hasRequests
     }
 
-    func receiveRequests(from listener: Listener, atMost count: Int, now: Moment) -> ReadStep {
+    func receiveRequests(from listener: RequestSource, atMost count: Int, now: Moment) -> ReadStep {
         if listener == .http, let web { return web.receive(&pipeline.gateway, core, now: now) }
         return producers.receive(atMost: count, &pipeline.gateway, now: now)
     }
 
-    func endRequests(from listener: Listener, total: ReadStep, now: Moment) {
+    func endRequests(from listener: RequestSource, total: ReadStep, now: Moment) {
         if listener == .zeroMQ { producers.endBatch(total, &pipeline.gateway, now: now) }
     }
 
@@ -162,7 +164,7 @@ final class NodeIO: PipelineIO {
         mesh.takeData(atMost: count, now: now) { header, messages in
             for message in messages {
                 if case .forwarded(let response) = message, response.request == Readiness.request {
-                    readiness.take(response, from: header.sender, generation: core.generation)
+                    readiness.handle(response, from: header.sender, generation: core.generation)
                 } else if case .forwarded(let response) = message, response.request == PeerLogPoll.request {
                     eventLog.receive(response, from: header.sender)
                 } else if case .forwarded(let response) = message, response.request == CredentialPoll.request {
@@ -177,7 +179,7 @@ final class NodeIO: PipelineIO {
     func receiveResults(now: Moment) {
         store.takeCommits { core.handle($0, now: now) }
         senders.takeReports { batch in
-            history.note(batch)
+            history.record(batch)
             pipeline.enqueue(batch)
         }
         senders.takeChannelResponses { core.handle($0, now: now) }
@@ -194,7 +196,7 @@ final class NodeIO: PipelineIO {
 
     var longestQueue: Int { senders.longestQueue }
     func post(_ offers: [LaneOffer]) -> [LaneOffer] { senders.post(offers) }
-    func withdraw(tickets: [UInt64]) -> Bool { senders.withdraw(tickets: tickets) }
+    func withdraw(keyHandles: [UInt64]) -> Bool { senders.withdraw(keyHandles: keyHandles) }
 
     func send(_ message: DataMessage, to member: Member, now: Moment) { mesh.send(message, to: member, now: now) }
     func flush() -> [UInt64] { mesh.flush() }
@@ -208,14 +210,14 @@ final class NodeIO: PipelineIO {
         case .manage(let intent, let app, let operation): senders.manage(intent, app, operation)
         case .reply(let origin, let reply): willReply(origin, reply, now: now)
         case .notice(.feedback(let feedback)): webhooks.send(feedback, apps: core.owner.settings.apps, now: now)
-        case .notice(let notice): notices.note(notice)
+        case .notice(let notice): notices.emit(notice)
         case .clusterNotice(let notice):
-            notices.note(notice)
+            notices.emit(notice)
             if case .bootstrapped = notice {
                 health.noteFounding()
                 eventLog.chooseDisk()
             }
-        case .stage(let id, let stage): history.note(id, stage, now: now)
+        case .stage(let id, let stage): history.record(id, stage, now: now)
         case .sendControl(let message, let target): mesh.send(message, to: target, now: now)
         case .lease(let lease): senders.use(lease)
         case .drained: handle.didHandOff(hasLeft: core.hasLeft)
@@ -235,12 +237,12 @@ final class NodeIO: PipelineIO {
         switch reply {
         case .lossAccepted(let stuck): pipeline.gateway.finish(origin, document: documents.document(of: stuck))
         case .memberRemoved(let name): pipeline.gateway.finish(origin, document: documents.document(ofRemoved: name))
-        case .acknowledged(let ack): history.note(ack, now: now)
+        case .acknowledged(let ack): history.record(ack, now: now)
         case .acknowledgedBoth(let channel, let activity):
-            for ack in [channel, activity] { history.note(ack, now: now) }
+            for ack in [channel, activity] { history.record(ack, now: now) }
         default: break
         }
-        refusals.note(reply, now: now) { pipeline.gateway.user(of: origin) }
+        refusals.report(reply, now: now) { pipeline.gateway.user(of: origin) }
     }
 
     func perform(_ effect: GatewayEffect, now: Moment) {
@@ -248,24 +250,24 @@ final class NodeIO: PipelineIO {
         case .response(let response, let connection): producers.send(response.frames, to: connection.route)
         case .receipt(let response, let connection): producers.sendReceipt(response.frames, to: connection.route)
         case .served(let taken): history.noteServed(since: taken)
-        case .step(let eventID, let key, let step): history.note(eventID, key, step, now: now)
+        case .step(let eventID, let key, let step): history.record(eventID, key, step, now: now)
         case .session(let who, let client, let refusal): audit.session(who, client: client, refusal: refusal)
         case .command(let command, let refusal): audit.command(command, refusal: refusal)
         case .refused(let subject, let nack, let user): audit.eventLog.add(nack, of: subject, by: user)
         case .overLimit(let user, let limit):
             producers.noteOverLimit(user, limit)
-            refusals.note(limit, of: user, now: now)
+            refusals.report(limit, of: user, now: now)
         case .document(let query, let connection):
             let document = documents.document(query, pipeline.gateway, asker: connection.number, now: now)
-            producers.send(DocumentShelf.response(query, with: document).frames(), to: connection.route)
+            producers.send(ReportThrottle.response(query, with: document).frames(), to: connection.route)
         case .look(let query, let origin, let payloadApps):
             if let log = query.log { return eventLog.ask(log, origin: origin, now: now) }
             let document: [UInt8]? = documents.document(
                 query, pipeline.gateway, asker: 0, payloadApps: payloadApps, now: now)
-            guard let document else { return pipeline.gateway.refuse(origin, DocumentShelf.noTime) }
+            guard let document else { return pipeline.gateway.refuse(origin, ReportThrottle.noTime) }
             pipeline.gateway.finish(origin, document: document)
         case .reload(let origin, let isTrial): reloads.append((origin, isTrial))
-        case .decision(let word, let user): notices.note(word, by: user)
+        case .decision(let word, let user): notices.emit(word, by: user)
         case .input, .send, .tell: break
         }
     }

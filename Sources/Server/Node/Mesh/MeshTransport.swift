@@ -24,7 +24,7 @@ final class MeshTransport {
 
     private let mesh: MeshPort?
     /// The resource use and limits of other nodes' connections.
-    private let members: Lock<ProducerBook>
+    private let members: Lock<QuotaTracker>
     private let core: NodeCore
     private let log: Logger
     private var isInsecure: Bool
@@ -42,7 +42,7 @@ final class MeshTransport {
     /// The number of messages from other nodes whose claimed sender did not match their certificate.
     private(set) var impostors: UInt64 = 0
 
-    init(mesh: MeshPort?, members: Lock<ProducerBook>, core: NodeCore, log: Logger, settings: Settings) {
+    init(mesh: MeshPort?, members: Lock<QuotaTracker>, core: NodeCore, log: Logger, settings: Settings) {
         self.mesh = mesh
         self.members = members
         self.core = core
@@ -288,7 +288,7 @@ final class MeshTransport {
     // MARK: Status
 
     /// The connection reports of the peers that have exceeded one of their limits on this node.
-    var refusals: [ProducerBook.Report] { members.withLock { $0.reports.filter { !$0.refused.isEmpty } } }
+    var refusals: [QuotaTracker.Report] { members.withLock { $0.reports.filter { !$0.refused.isEmpty } } }
 
     func addFacts(to facts: inout NodeFacts, now: Moment) {
         facts.unknownNames = mesh?.unknownNames(now: now.bootMilliseconds) ?? []

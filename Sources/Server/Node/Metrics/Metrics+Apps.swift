@@ -86,7 +86,7 @@ extension Metrics {
             }
         ])
 
-    static let producers = MetricSection<ProducerBook.Report>(
+    static let producers = MetricSection<QuotaTracker.Report>(
         [MetricStep(each: "producers", by: [("producer", "name")])],
         [
             .gauge(

@@ -30,7 +30,7 @@ extension Metrics {
             ) { $0.counts.responses.sorted { $0.key < $1.key }.map { (String($0.key), $0.value) } },
         ])
 
-    static let limits: MetricSection<Filling> = MetricSection(
+    static let limits: MetricSection<CapacityUsage> = MetricSection(
         [MetricStep(each: "limits", by: [("limit", "name"), ("holder", "holder")])],
         [
             .gauge("used", "How much of a limit is in use.", metric: "carillon_limit_used") { $0.count },

@@ -72,7 +72,7 @@ extension Metrics {
             ) { $0.short },
         ])
 
-    static let mesh = MetricSection<Readings>(
+    static let mesh = MetricSection<MetricReadings>(
         ["mesh"],
         [
             .counter(
@@ -185,7 +185,7 @@ extension Metrics {
             ) { $0.roundTrips.counts },
         ])
 
-    static let meshRefusals = MetricSection<ProducerBook.Report>(
+    static let meshRefusals = MetricSection<QuotaTracker.Report>(
         ["mesh", MetricStep(each: "refused", by: [("member", "name")])],
         [
             .gauge("connections", "Open connections of a peer that exceeded a limit.") { $0.connections },

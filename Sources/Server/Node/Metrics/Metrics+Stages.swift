@@ -21,7 +21,7 @@ extension Metrics {
         Series("carillon_stage_queue_depth", help: "Queue depth by stage.", [.stage(stage)])
     }
 
-    static let ingest = MetricSection<Readings>(
+    static let ingest = MetricSection<MetricReadings>(
         ["stages", "ingest"],
         [
             .counter(IngestMetric.messages.rawValue, "Messages received from clients.") { $0.gateway.messages },
@@ -50,7 +50,7 @@ extension Metrics {
             .counter("sends_failed", "Responses that ZeroMQ failed to send.") { $0.port.sendsFailed },
         ])
 
-    static let route = MetricSection<Readings>(
+    static let route = MetricSection<MetricReadings>(
         ["stages", "route"],
         [
             .counter(
@@ -73,7 +73,7 @@ extension Metrics {
             .gauge("under_way", "Requests in progress.") { $0.requests },
         ])
 
-    static let replicate = MetricSection<Readings>(
+    static let replicate = MetricSection<MetricReadings>(
         ["stages", "replicate"],
         [
             .counter(ReplicateMetric.accepted.rawValue, "Events accepted.", metric: ingested("accepted")) {
@@ -104,7 +104,7 @@ extension Metrics {
             ) { $0.ackNanoseconds.counts },
         ])
 
-    static let admit = MetricSection<Readings>(
+    static let admit = MetricSection<MetricReadings>(
         ["stages", "admit"],
         [
             .gauge("waiting", "Channels and activities waiting for pacing or a rate limit.", metric: queue(.admit)) {
@@ -127,7 +127,7 @@ extension Metrics {
             ) { $0.admission.deferredByApp },
         ])
 
-    static let dispatch = MetricSection<Readings>(
+    static let dispatch = MetricSection<MetricReadings>(
         ["stages", "dispatch"],
         [
             .counter(DispatchMetric.offered.rawValue, "Pushes queued, one per destination.") { $0.owner.offered },
@@ -137,7 +137,7 @@ extension Metrics {
             .counter("queue_full", "Times an APNs sender thread's queue was full.") { $0.loop.dispatchFull },
         ])
 
-    static let settle = MetricSection<Readings>(
+    static let settle = MetricSection<MetricReadings>(
         ["stages", "settle"],
         [
             .counter(SettleMetric.reports.rawValue, "Push outcomes reported by the senders.") { $0.owner.reports },

@@ -18,7 +18,7 @@ enum Metrics {
         androidRefusals.group, limits.group, eventLog.group,
     ]
 
-    static let top = MetricSection<Readings>(
+    static let top = MetricSection<MetricReadings>(
         [],
         [
             .age(
@@ -41,7 +41,7 @@ enum Metrics {
             ) { $0.owner.lastExportAt / 1000 },
         ])
 
-    static let store = MetricSection<Readings>(
+    static let store = MetricSection<MetricReadings>(
         ["store"],
         [
             .counter("commits", "Committed transactions.", metric: "carillon_store_commits_total") { $0.store.commits },

@@ -13,7 +13,7 @@ internal import Wire
 /// Ingest: reads the ZeroMQ requests of producers and admins into the gateway, and sends responses over ZeroMQ or HTTP.
 ///
 /// Watches the connections of producers and admins: ends their sessions when they close, and cuts those for which
-/// libzmq buffers too much. `ProducerBook` decides what is too much.
+/// libzmq buffers too much. `QuotaTracker` decides what is too much.
 ///
 /// Invariants:
 /// - No request is read, over either transport, until `startGate` has opened.
@@ -28,10 +28,10 @@ final class ProducerListener {
     private static let stepBytes: Int = 128 << 10
 
     private let port: ProducerPort
-    private let web: WebEnd?
+    private let web: HTTPBridge?
     private let allowList: AllowList?
     /// Each producer's resource use and limits on this node.
-    private let book: Lock<ProducerBook>
+    private let quotaTracker: Lock<QuotaTracker>
     private let core: NodeCore
     private let log: Logger
     /// The version of the certificate allow-list against which the sessions' roles were last checked.
@@ -48,19 +48,20 @@ final class ProducerListener {
     private(set) var receiptsDropped: UInt64 = 0
 
     init(
-        port: ProducerPort, web: WebEnd?, allowList: AllowList?, book: Lock<ProducerBook>, core: NodeCore, log: Logger,
+        port: ProducerPort, web: HTTPBridge?, allowList: AllowList?, quotaTracker: Lock<QuotaTracker>, core: NodeCore,
+        log: Logger,
         startedAtMilliseconds: Int64
     ) {
         self.port = port
         self.web = web
         self.allowList = allowList
-        self.book = book
+        self.quotaTracker = quotaTracker
         self.core = core
         self.log = log
         startGate = StartGate(startedAtMilliseconds: startedAtMilliseconds)
     }
 
-    func use(_ settings: Settings) { book.withLock { $0.use(ListenerLimits.byName(settings.producers)) } }
+    func use(_ settings: Settings) { quotaTracker.withLock { $0.use(ListenerLimits.byName(settings.producers)) } }
 
     func close() { port.close() }
 
@@ -99,7 +100,7 @@ final class ProducerListener {
                 number: message.connection, route: message.identity, isLockstep: message.isFromRequestSocket)
             let request = ProducerMessage.decode(message.frames)
             if case .success(.devices(let devices)) = request { lines += ProducerMessage.devices(devices).lineCost }
-            gateway.take(request, from: connection, core, now: now) { visitor(message, allowed) }
+            gateway.receive(request, from: connection, core, now: now) { principal(message, allowed) }
         }
         // The items of batch requests count against the budget too. They are rounded down to a multiple of `step`,
         // because the budget checks its deadline only at such multiples.
@@ -121,9 +122,9 @@ final class ProducerListener {
     }
 
     /// The sender of a message; nil when the connection is gone.
-    private func visitor(_ message: Multipart, _ allowed: AllowList.Snapshot?) -> Visitor? {
+    private func principal(_ message: Multipart, _ allowed: AllowList.Snapshot?) -> Principal? {
         guard port.isOpen(message.connection) else { return nil }
-        return Visitor(
+        return Principal(
             user: Certificate.name(ofUserID: message.userID), credential: message.userID,
             role: Standing(of: message.userID, in: allowed).role,
             address: port.address(of: message.connection))
@@ -142,7 +143,7 @@ final class ProducerListener {
         if send(frames, to: identity) == .sent { receipts += 1 } else { receiptsDropped += 1 }
     }
 
-    func noteOverLimit(_ user: String, _ limit: CallerLimit) { book.withLock { $0.refused(user, limit) } }
+    func noteOverLimit(_ user: String, _ limit: CallerLimit) { quotaTracker.withLock { $0.refused(user, limit) } }
 
     // MARK: Connections
 
@@ -156,25 +157,25 @@ final class ProducerListener {
 
     private func isLookDue(_ now: Moment) -> Bool { now.bootMilliseconds >= connectionsLookedAt + connectionLook }
 
-    /// Updates `book` with the connections that have opened or closed, and ends the sessions of the closed ones.
-    /// Suspends a producer that has set a forbidden routing ID.
+    /// Updates `quotaTracker` with the connections that have opened or closed, and ends the sessions of the closed
+    /// ones. Suspends a producer that has set a forbidden routing ID.
     private func followConnections(_ gateway: inout Gateway, now: Moment) {
         port.takeChanges { change in
             switch change {
             case .heard(let connection):
-                book.withLock {
+                quotaTracker.withLock {
                     $0.heard(connection.number, of: Certificate.name(ofUserID: connection.userID))
                     $0.hidden.heard(connection.number, with: connection.userID)
                 }
-            case .wasHidden(let connection): book.withLock { $0.hidden.noteHidden(with: connection.userID) }
-            case .hidden(let count): book.withLock { $0.hidden.counted(count, now: now.bootMilliseconds) }
+            case .wasHidden(let connection): quotaTracker.withLock { $0.hidden.noteHidden(with: connection.userID) }
+            case .hidden(let count): quotaTracker.withLock { $0.hidden.counted(count, now: now.bootMilliseconds) }
             case .ended(let connection):
-                book.withLock { $0.ended(Certificate.name(ofUserID: connection.userID)) }
+                quotaTracker.withLock { $0.ended(Certificate.name(ofUserID: connection.userID)) }
                 gateway.ended(connection.number)
             case .claimed(let connection):
                 let user = Certificate.name(ofUserID: connection.userID)
                 log.warning("producer suspended: routing ID not allowed", ["user": .string(user)])
-                book.withLock { $0.suspend(user, now: now.bootMilliseconds) }
+                quotaTracker.withLock { $0.suspend(user, now: now.bootMilliseconds) }
             }
         }
     }
@@ -184,9 +185,9 @@ final class ProducerListener {
         guard isLookDue(now) else { return }
         connectionsLookedAt = now.bootMilliseconds
         guard startGate.isOpen else { return }
-        if book.withLock({ $0.hidden.isCountDue(now: now.bootMilliseconds) }) { port.countHidden() }
+        if quotaTracker.withLock({ $0.hidden.isCountDue(now: now.bootMilliseconds) }) { port.countHidden() }
         let allowed = allowList?.snapshot
-        var connections: [ProducerBook.Connection] = []
+        var connections: [QuotaTracker.Connection] = []
         for load in port.loads() {
             if let userID = load.connection?.userID, !Standing(of: userID, in: allowed).keepsConnection {
                 log.notice("connection closed: key revoked", ["user": .string(name(userID))])
@@ -194,16 +195,18 @@ final class ProducerListener {
                 continue
             }
             connections.append(
-                ProducerBook.Connection(
+                QuotaTracker.Connection(
                     descriptor: load.descriptor, name: (load.connection?.userID).map(name),
                     acceptedAt: load.acceptedAt, waitingBytes: load.waitingBytes))
         }
-        for descriptor in book.withLock({ $0.excess(connections, now: now.bootMilliseconds) }) { port.cut(descriptor) }
+        for descriptor in quotaTracker.withLock({ $0.excess(connections, now: now.bootMilliseconds) }) {
+            port.cut(descriptor)
+        }
     }
 
-    /// The names of the callers whose CURVE key `ProducerBook` has blocked, unless that key has since been revoked.
+    /// The names of the callers whose CURVE key `QuotaTracker` has blocked, unless that key has since been revoked.
     private var shutOutNames: [String] {
-        book.withLock { $0.shutOut }.filter { allowList?.snapshot.role(of: $0) != nil }.map(name)
+        quotaTracker.withLock { $0.shutOut }.filter { allowList?.snapshot.role(of: $0) != nil }.map(name)
     }
 
     private func name(_ userID: String) -> String { Certificate.name(ofUserID: userID) }
@@ -211,13 +214,13 @@ final class ProducerListener {
     // MARK: Status
 
     var statistics: ProducerPort.Statistics { port.statistics }
-    var reports: [ProducerBook.Report] { book.withLock { $0.reports } }
+    var reports: [QuotaTracker.Report] { quotaTracker.withLock { $0.reports } }
 
     var httpListeners: [ListenerReading] { web?.readings ?? [] }
 
     func addFacts(to facts: inout NodeFacts, now: Moment) {
         web?.addFacts(to: &facts, now: now)
         facts.shutOut = shutOutNames
-        facts.floods = book.withLock { $0.recentFloods(now: now.bootMilliseconds) }
+        facts.floods = quotaTracker.withLock { $0.recentFloods(now: now.bootMilliseconds) }
     }
 }

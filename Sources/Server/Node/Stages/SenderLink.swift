@@ -44,7 +44,7 @@ final class SenderLink {
     /// These three are the node's `SenderMailboxes`.
     var longestQueue: Int { apns.longestQueue }
     func post(_ offers: [LaneOffer]) -> [LaneOffer] { apns.offer(offers) }
-    func withdraw(tickets: [UInt64]) -> Bool { apns.withdraw(tickets: tickets) }
+    func withdraw(keyHandles: [UInt64]) -> Bool { apns.withdraw(keyHandles: keyHandles) }
 
     /// Runs a channel operation at APNs on another thread. `takeChannelResponses` later gives the core the response,
     /// with `intent` as the number of the request.

@@ -46,7 +46,7 @@ extension Settings {
 }
 
 extension GatewaySettings {
-    /// Lets the Phones page diagnose all its phones on every node each second. `DocumentShelf` bounds what that costs.
+    /// Lets the Phones page diagnose all its phones on every node each second. `ReportThrottle` bounds what that costs.
     mutating func exemptConsoleFromRateLimit() {
         limits[Question.callers.diagnoses, default: otherLimits].requestsPerSecond = .max
     }

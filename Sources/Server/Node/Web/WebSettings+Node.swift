@@ -47,7 +47,7 @@ extension ProducerTransport {
         thread: LoopThread, log: Logger
     ) throws(Fault) -> WebService? {
         guard let places = WebSettings(settings, node) else { return nil }
-        var listener = ListenerNode(settings, rules, thread: thread, book: book, audit: audit, log: log)
+        var listener = ListenerNode(settings, rules, thread: thread, quotaTracker: quotaTracker, audit: audit, log: log)
         listener.simulator = SimulatorAccess(settings, rules, control: simulator)
         listener.credentials = credentials.gate
         listener.phoneRefused = { [audit] in audit.refused($0) }
@@ -61,7 +61,7 @@ extension ProducerTransport {
 extension ListenerNode {
     /// Connects the HTTP service to a node whose core runs on `thread`. `rules` are the gateway's current settings.
     init(
-        _ settings: Settings, _ rules: Lock<GatewaySettings>, thread: LoopThread, book: Lock<ProducerBook>,
+        _ settings: Settings, _ rules: Lock<GatewaySettings>, thread: LoopThread, quotaTracker: Lock<QuotaTracker>,
         audit: AuditLog, log: Logger
     ) {
         let isInsecure = settings.cluster.insecure
@@ -70,10 +70,12 @@ extension ListenerNode {
             limitReached: { name, connections, bytes in
                 guard !isInsecure else { return nil }
                 let now = Clock.bootMilliseconds()
-                return book.withLock { $0.countRequest(of: name, connections: connections, bytes: bytes, now: now) }
+                return quotaTracker.withLock {
+                    $0.countRequest(of: name, connections: connections, bytes: bytes, now: now)
+                }
             },
-            batchRefused: { name in book.withLock { $0.refused(name, .batchLines) } },
-            workRefused: { name in book.withLock { $0.refused(name, .httpWork) } },
+            batchRefused: { name in quotaTracker.withLock { $0.refused(name, .batchLines) } },
+            workRefused: { name in quotaTracker.withLock { $0.refused(name, .httpWork) } },
             linter: { owner, target in
                 rules.withLock { $0 }.linter(of: target, user: owner.name, role: Role(rawValue: owner.role))
             },

@@ -73,7 +73,7 @@ struct WebhookQueue<Message> {
 
     /// Removes and returns a message that is due, new ones before retries; nil if none may be sent now. Pass it to
     /// `finish` after the attempt.
-    mutating func take(now: Int64) -> Entry? {
+    mutating func removeDue(now: Int64) -> Entry? {
         dropExpired(now: now)
         guard now >= opensAt else { return nil }
         for level in levels.indices {

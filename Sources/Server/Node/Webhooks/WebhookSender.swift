@@ -94,7 +94,7 @@ final class WebhookSender: Sendable {
     }
 
     private func startDue(_ posts: ConcurrentPosts<Queue.Entry>, now: Int64) {
-        while posts.count < Self.requestsMax, let entry = queue.withLock({ $0.take(now: now) }) {
+        while posts.count < Self.requestsMax, let entry = queue.withLock({ $0.removeDue(now: now) }) {
             let request = entry.message.request(run: run, keys: keys, nowSeconds: Clock.wallMilliseconds() / 1000)
             posts.start(request.body, headers: request.headers, tag: entry)
         }

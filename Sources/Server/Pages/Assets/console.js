@@ -305,7 +305,7 @@ function publishing(form) {
 async function makeSchema(event) {
   event.preventDefault();
   const field = id => document.getElementById(id);
-  const tell = text => field('schema-result').replaceChildren(...text.split('\n').map(line => prose('p', line)));
+  const showStatus = text => field('schema-result').replaceChildren(...text.split('\n').map(line => prose('p', line)));
   field('schema-file').value = '';
   if (!field('token').reportValidity()) return;
   try {
@@ -319,9 +319,9 @@ async function makeSchema(event) {
     // Parsed and written again, large raw values of enums would lose digits.
     if (answer.ok) field('schema-file').value = text;
     const { warnings = [], detail } = JSON.parse(text);
-    tell(answer.ok ? ['Schema generated.', ...warnings].join('\n') : detail);
+    showStatus(answer.ok ? ['Schema generated.', ...warnings].join('\n') : detail);
   } catch {
-    tell('The node is not responding.');
+    showStatus('The node is not responding.');
   }
 }
 

@@ -6,10 +6,10 @@ struct BudgetSection {
     /// One node's use of a budget.
     private typealias Use = (perSecond: Int64?, throttledPerSecond: Int64?, waiting: Int64?)
 
-    let known: Knowledge
+    let data: PageData
 
     var body: HTML {
-        let rows: [HTML] = BudgetReport(known.nodes).apps.flatMap(Self.rows)
+        let rows: [HTML] = BudgetReport(data.nodes).apps.flatMap(Self.rows)
         guard !rows.isEmpty else { return "" }
         let columns: [Column] = [
             .text("App"), .number("Pushes a second"), .number("Limit a second"), .wideNumber("Waiting"),
@@ -37,7 +37,7 @@ struct BudgetSection {
         return """
             <tr><th scope="row"><bdi>\(app)</bdi><small>\(service)\
             \(isThrottled ? ", <mark>slowed by 429 responses</mark>" : "" as HTML)</small></th>
-            <td class="number">\(Format.count(reported: used))\(Bar.share(used ?? 0, of: limit ?? 0))</td>
+            <td class="number">\(Format.count(reported: used))\(SVGBar.share(used ?? 0, of: limit ?? 0))</td>
             <td class="number">\(Format.count(reported: limit))<small class="wide">\(setBy)</small></td>
             <td class="number wide">\(Format.count(reported: nodes.map(\.waiting).total))</td></tr>
             """

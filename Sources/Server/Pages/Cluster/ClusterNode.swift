@@ -32,10 +32,10 @@ struct ClusterNode {
     }
 
     /// All nodes by zone and name. Their shares come from the one node with the newest view, so that they add up.
-    static func all(in known: Knowledge, rebalance: RebalanceState) -> [ClusterNode] {
-        let newest: StatusReport? = known.statuses.max { $0.cluster?.recency ?? 0 < $1.cluster?.recency ?? 0 }
-        let planned: [PlacementReport.Node] = known.placement?.nodes ?? []
-        let nodes: [ClusterNode] = known.nodes.map { node in
+    static func all(in data: PageData, rebalance: RebalanceState) -> [ClusterNode] {
+        let newest: StatusReport? = data.statuses.max { $0.cluster?.recency ?? 0 < $1.cluster?.recency ?? 0 }
+        let planned: [PlacementReport.Node] = data.placement?.nodes ?? []
+        let nodes: [ClusterNode] = data.nodes.map { node in
             // After the loss of a disk, the node's former identity is listed too.
             let rows: [StatusReport.Member] = newest?.members.filter { $0.name == node.name } ?? []
             let member: StatusReport.Member? = newest?.member(named: node.name)
@@ -52,7 +52,7 @@ struct ClusterNode {
     }
 }
 
-extension Knowledge {
+extension PageData {
     /// The coordinator's report on the moves of shards; nil if it has not responded.
     var placement: PlacementReport? { (try? responses[Question(.placement)]?.get()).map { PlacementReport(json: $0) } }
 }

@@ -5,18 +5,18 @@ internal import Wire
 
 /// The cluster page: nodes, their shards and replicas, the links between them, and which are safe to stop.
 struct ClusterPage {
-    private let known: Knowledge
+    private let data: PageData
     private let health: ClusterHealth
     private let nodes: [ClusterNode]
 
-    init(_ known: Knowledge) {
-        self.known = known
-        health = ClusterHealth(known.nodes)
-        nodes = ClusterNode.all(in: known, rebalance: health.rebalance)
+    init(_ data: PageData) {
+        self.data = data
+        health = ClusterHealth(data.nodes)
+        nodes = ClusterNode.all(in: data, rebalance: health.rebalance)
     }
 
     var body: HTML {
-        let cluster = known.statuses.compactMap(\.cluster).first { $0.coordinator != nil }
+        let cluster = data.statuses.compactMap(\.cluster).first { $0.coordinator != nil }
         let coordinator = cluster?.coordinator ?? ""
         let word: HTML = health.isHealthy ? "The cluster is healthy" : "The cluster is unhealthy"
         let single = cluster?.isSingle == true
@@ -30,7 +30,7 @@ struct ClusterPage {
             \(single ? "" : ring)
             \(.conditions(health.isHealthy ? "Warnings" : "Problems", health.conditions, atMost: 50))
             \(table)
-            \(BudgetSection(known: known).body)
+            \(BudgetSection(data: data).body)
             \(matrix)
             """
     }
@@ -39,7 +39,7 @@ struct ClusterPage {
     private func obstacle(toStop name: String) -> String? {
         let isSpare: Bool = health.rebalance.spare.contains(name)
         if !isSpare, let why = health.stops.notSafe.first(where: { $0.node == name })?.why { return why.text }
-        let slugs: [String] = health.obstacles(toStop: [name], among: known.nodes).map(\.slug)
+        let slugs: [String] = health.obstacles(toStop: [name], among: data.nodes).map(\.slug)
         return slugs.isEmpty ? nil : "\(slugs.joined(separator: ", ")) must clear first"
     }
 
@@ -53,7 +53,7 @@ struct ClusterPage {
     }
 
     private var ring: HTML {
-        let total: Int64 = known.statuses.compactMap { $0.shards[.total] }.max() ?? 0
+        let total: Int64 = data.statuses.compactMap { $0.shards[.total] }.max() ?? 0
         let ring: ShardRing = ShardRing(nodes: nodes, total: total)
         return .section(
             "Shards by owner",
@@ -61,7 +61,7 @@ struct ClusterPage {
     }
 
     private func progress(of total: Int64) -> HTML {
-        guard let report = known.placement else { return "<p>The coordinator has not reported its plan.</p>" }
+        guard let report = data.placement else { return "<p>The coordinator has not reported its plan.</p>" }
         let remaining: Int64 = Int64(report.shardsRemaining)
         let obstacles: [HTML] = report.obstacles.map { "<small>Waiting: \($0).</small>" }
         let isPaused: Bool = report.isPaused
@@ -70,7 +70,7 @@ struct ClusterPage {
         }
         return """
             <p class="gauge"><strong>Rebalancing\(isPaused ? " is paused" : ""):</strong> \
-            \(Format.count(remaining, "shard")) to move.\(Bar.share(total - remaining, of: total))\
+            \(Format.count(remaining, "shard")) to move.\(SVGBar.share(total - remaining, of: total))\
             <small>\(Format.count(Int64(report.replicaMoves), "replica")) to copy, \
             \(Format.count(Int64(report.ownerMoves), "owner")) to change</small>\(obstacles)</p>
             """

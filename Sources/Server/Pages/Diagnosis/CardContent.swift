@@ -3,11 +3,11 @@ internal import LiveActivity
 
 /// What a card should show now. Nodes report it only to callers who may see the app's payloads.
 struct CardContent {
-    private let key: KeyRow
+    private let key: KeyListRow
     private let state: JSONValue
     private let now: Int64
 
-    init?(of key: KeyRow, now: Int64) {
+    init?(of key: KeyListRow, now: Int64) {
         let bytes: [UInt8] = Array((key.details.contentState ?? "").utf8)
         guard !key.wasEndedByAdmin, let state = try? JSONValue(parsing: bytes.span) else { return nil }
         (self.key, self.state, self.now) = (key, state, now)
@@ -21,7 +21,7 @@ struct CardContent {
     var line: String { ("\(key.link) should show: \(state.line)" as HTML).plain }
 
     /// `device` is nil if the search was for the key itself.
-    func json(on device: Device?) -> JSONValue {
+    func json(on device: DiagnosedDevice?) -> JSONValue {
         [
             "app": .string(key.app), "name": .string(key.name), "user": .string(device?.user ?? ""),
             "device": .string(device?.name ?? ""), "content_state": state,

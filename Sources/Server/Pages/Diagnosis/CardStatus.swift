@@ -5,8 +5,8 @@ internal import CarillonAPI
 struct CardStatus {
     private static let restart: String = "`carillon card restart` brings it back."
 
-    private let key: KeyRow
-    private let device: Device
+    private let key: KeyListRow
+    private let device: DiagnosedDevice
     private let card: CardReport
     private let start: StartReport?
     /// The device's token for this activity, preferring the latest that is not quarantined; nil if there is none.
@@ -15,7 +15,7 @@ struct CardStatus {
     private let now: Int64
 
     /// `rows` are the search results for this device and activity.
-    init(_ key: KeyRow, on device: Device, rows: [SearchReport.Match], now: Int64) {
+    init(_ key: KeyListRow, on device: DiagnosedDevice, rows: [SearchReport.Match], now: Int64) {
         let tokens: [TokenReport] = rows.compactMap(\.token)
         (self.key, self.device, self.now) = (key.seen(on: device.platform), device, now)
         card = rows.compactMap(\.card).first ?? CardReport()
@@ -29,7 +29,7 @@ struct CardStatus {
     private var isOnChannel: Bool { card.isOnChannel }
     private var nextAt: Int64? { card.nextAt }
     private var cancelledAt: Int64? { card.cancelledAt }
-    private var typeMismatch: Finding? { Finding.typeMismatch(card.typeMismatch, of: key) }
+    private var typeMismatch: DiagnosisFinding? { DiagnosisFinding.typeMismatch(card.typeMismatch, of: key) }
     private var hasWorkingToken: Bool { token?.quarantine == "" }
 
     /// Nil unless the device has or is getting a card that follows the activity's current run.
@@ -52,15 +52,15 @@ struct CardStatus {
     }
 
     /// The finding about this card. `isWhole` says that the search has missed no token. `refusals` are the device's.
-    func finding(isWhole: Bool, refusals: [RefusalReport]) -> Finding {
-        if removed == nil, failed == nil, rejection == nil, let pause = Finding.pause(of: key) { return pause }
-        if token?.awaitsNextRun == true, let waiting = Finding.waitingCard(of: key, now: now) {
+    func finding(isWhole: Bool, refusals: [RefusalReport]) -> DiagnosisFinding {
+        if removed == nil, failed == nil, rejection == nil, let pause = DiagnosisFinding.pause(of: key) { return pause }
+        if token?.awaitsNextRun == true, let waiting = DiagnosisFinding.waitingCard(of: key, now: now) {
             return waiting
         }
         // With a working update token, these reasons mean that the app started the card itself, so they are no problem.
         let isOwn: Bool = hasWorkingToken && ["not-in-audience", "too-late", "no-start-token"].contains(reason)
-        let own: Finding = reason.isEmpty || isOwn || isLeftToApp ? undecided(isWhole: isWhole) : decided
-        var found: Finding = cancelledAt == nil ? own.explainingIdleEnd(of: key, now: now) : own
+        let own: DiagnosisFinding = reason.isEmpty || isOwn || isLeftToApp ? undecided(isWhole: isWhole) : decided
+        var found: DiagnosisFinding = cancelledAt == nil ? own.explainingIdleEnd(of: key, now: now) : own
         if let refusal = refusals.first(where: isExplained) { found = refusal.finding(now: now) }
         found.reason = reason
         return found
@@ -68,59 +68,62 @@ struct CardStatus {
 
     /// The finding for a card that the owner's `reason` does not explain, judged from its token or its start. That is
     /// the case if the app started the card, or if the owner runs an older release.
-    private func undecided(isWhole: Bool) -> Finding {
+    private func undecided(isWhole: Bool) -> DiagnosisFinding {
         if device.isOff, key.event != "end" { return Self.off(key, on: device.platform) }
-        if isLeftToApp, token == nil { return Finding.cardLeftToApp(of: key, on: device.platform) }
+        if isLeftToApp, token == nil { return DiagnosisFinding.cardLeftToApp(of: key, on: device.platform) }
         // A node of release 0.2, which sends no start counts, does not link a start to its update token.
         guard let token else {
-            return Finding(
+            return DiagnosisFinding(
                 start: start ?? StartReport(), key: key, lacksToken: isWhole && key.details.startCounts != nil)
         }
-        let found: Finding = Finding(token: token, key: key, app: key.app, now: now)
+        let found: DiagnosisFinding = DiagnosisFinding(token: token, key: key, app: key.app, now: now)
         return found.isCause
-            ? found : Finding.staleness(of: key, at: key.details.staleAt, now: now) ?? found
+            ? found : DiagnosisFinding.staleness(of: key, at: key.details.staleAt, now: now) ?? found
     }
 
-    private var decided: Finding {
-        if let cancelledAt { return Finding.cancellation(of: key, at: cancelledAt, now: now) }
-        if reason == "too-late", let lost = Finding.lostPlan(of: key) { return lost }
+    private var decided: DiagnosisFinding {
+        if let cancelledAt { return DiagnosisFinding.cancellation(of: key, at: cancelledAt, now: now) }
+        if reason == "too-late", let lost = DiagnosisFinding.lostPlan(of: key) { return lost }
         if reason == "activity-ended" {
-            let failure: Finding? =
-                key.isTokenless ? Finding.lostPlan(of: key) : Finding.problem(of: key, isReached: true)
-            return failure ?? Finding(isCause: false, fact: Finding.end(of: key))
+            let failure: DiagnosisFinding? =
+                key.isTokenless
+                ? DiagnosisFinding.lostPlan(of: key) : DiagnosisFinding.problem(of: key, isReached: true)
+            return failure ?? DiagnosisFinding(isCause: false, fact: DiagnosisFinding.end(of: key))
         }
         if reason == "signed-out" || device.signedOutAt != nil && !hasWorkingToken { return signedOut }
-        if reason == "refused", let limit = Finding.ownLimit(start?.reason ?? "", of: key) { return limit }
+        if reason == "refused", let limit = DiagnosisFinding.ownLimit(start?.reason ?? "", of: key) { return limit }
         // An Android card and its start use the same token, so a dead token also shows as a refused start.
         let isLost: Bool = reason == "refused" && device.platform == .android && start?.state == "joined"
-        if let found = Finding.androidCard(isLost ? "token-lost" : reason, of: key) { return rejection ?? found }
+        if let found = DiagnosisFinding.androidCard(isLost ? "token-lost" : reason, of: key) {
+            return rejection ?? found
+        }
         return present ?? coming ?? failed ?? removed
-            ?? Finding(fact: "The card of \(key.link) has the status \(reason).")
+            ?? DiagnosisFinding(fact: "The card of \(key.link) has the status \(reason).")
     }
 
     // MARK: A card that is on the phone
 
-    private var present: Finding? {
+    private var present: DiagnosisFinding? {
         switch reason {
         case "shown": return subscribed(isListed: !isOnChannel || card.reportedAt != nil)
         case "awaiting-phone" where isOnChannel && start?.state == "channel": return subscribed(isListed: false)
         case "renewing":
-            return Finding(
+            return DiagnosisFinding(
                 isCause: false,
                 fact: "The card of \(key.link) is being renewed. The phone has not confirmed the new one.")
         case "replacing":
-            return Finding(
+            return DiagnosisFinding(
                 isCause: false,
                 fact: "The card of \(key.link) is being replaced, as after a restart, a renewal or a change of muting.")
         case "no-update-token":
             let guess: String = key.hasUnidentifiedCards ? "" : " The user may not have tapped Allow yet."
             return rejection
-                ?? Finding(
+                ?? DiagnosisFinding(
                     fact: "\(key.link) was started, but has no update token.\(guess)",
                     advice: Words.missingToken(of: key))
         case "token-lost":
             return rejection
-                ?? Finding(
+                ?? DiagnosisFinding(
                     fact: "The card of \(key.link) gets no updates: its update token is no longer registered.",
                     advice: "APNs retires the token when the card or the app is removed. \(Self.restart)")
         default: return nil
@@ -128,8 +131,8 @@ struct CardStatus {
     }
 
     /// A card on a channel has no update token, and the kit does not list one whose start arrived promptly.
-    private func subscribed(isListed: Bool) -> Finding {
-        let update: Finding = Finding.progress(of: key, now: now)
+    private func subscribed(isListed: Bool) -> DiagnosisFinding {
+        let update: DiagnosisFinding = DiagnosisFinding.progress(of: key, now: now)
         let own: String = device.platform == .android ? "FCM" : "update"
         let way: String = isOnChannel ? "on a channel" : "by its \(own) token"
         let muted: String = card.isMuted ? ", with alerts muted" : ""
@@ -137,38 +140,40 @@ struct CardStatus {
             isListed
             ? "The card is subscribed \(way)\(muted)."
             : "The device was started \(way)\(muted), so the card is unconfirmed until the app opens. That is normal."
-        return updateProblem ?? Finding(isCause: false, fact: "\(fact) \(update.fact)", advice: update.advice)
+        return updateProblem ?? DiagnosisFinding(isCause: false, fact: "\(fact) \(update.fact)", advice: update.advice)
     }
 
-    private var updateProblem: Finding? {
-        if isOnChannel, let found = Finding.lostChannel(of: key) ?? Finding.channelProblem(of: key) { return found }
+    private var updateProblem: DiagnosisFinding? {
+        if isOnChannel, let found = DiagnosisFinding.lostChannel(of: key) ?? DiagnosisFinding.channelProblem(of: key) {
+            return found
+        }
         // If the producer chose the card's channel, updates go to that channel and not to this activity, so the
         // activity's stale date says nothing about the card.
-        if isOnChannel, !key.details.hasAutomaticChannel { return Finding.problem(of: key, isReached: true) }
-        return Finding.problem(of: key, isReached: true)
-            ?? Finding.staleness(of: key, at: card.staleAt, now: now)
+        if isOnChannel, !key.details.hasAutomaticChannel { return DiagnosisFinding.problem(of: key, isReached: true) }
+        return DiagnosisFinding.problem(of: key, isReached: true)
+            ?? DiagnosisFinding.staleness(of: key, at: card.staleAt, now: now)
     }
 
-    private var rejection: Finding? {
-        Finding.rejection(of: token ?? TokenReport(), app: key.app, on: device.platform).map {
-            Finding(fact: "The card of \(key.link) gets no updates. \($0.fact)", advice: $0.advice)
+    private var rejection: DiagnosisFinding? {
+        DiagnosisFinding.rejection(of: token ?? TokenReport(), app: key.app, on: device.platform).map {
+            DiagnosisFinding(fact: "The card of \(key.link) gets no updates. \($0.fact)", advice: $0.advice)
         }
     }
 
     // MARK: A card that is on its way
 
-    private var coming: Finding? {
+    private var coming: DiagnosisFinding? {
         switch reason {
         case "scheduled":
             let fact: HTML = "\(key.link) is scheduled for \(Format.due(nextAt ?? now, now: now))."
             guard device.isOff || device.lacksStartToken || typeMismatch != nil else {
-                return Finding(isCause: false, fact: fact)
+                return DiagnosisFinding(isCause: false, fact: fact)
             }
-            let obstacle: Finding = device.isOff ? Self.off(key, on: device.platform) : tokenless
-            return Finding(fact: "\(fact) \(obstacle.fact)", advice: obstacle.advice)
+            let obstacle: DiagnosisFinding = device.isOff ? Self.off(key, on: device.platform) : tokenless
+            return DiagnosisFinding(fact: "\(fact) \(obstacle.fact)", advice: obstacle.advice)
         case "starting":
-            return Finding.stall(of: key)
-                ?? Finding(
+            return DiagnosisFinding.stall(of: key)
+                ?? DiagnosisFinding(
                     isCause: false,
                     fact: "The start of \(key.link) is queued or on its way to \(device.platform.service).",
                     advice: "`carillon budget` shows how many starts are waiting.")
@@ -177,7 +182,7 @@ struct CardStatus {
             let sent: String = start?.state == "unknown" ? "APNs may have accepted" : "APNs accepted"
             let silence: String =
                 key.hasUnidentifiedCards ? "" : "It has sent no update token, and may be offline or locked. "
-            let waiting: Finding = Finding(
+            let waiting: DiagnosisFinding = DiagnosisFinding(
                 isCause: false,
                 fact: "\(sent) the start of \(key.link) \(age) ago. The phone has not confirmed the card yet.",
                 advice: isOnChannel
@@ -186,7 +191,7 @@ struct CardStatus {
             return (isOnChannel ? updateProblem : rejection) ?? waiting
         case "start-lost":
             let next: String = nextAt.map { " The next start is due in \(Format.duration($0 - now))." } ?? ""
-            return Finding(
+            return DiagnosisFinding(
                 fact:
                     "The phone has reported that the start of \(key.link) did not arrive.\(next)",
                 advice:
@@ -198,35 +203,35 @@ struct CardStatus {
 
     // MARK: A card that could not be started
 
-    private var failed: Finding? {
+    private var failed: DiagnosisFinding? {
         switch reason {
         case "activities-off": return Self.off(key, on: device.platform)
         case "no-start-token": return tokenless
-        case Finding.phoneFull: return Finding.fullPhone(key)
-        case "refused": return Finding.refusal(start?.reason ?? "", of: key)
+        case DiagnosisFinding.phoneFull: return DiagnosisFinding.fullPhone(key)
+        case "refused": return DiagnosisFinding.refusal(start?.reason ?? "", of: key)
         case "limited" where ["joined", "channel"].contains(start?.state):
-            return Finding(
+            return DiagnosisFinding(
                 fact: """
                     The card of \(key.link) cannot be renewed, restarted, muted or unmuted yet: the device has reached \
                     its hourly limit of starts.
                     """,
                 advice: "It is replaced within the hour. To allow more, raise `limits.starts_per_device_hour`.")
         case "limited":
-            return Finding(
+            return DiagnosisFinding(
                 fact: "\(key.link) was not started: the device has reached its hourly limit of starts.",
                 advice: Words.start(reason, on: device.platform).advice)
         case "too-late":
-            return Finding(
+            return DiagnosisFinding(
                 fact: "The device has no card of \(key.link): the start no longer takes devices.",
                 advice:
                     "It has expired or was cancelled, or `delivery.late_start_ms` has passed. Publish another start.")
         case "not-in-audience":
             guard !key.topics.isEmpty else {
-                return Finding(
+                return DiagnosisFinding(
                     fact: "The device has no card of \(key.link): no open start names it.",
                     advice: "Publish a start for it.")
             }
-            return Finding(
+            return DiagnosisFinding(
                 fact: """
                     The device has no card of \(key.link), which is for followers of \(Format.list(key.topics)). \
                     It follows \(device.topics()).
@@ -237,63 +242,63 @@ struct CardStatus {
 
     /// The finding for a device that has Live Activities or, on Android, notifications turned off. `key` is the
     /// activity that it cannot show, or nil if there is none.
-    static func off(_ key: KeyRow?, on platform: Platform) -> Finding {
+    static func off(_ key: KeyListRow?, on platform: Platform) -> DiagnosisFinding {
         let card: HTML = key?.link ?? "a card"
         let what: String = platform == .android ? "The app's notifications" : "Live Activities"
-        return Finding(
+        return DiagnosisFinding(
             fact: "\(what) are turned off on the device, so it cannot show \(card).",
             advice: Words.start("activities-off", on: platform).advice)
     }
 
-    private var tokenless: Finding {
+    private var tokenless: DiagnosisFinding {
         if let typeMismatch { return typeMismatch }
-        if let found = Finding.androidCard("no-start-token", of: key) { return found }
+        if let found = DiagnosisFinding.androidCard("no-start-token", of: key) { return found }
         guard device.predatesPushToStart else {
-            return Finding(
+            return DiagnosisFinding(
                 fact: "The device has no push-to-start token for the attributes type of \(key.link).",
                 advice: Words.start("no-start-token").advice)
         }
-        return Finding(
+        return DiagnosisFinding(
             fact: "A push cannot start \(key.link) on iOS \(device.osVersion); that needs iOS 17.2.",
             advice: "Start the card in the app, or publish with `fallback` to send a notification.")
     }
 
     // MARK: A card that has gone
 
-    private var removed: Finding? {
+    private var removed: DiagnosisFinding? {
         switch reason {
         case "time-limit":
-            Finding(
+            DiagnosisFinding(
                 fact: "iOS has ended the card of \(key.link) after 8 hours.",
                 advice: "Set `renew_after_ms` to renew cards in time. \(Self.restart)")
-        case "dismissed": Finding(fact: "The user dismissed the card of \(key.link).", advice: Self.restart)
+        case "dismissed": DiagnosisFinding(fact: "The user dismissed the card of \(key.link).", advice: Self.restart)
         case "ended-by-app":
-            Finding(isCause: false, fact: "The app has ended the card of \(key.link).", advice: Self.restart)
+            DiagnosisFinding(isCause: false, fact: "The app has ended the card of \(key.link).", advice: Self.restart)
         case "ended-by-producer":
-            Finding(
+            DiagnosisFinding(
                 isCause: false, fact: "A producer has ended the card of \(key.link) for this user or device.",
                 advice: "Only a producer can restart it. A card on a channel stays until the app next runs.")
-        case "replaced": Finding(isCause: false, fact: "A newer card of \(key.link) has replaced this one.")
+        case "replaced": DiagnosisFinding(isCause: false, fact: "A newer card of \(key.link) has replaced this one.")
         case "unfollowed": unfollowed
         default: nil
         }
     }
 
-    private var unfollowed: Finding {
+    private var unfollowed: DiagnosisFinding {
         let fact: HTML = "The device no longer follows a topic of \(key.link)"
         let state: String = start?.state ?? ""
         if ["sending", "pending", "unknown", "overdue", "joined", "channel"].contains(state) {
-            return Finding(isCause: false, fact: "\(fact). Its card still gets updates, but is not renewed.")
+            return DiagnosisFinding(isCause: false, fact: "\(fact). Its card still gets updates, but is not renewed.")
         }
         let advice: String = "Following the topic again brings the card back."
         guard state == "ended", let topic = card.endedTopic, let time = card.topicEndedAt else {
-            return Finding(isCause: false, fact: "\(fact), and has no card of it.", advice: advice)
+            return DiagnosisFinding(isCause: false, fact: "\(fact), and has no card of it.", advice: advice)
         }
         let result: HTML =
             isOnChannel
             ? "That ended the card of \(key.link). It is on a channel, so the app removes it."
             : "Carillon therefore ended the card of \(key.link)."
-        return Finding(
+        return DiagnosisFinding(
             isCause: false,
             fact: """
                 The device unfollowed \(.topic(topic)) \(Format.duration(now - time)) ago, and \
@@ -301,13 +306,13 @@ struct CardStatus {
                 """, advice: advice)
     }
 
-    private var signedOut: Finding {
+    private var signedOut: DiagnosisFinding {
         let age: String = device.signedOutAt.map { " \(Format.duration(now - $0)) ago" } ?? ""
         let result: HTML =
             isOnChannel
             ? "The card of \(key.link) is on a channel, so only the app can end it."
             : "\(key.link) is no longer sent to it."
-        return Finding(
+        return DiagnosisFinding(
             fact: "The user signed out of this device\(age). \(result)", advice: Words.start("signed-out").advice)
     }
 }

@@ -2,7 +2,7 @@ internal import CarillonAPI
 
 /// The search results of all nodes for one device.
 struct DeviceReport {
-    let device: Device
+    let device: DiagnosedDevice
     private(set) var rows: [SearchReport.Match] = []
     private(set) var refusals: [RefusalReport] = []
     /// Whether this is probably an earlier installation of the app: the device has lost its tokens, changed its ID or
@@ -12,10 +12,10 @@ struct DeviceReport {
     /// Groups the results by device, with the most recently seen device first.
     static func all(in searches: [SearchReport], refusals: [RefusalReport]) -> [DeviceReport] {
         let rows: [SearchReport.Match] = searches.flatMap(\.matches)
-        let described: [Device] = searches.flatMap(\.devices).map { Device($0) }
+        let described: [DiagnosedDevice] = searches.flatMap(\.devices).map { DiagnosedDevice($0) }
         var ids: Set<[String]> = []
-        let named: [Device] = described + rows.map(owner) + refusals.map(\.device)
-        let devices: [Device] = named.filter { ids.insert($0.id).inserted }
+        let named: [DiagnosedDevice] = described + rows.map(owner) + refusals.map(\.device)
+        let devices: [DiagnosedDevice] = named.filter { ids.insert($0.id).inserted }
         var byDevice: [[String]: [SearchReport.Match]] = [:]
         for row in rows { byDevice[holder(of: row, among: devices).id, default: []].append(row) }
         // A sign-out of all of a user's devices appears as a device without a name. Keep that only if there is no
@@ -40,18 +40,18 @@ struct DeviceReport {
         }
     }
 
-    private static func owner(of row: SearchReport.Match) -> Device {
-        if let holder = row.card?.holder ?? row.start?.holder { return Device(holder, app: row.app) }
+    private static func owner(of row: SearchReport.Match) -> DiagnosedDevice {
+        if let holder = row.card?.holder ?? row.start?.holder { return DiagnosedDevice(holder, app: row.app) }
         let token: TokenReport = row.token ?? TokenReport()
-        return Device(token.holder, app: row.app, platform: token.isFCMToken ? .android : .ios)
+        return DiagnosedDevice(token.holder, app: row.app, platform: token.isFCMToken ? .android : .ios)
     }
 
     /// The device under which a search result is listed. An update token that was registered without a user or device
     /// is assigned to one of `devices` if exactly one fits.
-    private static func holder(of row: SearchReport.Match, among devices: [Device]) -> Device {
-        let own: Device = owner(of: row)
+    private static func holder(of row: SearchReport.Match, among devices: [DiagnosedDevice]) -> DiagnosedDevice {
+        let own: DiagnosedDevice = owner(of: row)
         guard row.token?.kind == "update", own.user.isEmpty || own.name.isEmpty else { return own }
-        let fitting: [Device] = devices.filter {
+        let fitting: [DiagnosedDevice] = devices.filter {
             $0.app == own.app && $0.id != own.id && ["", $0.user].contains(own.user)
                 && ["", $0.name].contains(own.name)
         }
@@ -93,9 +93,9 @@ struct DeviceReport {
     }
 
     /// The activity of these rows. The row of a working token says what this device waits for, and not what others do.
-    private static func key(in rows: [SearchReport.Match]) -> KeyRow {
+    private static func key(in rows: [SearchReport.Match]) -> KeyListRow {
         let own: SearchReport.Match? = rows.first { $0.token?.quarantine == "" } ?? rows.first
-        return KeyRow(own?.key ?? KeyReport(), node: "")
+        return KeyListRow(own?.key ?? KeyReport(), node: "")
     }
 
     func contents(now: Int64) -> [CardContent] {
@@ -107,17 +107,18 @@ struct DeviceReport {
 
     /// The findings for each of the device's activities and refused tokens. Problems come first, and within each group
     /// the latest activity.
-    func findings(isWhole: Bool, topicsInUse: [TopicReport], now: Int64) -> [Finding] {
+    func findings(isWhole: Bool, topicsInUse: [TopicReport], now: Int64) -> [DiagnosisFinding] {
         let byKey: [String: [SearchReport.Match]] = rowsByKey
-        let keys: [KeyRow] = byKey.values.map(Self.key)
-        func rank(_ key: KeyRow) -> (Int, Int64, String) {
+        let keys: [KeyListRow] = byKey.values.map(Self.key)
+        func rank(_ key: KeyListRow) -> (Int, Int64, String) {
             (key.event == "end" || key.isCancelled ? 0 : key.startsAt == nil ? 2 : 1, key.acceptedAt ?? 0, key.name)
         }
-        var found: [Finding] = keys.sorted { rank($0) > rank($1) }.flatMap { key -> [Finding] in
+        var found: [DiagnosisFinding] = keys.sorted { rank($0) > rank($1) }.flatMap { key -> [DiagnosisFinding] in
             let card: CardStatus = CardStatus(key, on: device, rows: byKey[key.name] ?? [], now: now)
             var facts: Set<HTML> = []
-            let all: [Finding] = [card.finding(isWhole: isWhole, refusals: refusals)] + Finding.plans(of: key, now: now)
-            var findings: [Finding] = all.filter { facts.insert($0.fact).inserted }
+            let all: [DiagnosisFinding] =
+                [card.finding(isWhole: isWhole, refusals: refusals)] + DiagnosisFinding.plans(of: key, now: now)
+            var findings: [DiagnosisFinding] = all.filter { facts.insert($0.fact).inserted }
             for index in findings.indices { findings[index].about = about("activity \(key.name)", key) }
             return findings
         }
@@ -138,24 +139,24 @@ struct DeviceReport {
     }
 
     /// A finding for each of the device's tokens that has no problem.
-    func tokens(now: Int64) -> [Finding] { rows.compactMap { token($0, now: now) }.filter { !$0.isCause } }
+    func tokens(now: Int64) -> [DiagnosisFinding] { rows.compactMap { token($0, now: now) }.filter { !$0.isCause } }
 
-    private func token(_ row: SearchReport.Match, now: Int64) -> Finding? {
+    private func token(_ row: SearchReport.Match, now: Int64) -> DiagnosisFinding? {
         guard let token = row.token else { return nil }
-        let key: KeyRow? = row.key.map { KeyRow($0, node: "") }
-        var found: Finding = Finding(token: token, key: key, app: device.app, now: now)
+        let key: KeyListRow? = row.key.map { KeyListRow($0, node: "") }
+        var found: DiagnosisFinding = DiagnosisFinding(token: token, key: key, app: device.app, now: now)
         found.about = about("token \(token.abbreviation)" + (key.map { " of \($0.kind) \($0.name)" } ?? ""), key)
         return found
     }
 
-    private func idleness(_ topicsInUse: [TopicReport], now: Int64) -> Finding {
+    private func idleness(_ topicsInUse: [TopicReport], now: Int64) -> DiagnosisFinding {
         if let time = device.signedOutAt {
-            return Finding(
+            return DiagnosisFinding(
                 isCause: false, fact: "The user signed out of this device \(Format.duration(now - time)) ago.")
         }
         if device.isOff {
-            let off: Finding = CardStatus.off(nil, on: device.platform)
-            return Finding(isCause: false, fact: off.fact, advice: off.advice)
+            let off: DiagnosisFinding = CardStatus.off(nil, on: device.platform)
+            return DiagnosisFinding(isCause: false, fact: off.fact, advice: off.advice)
         }
         let used: [HTML] = topicsInUse.filter { $0.app == device.app }.prefix(3).map {
             "\(.activity($0.activity, app: device.app)) is for \(.topic($0.name))"
@@ -163,11 +164,12 @@ struct DeviceReport {
         var fact: HTML = "The device is registered, but has no activity."
         if !used.isEmpty { fact += " It follows \(device.topics()), while \(Format.list(used))." }
         let tokens: String = device.platform == .android ? "" : " Register update tokens with `user` and `device`."
-        return Finding(isCause: false, fact: fact, advice: "A start must name its user or one of its topics." + tokens)
+        return DiagnosisFinding(
+            isCause: false, fact: fact, advice: "A start must name its user or one of its topics." + tokens)
     }
 
     /// The label that says what a finding is about: the user and device, `what`, the app, and the key's last event ID.
-    private func about(_ what: String, _ key: KeyRow?) -> HTML {
+    private func about(_ what: String, _ key: KeyListRow?) -> HTML {
         let event: String = key.flatMap { $0.eventID.isEmpty ? nil : ", last event ID \($0.eventID)" } ?? ""
         return "<bdi>\(device.label)</bdi><small>\(what), app \(device.app)\(event)</small>"
     }

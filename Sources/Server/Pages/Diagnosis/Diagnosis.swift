@@ -10,9 +10,9 @@ struct Diagnosis {
     /// The findings about one device or key, the most important first.
     struct Group {
         let title: HTML
-        var findings: [Finding]
+        var findings: [DiagnosisFinding]
         /// The findings about healthy tokens, which `carillon why` prints only with `-o wide`.
-        var details: [Finding] = []
+        var details: [DiagnosisFinding] = []
         var report: DeviceReport?
         /// Whether it only recalls past refusals, and so cannot be the verdict.
         var isAside: Bool = false
@@ -27,7 +27,7 @@ struct Diagnosis {
     let groups: [Group]
     let isWhole: Bool
     /// The channels and activities that the search led to.
-    let keys: [KeyRow]
+    let keys: [KeyListRow]
     /// Sentences that name the nodes that did not respond; empty if all did.
     private let silence: String
     /// How many shards were not searched, because none of the responding nodes serves them.
@@ -37,18 +37,18 @@ struct Diagnosis {
 
     /// Analyzes the nodes' responses to the search for `text`. `events` is called to fetch the recent events of an
     /// activity that has no update token.
-    init(_ known: Knowledge, text: String, events: (KeyRow) -> [RecentEventReport] = { _ in [] }) {
+    init(_ data: PageData, text: String, events: (KeyListRow) -> [RecentEventReport] = { _ in [] }) {
         self.text = text
-        let responses = known.searches(for: text)
+        let responses = data.searches(for: text)
         let documents: [SearchReport] = responses.map(\.report)
         let rows: [SearchReport.Match] = documents.flatMap(\.matches)
-        silence = known.absence(of: known.silent { $0.subject == .phone(text) })
+        silence = data.absence(of: data.silent { $0.subject == .phone(text) })
         // A node of an older release does not report how many shards it serves, and then none counts as unsearched.
         let shards: [MetricValues<ShardMetric>] = documents.compactMap(\.shards)
         let total: Int64 = shards.count == responses.count ? shards.map { $0[.total] ?? 0 }.max() ?? 0 : 0
         unserved = shards.reduce(max(0, total)) { max(0, $0 - max(0, $1[.active] ?? 0)) }
-        let keyRows: [KeyRow] = responses.flatMap { node, document in
-            document.keys.map { KeyRow($0, node: node) }
+        let keyRows: [KeyListRow] = responses.flatMap { node, document in
+            document.keys.map { KeyListRow($0, node: node) }
         }
         // Keys and update tokens are found by index, so a search that matched one is complete even if a scan was cut
         // short.
@@ -57,7 +57,7 @@ struct Diagnosis {
             && rows[0].token?.abbreviation == (PushToken(text)?.description ?? "-")
         let isScanned: Bool = documents.allSatisfy { $0.isWhole }
         isWhole = isScanned || isUpdateToken || !keyRows.isEmpty
-        keys = keyRows + rows.compactMap(\.key).map { KeyRow($0, node: "") }
+        keys = keyRows + rows.compactMap(\.key).map { KeyListRow($0, node: "") }
         let now: Int64 = documents.map { $0.time }.max() ?? 0
         let topics: [TopicReport] = documents.flatMap(\.similarTopics)
             .filter { $0.isMisspelled }
@@ -77,34 +77,35 @@ struct Diagnosis {
         let found: [Group] =
             keyRows.map { Self.group(of: $0, events: $0.isTokenless ? events($0) : [], refusals, now: now) } + devices
             + Self.unregistered(in: documents, besides: devices, now: now)
-        groups = RefusedEvents(known, text: text, keys: keys).added(to: found, now: now)
+        groups = RefusedEvents(data, text: text, keys: keys).added(to: found, now: now)
     }
 
     /// One group of findings for each user or device that a start names, but that is not registered or in `devices`.
     private static func unregistered(in documents: [SearchReport], besides devices: [Group], now: Int64) -> [Group] {
-        func recipient(_ start: SearchReport.UnregisteredStart) -> Device {
-            Device(start.recipient, app: start.key.app)
+        func recipient(_ start: SearchReport.UnregisteredStart) -> DiagnosedDevice {
+            DiagnosedDevice(start.recipient, app: start.key.app)
         }
         func rank(_ start: SearchReport.UnregisteredStart) -> (Int, Int64) {
             (start.cancelledAt == nil ? 1 : 0, start.key.acceptedAt ?? 0)
         }
-        let known: Set<[String]> = Set(
+        let knownNames: Set<[String]> = Set(
             devices.compactMap(\.report?.device).flatMap { [$0.id, [$0.app, $0.user, ""]] })
         // Remove duplicates, preferring a start that is not cancelled. Each partition of a split activity has the
         // start, and a replaced start counts as cancelled.
         var seen: Set<[String]> = []
         let starts: [SearchReport.UnregisteredStart] = documents.flatMap(\.unregistered).sorted { rank($0) > rank($1) }
             .filter { seen.insert(recipient($0).id + [$0.key.name]).inserted }
-        return starts.map(recipient).filter { !known.contains($0.id) && seen.insert($0.id).inserted }.map { device in
-            var findings: [Finding] = starts.filter { recipient($0).id == device.id }.map {
-                Finding.unregistered($0, now: now)
+        return starts.map(recipient).filter { !knownNames.contains($0.id) && seen.insert($0.id).inserted }.map {
+            device in
+            var findings: [DiagnosisFinding] = starts.filter { recipient($0).id == device.id }.map {
+                DiagnosisFinding.unregistered($0, now: now)
             }
             for index in findings.indices { findings[index].about = device.title }
             return Group(title: device.title, findings: findings)
         }
     }
 
-    private static func group(of key: KeyRow, events: [RecentEventReport], _ refusals: [RefusalReport], now: Int64)
+    private static func group(of key: KeyListRow, events: [RecentEventReport], _ refusals: [RefusalReport], now: Int64)
         -> Group
     {
         var facts: HTML = "\(key.kind), app \(key.app)"
@@ -112,21 +113,22 @@ struct Diagnosis {
         if !key.eventID.isEmpty { facts += ", last event ID \(key.eventID)" }
         if !key.topics.isEmpty { facts += "; for followers of \(Format.list(key.topics))" }
         let title: HTML = "\(key.link)<small>\(facts)</small>"
-        var findings: [Finding] = Finding.all(of: key, events: events, now: now)
+        var findings: [DiagnosisFinding] = DiagnosisFinding.all(of: key, events: events, now: now)
         let waiting: Int64 = ["pending", "overdue"].reduce(0) { $0 + key.startCount(in: $1) }
         let last: RefusalReport? = refusals.first {
             ($0.device.app, $0.activity) == (key.app, key.name) && !$0.isTemporary
         }
         if let refused = last, key.event != "end", key.isTokenless || waiting > 0 {
-            let found: Finding = refused.finding(of: refused.device.link, isCause: !key.isFew(waiting), now: now)
+            let found: DiagnosisFinding = refused.finding(
+                of: refused.device.link, isCause: !key.isFew(waiting), now: now)
             findings.insert(found, at: found.isCause ? 0 : findings.count)
         }
         for index in findings.indices { findings[index].about = title }
-        let content: CardContent? = Finding.channelHint(key).isEmpty ? CardContent(of: key, now: now) : nil
+        let content: CardContent? = DiagnosisFinding.channelHint(key).isEmpty ? CardContent(of: key, now: now) : nil
         return Group(title: title, findings: findings, contents: content.map { [$0] } ?? [])
     }
 
-    var findings: [Finding] { groups.flatMap(\.findings) + groups.flatMap(\.details) }
+    var findings: [DiagnosisFinding] { groups.flatMap(\.findings) + groups.flatMap(\.details) }
 
     /// The search text for display; empty if it is a push token, because people share pages and screenshots.
     var shown: String { (PushToken(text)?.digits.count ?? 0) >= 32 || isFCMToken ? "" : text }
@@ -157,7 +159,7 @@ struct Diagnosis {
             return ("bad", "No match was found.", (isFCMToken ? AndroidWords.unknownToken : Self.unknown) + stranger)
         }
         let name: String = groups.count(where: { !$0.isAside }) > 1 ? group.report?.device.name ?? "" : ""
-        let first: Finding = group.findings[0]
+        let first: DiagnosisFinding = group.findings[0]
         let fact: HTML = name.isEmpty ? first.fact : "Device <bdi>\(name)</bdi>: \(first.fact)"
         return (first.isCause ? "bad" : group.hasActivity ? "good" : "late", fact, first.advice + stranger)
     }

@@ -11,24 +11,24 @@ struct RefusedEvents {
     private static let retryMilliseconds: Int64 = 60_000
 
     private let text: String
-    private let keys: [KeyRow]
+    private let keys: [KeyListRow]
     private let refusals: [LoggedEvent]
 
     /// `keys` are those that the search for `text` has found.
-    init(_ known: Knowledge, text: String, keys: [KeyRow]) {
-        let searches: [SearchReport] = known.searches(for: text).map(\.report)
-        (self.text, self.keys) = (text, keys + searches.flatMap(\.unregistered).map { KeyRow($0.key, node: "") })
-        let all: [LoggedEvent] = known.logQuery(.latest).map { known.log($0).entries } ?? []
+    init(_ data: PageData, text: String, keys: [KeyListRow]) {
+        let searches: [SearchReport] = data.searches(for: text).map(\.report)
+        (self.text, self.keys) = (text, keys + searches.flatMap(\.unregistered).map { KeyListRow($0.key, node: "") })
+        let all: [LoggedEvent] = data.logQuery(.latest).map { data.log($0).entries } ?? []
         refusals = Dictionary(grouping: all) { [$0.cause.app, $0.activity, $0.channel] }.values
             .compactMap { $0.merged(by: \.cause).max { $0.time < $1.time } }
             .sorted { ($0.time, $0.name) > ($1.time, $1.name) }
     }
 
     /// The queries for the nodes that have responded to the search for `text`.
-    static func questions(after responses: [Question: Knowledge.Response], text: String) -> [Question] {
-        let known: Knowledge = Knowledge(own: "", nodes: [], responses: responses, earlier: [:], now: 0)
-        let query: LogQuery = RefusedEvents(known, text: text, keys: Diagnosis(known, text: text).keys).query
-        return known.responses { $0.subject == .phone(text) }.map { Question(log: query, of: $0.node) }
+    static func questions(after responses: [Question: PageData.Response], text: String) -> [Question] {
+        let data: PageData = PageData(own: "", nodes: [], responses: responses, earlier: [:], now: 0)
+        let query: LogQuery = RefusedEvents(data, text: text, keys: Diagnosis(data, text: text).keys).query
+        return data.responses { $0.subject == .phone(text) }.map { Question(log: query, of: $0.node) }
     }
 
     /// Asks for the search text, which may name something that was never created, and the most recently used keys.
@@ -49,13 +49,13 @@ struct RefusedEvents {
         var (causes, past): ([Diagnosis.Group], [Diagnosis.Group]) = ([], [])
         var all: [Diagnosis.Group] = groups
         for refusal in refusals where causes.count + past.count < Self.groupsMax {
-            let key: KeyRow? = keys.first { $0.app == refusal.cause.app && $0.name == refusal.name }
+            let key: KeyListRow? = keys.first { $0.app == refusal.cause.app && $0.name == refusal.name }
             let isRecent: Bool = now - refusal.time < LogCount.hourMilliseconds
             let isNamed: Bool = refusal.name == text || refusal.user == text
             let isLatest: Bool = key.map { Self.acceptance(of: $0) <= refusal.time } ?? (isRecent || groups.isEmpty)
             let isCause: Bool = isLatest && !Self.mayBeSettled(refusal, now: now)
             guard key != nil || isNamed, isCause || isRecent else { continue }
-            var finding: Finding = Self.finding(refusal, isCause: isCause, now: now)
+            var finding: DiagnosisFinding = Self.finding(refusal, isCause: isCause, now: now)
             let own: Int? = key.flatMap { key in all.firstIndex { $0.title.text.hasPrefix(key.link.text) } }
             if let own {
                 finding.about = all[own].title
@@ -75,9 +75,9 @@ struct RefusedEvents {
         return code == .noAnswer || now - refusal.time > retryMilliseconds
     }
 
-    private static func acceptance(of key: KeyRow) -> Int64 { key.acceptedAt ?? 0 }
+    private static func acceptance(of key: KeyListRow) -> Int64 { key.acceptedAt ?? 0 }
 
-    private static func finding(_ refusal: LoggedEvent, isCause: Bool, now: Int64) -> Finding {
+    private static func finding(_ refusal: LoggedEvent, isCause: Bool, now: Int64) -> DiagnosisFinding {
         let cause: LogCause = refusal.cause
         let sender: String = cause.producer.isEmpty ? "" : " from \(cause.producer)"
         let age: String = (refusal.count > 1 ? ", the latest " : " ") + Format.duration(now - refusal.time)
@@ -88,7 +88,7 @@ struct RefusedEvents {
             """
         let command: String = "Run `carillon log --failed --reason \(ShellWord.quoted(cause.reason))` for more."
         let advice: String = (cause.explanation.map { "\($0.meaning) \($0.action) " } ?? "") + command
-        return Finding(
+        return DiagnosisFinding(
             isCause: isCause, fact: fact, advice: isCause ? advice : "",
             about: "<bdi>\(refusal.name)</bdi><small>refused events, app \(cause.app)</small>")
     }

@@ -6,17 +6,17 @@ struct APNsPage {
     /// Apple's limit of channels per app.
     private static let channelsMax: Int64 = 10_000
 
-    private let known: Knowledge
+    private let data: PageData
 
-    init(_ known: Knowledge) { self.known = known }
+    init(_ data: PageData) { self.data = data }
 
     private var apps: [(node: String, app: StatusReport.App)] {
-        known.nodes.flatMap { node in (node.status?.apps ?? []).map { (node.name, $0) } }
+        data.nodes.flatMap { node in (node.status?.apps ?? []).map { (node.name, $0) } }
             .sorted { ($0.app.name, $0.node) < ($1.app.name, $1.node) }
     }
 
     private var androidApps: [(node: String, app: StatusReport.AndroidApp)] {
-        known.nodes.flatMap { node in (node.status?.android ?? []).map { (node.name, $0) } }
+        data.nodes.flatMap { node in (node.status?.android ?? []).map { (node.name, $0) } }
             .sorted { ($0.app.name, $0.node) < ($1.app.name, $1.node) }
     }
 
@@ -43,7 +43,7 @@ struct APNsPage {
             \(verdict)
             \(connections)
             <div class="pair">
-            <section><h2>APNs responses</h2>\(ProviderResponses(known).table)</section>
+            <section><h2>APNs responses</h2>\(ProviderResponses(data).table)</section>
             <div>\(channels)\(starts)</div>
             </div>
             \(fcm)
@@ -60,7 +60,7 @@ struct APNsPage {
         }
         guard !rows.isEmpty else { return "" }
         let table: HTML = .table([.text("App"), .number("Open"), .number("Waiting for quota")], rows)
-        let responses: HTML = .section("FCM responses", ProviderResponses(known, on: .android).table)
+        let responses: HTML = .section("FCM responses", ProviderResponses(data, on: .android).table)
         return "<div class=\"pair\">\(responses)\(.section("FCM connections", table))</div>"
     }
 
@@ -89,8 +89,8 @@ struct APNsPage {
     /// The Starts section: how many starts were sent, and how many led to no update token. It reveals push-to-start
     /// tokens that died silently in an iOS upgrade, where APNs accepts the starts but no phone shows them.
     private var starts: HTML {
-        guard let sent = known.sum(\.settle.metrics[.startsSent]), sent > 0 else { return "" }
-        let overdue = known.sum(\.settle.metrics[.startsOverdue])
+        guard let sent = data.sum(\.settle.metrics[.startsSent]), sent > 0 else { return "" }
+        let overdue = data.sum(\.settle.metrics[.startsOverdue])
         let words: HTML =
             overdue == 0
             ? "No update token is overdue."
@@ -104,7 +104,7 @@ struct APNsPage {
 
     /// A table of the starts that expect an update token, by app and attributes type, summed over all nodes.
     private var startsByType: HTML {
-        let all: [StatusReport.Starts] = known.statuses.flatMap(\.stages.settle.startsByType)
+        let all: [StatusReport.Starts] = data.statuses.flatMap(\.stages.settle.startsByType)
         let counts: [[String]: [StatusReport.Starts]] = Dictionary(grouping: all) { [$0.app, $0.type] }
         guard !counts.isEmpty else { return "" }
         let rows = counts.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { key, parts -> HTML in
@@ -126,7 +126,7 @@ struct APNsPage {
         let gauges = counts.sorted { $0.key < $1.key }.map { app, count -> HTML in
             """
             <p>\(app) uses <strong>\(Format.count(count))</strong> of the \(Format.count(Self.channelsMax)) that Apple \
-            allows per app.</p><p class="gauge">\(Bar.share(count, of: Self.channelsMax))</p>
+            allows per app.</p><p class="gauge">\(SVGBar.share(count, of: Self.channelsMax))</p>
             """
         }
         return "<section><h2>Channels</h2>\(gauges)</section>"

@@ -7,7 +7,7 @@ struct DevicesPage {
     /// The list takes a request for each app, and a session may have only 256 open.
     static let appsMax: Int = 100
 
-    let known: Knowledge
+    let data: PageData
     let found: Diagnosis
 
     var body: HTML {
@@ -21,20 +21,20 @@ struct DevicesPage {
     }
 
     private var scope: HTML {
-        guard known.statuses.first?.apps.count ?? 0 > Self.appsMax else { return "" }
+        guard data.statuses.first?.apps.count ?? 0 > Self.appsMax else { return "" }
         return "<p>This list covers the first \(Int64(Self.appsMax)) apps. A search covers all.</p>"
     }
 
     /// The 20 latest registrations among the first page of each app's devices.
     private var list: HTML {
-        var (devices, total): ([(device: Device, time: Int64)], Int64) = ([], 0)
-        for (question, response) in known.responses {
+        var (devices, total): ([(device: DiagnosedDevice, time: Int64)], Int64) = ([], 0)
+        for (question, response) in data.responses {
             guard case .devices(let app) = question.errand else { continue }
             guard let json = try? response.get() else { return "<p><mark>The list is unavailable.</mark></p>" }
             let page: DeviceList = DeviceList(json)
             total += Int64(page.total)
             devices += page.devices.map {
-                (Device(listed: $0, app: app), $0.tokens.map(\.registeredAtMilliseconds).max() ?? 0)
+                (DiagnosedDevice(listed: $0, app: app), $0.tokens.map(\.registeredAtMilliseconds).max() ?? 0)
             }
         }
         let rows: [HTML] = devices.sorted { ($0.time, $1.device.label) > ($1.time, $0.device.label) }.prefix(20).map {
@@ -60,7 +60,7 @@ struct DevicesPage {
     }
 
     private func facts(_ report: DeviceReport) -> [HTML] {
-        let (device, details): (Device, ProfileReport) = (report.device, report.device.details)
+        let (device, details): (DiagnosedDevice, ProfileReport) = (report.device, report.device.details)
         func word(_ flag: Bool?, _ on: HTML, _ off: HTML) -> HTML { flag.map { $0 ? on : off } ?? "" }
         let isAndroid: Bool = device.platform == .android
         let facts: [(String, HTML)] = [
@@ -86,7 +86,7 @@ struct DevicesPage {
             let type: String = token.attributesType.isEmpty ? "all types" : token.attributesType
             let other: HTML = token.isFCMToken ? "Starts through FCM" : "Notifications"
             let own: HTML = token.kind == "start" ? "Starts of <bdi>\(type)</bdi>" : other
-            let use: HTML = row.key.map { "Updates of \(KeyRow($0, node: "").link)" } ?? own
+            let use: HTML = row.key.map { "Updates of \(KeyListRow($0, node: "").link)" } ?? own
             let fault: String = token.quarantine
             let state: HTML = fault.isEmpty ? "" : "<small><mark>rejected: \(fault)</mark></small>"
             return """

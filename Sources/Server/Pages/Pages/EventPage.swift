@@ -8,14 +8,14 @@ struct EventPage {
     private let id: EventID
     private let traces: [[TraceStep]]
     private let warnings: [String]
-    private let known: Knowledge
+    private let data: PageData
 
-    init(_ known: Knowledge, _ id: EventID, key: String) {
-        (self.id, self.known) = (id, known)
-        let responses = known.responses { $0.subject == .trace(id) }
+    init(_ data: PageData, _ id: EventID, key: String) {
+        (self.id, self.data) = (id, data)
+        let responses = data.responses { $0.subject == .trace(id) }
             .map { NodeResponse(name: $0.node, result: .success($0.document)) }
         traces = TraceStep.byKey(responses, key: key)
-        let absence: String = known.absence(of: known.silent { $0.subject == .trace(id) })
+        let absence: String = data.absence(of: data.silent { $0.subject == .trace(id) })
         let gap: String? = absence.isEmpty ? nil : absence + "Steps may be missing."
         warnings = [gap, TraceStep.omission(responses)].compactMap(\.self)
     }
@@ -43,7 +43,7 @@ struct EventPage {
         }
         if let first = heard.first { return heard.count == 1 ? first : .either }
         let key: [Substring] = steps[0].key.split(separator: "/")
-        return key.dropFirst().first == "activity" ? known.platform(ofApp: String(key[0])) : .ios
+        return key.dropFirst().first == "activity" ? data.platform(ofApp: String(key[0])) : .ios
     }
 
     private func summary(_ steps: [TraceStep]) -> String {
@@ -63,7 +63,7 @@ struct EventPage {
                 <tr><th scope="row">\(step.stage)<small>\(step.node)</small></th>
                 <td>\(Words.step(step.text, on: platform))\(identifiers)</td>
                 <td class="number">+\(Format.duration(times[index]))</td>
-                <td class="bar">\(Bar.piece(start, times[index], of: times.last ?? 0))</td></tr>
+                <td class="bar">\(SVGBar.piece(start, times[index], of: times.last ?? 0))</td></tr>
                 """
         }
         let columns: [Column] = [.text("Stage"), .text("Detail"), .number("Elapsed"), .picture]

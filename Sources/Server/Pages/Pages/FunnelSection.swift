@@ -7,7 +7,7 @@ struct FunnelSection {
 
     var body: HTML {
         let rows: [HTML] = funnel.steps.map { step in
-            let bar: HTML = Bar.share(Int64(step.count), of: Int64(funnel.targeted))
+            let bar: HTML = SVGBar.share(Int64(step.count), of: Int64(funnel.targeted))
             return "<li><strong>\(Format.count(Int64(step.count)))</strong> <span>\(step.label)</span>\(bar)</li>"
         }
         var html: HTML = "<ol class=\"funnel\">\(rows)</ol>"

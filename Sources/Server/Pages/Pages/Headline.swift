@@ -23,13 +23,13 @@ struct Headline {
     let word: String
     let sentence: HTML
 
-    init(_ known: Knowledge, _ waiting: [KeyRow], _ health: ClusterHealth) {
+    init(_ data: PageData, _ waiting: [KeyListRow], _ health: ClusterHealth) {
         let worst = waiting.first(where: \.isLate)
-        let used = known.sum(\.route[.tokens])
-        let refused = known.sum(\.route[.tokensQuarantined])
-        let silent = known.silent { $0.subject == .waiting }
+        let used = data.sum(\.route[.tokens])
+        let refused = data.sum(\.route[.tokensQuarantined])
+        let silent = data.silent { $0.subject == .waiting }
         let unserved = health.conditions.first { [.shardsUnserved, .shardsStuck, .clusterUnmade].contains($0.code) }
-        let missed: Undelivered = Undelivered(known, .missed)
+        let missed: Undelivered = Undelivered(data, .missed)
         let failures: HTML? = missed.sentence.map { "\(missed.share)\($0)" }
         let isAppRefused: Bool = health.conditions.contains { [.eventsRefused, .tokensRefused].contains($0.code) }
         if let worst, (worst.unsent ?? 0) > Self.lateMilliseconds {
@@ -45,55 +45,55 @@ struct Headline {
             (mood, word, sentence) = (.late, "Updates are delayed", worst.delaySentence)
         } else if !silent.isEmpty {
             mood = .late
-            (word, sentence) = Self.absence(of: silent, known)
+            (word, sentence) = Self.absence(of: silent, data)
         } else if let warning = health.conditions.first(where: { Self.lacking.contains($0.code) }) {
             (mood, word, sentence) = (.late, "Some devices may be behind", "Reason: \(.prose(warning.text)).")
         } else if let reason = health.reasons.first {
             (mood, word) = (.late, "The cluster needs attention")
             sentence = "No updates are delayed, but \(.prose(reason))."
         } else if let refused, let used, refused > used {
-            (mood, word) = (.late, "\(known.platform().service) rejects most tokens")
+            (mood, word) = (.late, "\(data.platform().service) rejects most tokens")
             let project: HTML =
-                known.platform() == .ios ? "" : ", and the Firebase project of its <code>fcm_key_file</code>"
+                data.platform() == .ios ? "" : ", and the Firebase project of its <code>fcm_key_file</code>"
             sentence = """
-                \(known.platform().service) has rejected \(Format.count(refused)) of \
+                \(data.platform().service) has rejected \(Format.count(refused)) of \
                 \(Format.count(refused + used, "token")). Check the app's <code>environment</code> and \
                 <code>bundle_id</code>\(project).
                 """
         } else if let failures {
             (mood, word, sentence) = (.plain, "A few updates failed", failures)
-        } else if let tokenless = Undelivered(known, .tokenless).sentence {
+        } else if let tokenless = Undelivered(data, .tokenless).sentence {
             (mood, word, sentence) = (.plain, "Some events reached no phone", tokenless)
-        } else if known.sum(\.route[.keys]) == 0 {
+        } else if data.sum(\.route[.keys]) == 0 {
             let phones: HTML = "<a href=\"/console/phones\">Add a simulated phone and start a sample card</a>"
-            let step: HTML = known.phones == nil ? "<a href=\"/console/publish\">Publish an event</a>" : phones
+            let step: HTML = data.phones == nil ? "<a href=\"/console/publish\">Publish an event</a>" : phones
             (mood, word, sentence) = (.good, Self.unused, "\(step) to see its delivery here.")
         } else {
             mood = .good
-            (word, sentence) = Self.upToDate(known)
+            (word, sentence) = Self.upToDate(data)
         }
     }
 
     /// The headline if the nodes in `silent` have not said what they wait for.
-    private static func absence(of silent: [String], _ known: Knowledge) -> (String, HTML) {
-        let others: String = known.responses { $0.subject == .waiting }.map(\.node).joined(separator: ", ")
-        guard !others.isEmpty else { return ("Unknown", "\(known.absence(of: silent))") }
-        let down: [String] = known.nodes.filter { $0.document == nil && !known.isBusy($0.name) }.map(\.name)
+    private static func absence(of silent: [String], _ data: PageData) -> (String, HTML) {
+        let others: String = data.responses { $0.subject == .waiting }.map(\.node).joined(separator: ", ")
+        guard !others.isEmpty else { return ("Unknown", "\(data.absence(of: silent))") }
+        let down: [String] = data.nodes.filter { $0.document == nil && !data.isBusy($0.name) }.map(\.name)
         let rest: HTML = "No updates are delayed on \(others)."
         if down.count == 1, down == silent { return ("\(down[0]) is not responding", rest) }
         let word: String = down.count > 1 ? "\(down.count) nodes are not responding" : "Partly unknown"
-        return (word, "\(known.absence(of: silent))\(rest)")
+        return (word, "\(data.absence(of: silent))\(rest)")
     }
 
-    private static func upToDate(_ known: Knowledge) -> (String, HTML) {
-        let apps: [StatusReport.App] = known.statuses.flatMap(\.apps)
-        let earlier: Int64 = known.waiting.reduce(0) { $0 + $1.report.missedEarlierCount }
+    private static func upToDate(_ data: PageData) -> (String, HTML) {
+        let apps: [StatusReport.App] = data.statuses.flatMap(\.apps)
+        let earlier: Int64 = data.waiting.reduce(0) { $0 + $1.report.missedEarlierCount }
         var words: HTML = "No update is more than 3 s late."
         let lost: Int64 = apps.compactMap { $0.metrics[.answersLost] }.reduce(0, +)
         if lost > 0 { words += " \(Format.count(lost, "request")) got no response from APNs." }
         if earlier > 0 { words += " \(Format.count(earlier, "update")) failed more than 15 minutes ago." }
         let usesAPNs: Bool = apps.contains { $0.metrics[.accepted] ?? 0 > 0 }
-        let usesFCM: Bool = known.statuses.flatMap { $0.android ?? [] }.contains { $0.metrics[.accepted] ?? 0 > 0 }
+        let usesFCM: Bool = data.statuses.flatMap { $0.android ?? [] }.contains { $0.metrics[.accepted] ?? 0 > 0 }
         let used: Platform = !usesFCM ? .ios : usesAPNs ? .either : .android
         words += " \(used.services) \(used == .either ? "do" : "does") not confirm delivery to the phone."
         let isAccepted: Bool = earlier == 0 && (usesAPNs || usesFCM)

@@ -8,15 +8,15 @@ struct KeyListPage {
     private let text: String
     private let status: DocumentQuery.List?
     private let listing: Listing<KeyListReport<KeyReport>>
-    private let rows: [KeyRow]
+    private let rows: [KeyListRow]
     /// The `after` parameter for the next page, with a cursor for each node, as in `n1:400,n2:20`. Empty on the last
     /// page.
     private let next: String
 
-    init(_ known: Knowledge, text: String, status: DocumentQuery.List? = nil) {
-        (self.text, self.status, listing) = (text, status, Listing(known, status))
+    init(_ data: PageData, text: String, status: DocumentQuery.List? = nil) {
+        (self.text, self.status, listing) = (text, status, Listing(data, status))
         rows = listing.responses.flatMap { node, document in
-            document.keys.map { KeyRow($0, node: node).listed(in: known) }
+            document.keys.map { KeyListRow($0, node: node).listed(in: data) }
         }
         .sorted { ($0.app, $0.name, $0.kind) < ($1.app, $1.name, $1.kind) }
         next = listing.responses.compactMap { node, document in document.next.map { "\(node):\($0)" } }
@@ -68,12 +68,12 @@ struct KeyListPage {
         return "<section>\(.table(columns, lines))</section>"
     }
 
-    static func state(of row: KeyRow) -> HTML {
+    static func state(of row: KeyListRow) -> HTML {
         guard let time = row.nextEntryAt else { return present(of: row) }
         return "\(present(of: row))<small>next timeline entry at \(Format.date(time))</small>"
     }
 
-    private static func present(of row: KeyRow) -> HTML {
+    private static func present(of row: KeyListRow) -> HTML {
         if row.lost.count > 0 { return "<mark>lost a scheduled event</mark>" }
         if let time = row.startsAt { return "scheduled<small>\(Format.date(time))</small>" }
         if row.isCancelled { return "cancelled" }

@@ -4,20 +4,20 @@ internal import Wire
 
 /// The page of one key: its delivered and pending states, events, subscribers and budget.
 struct KeyPage {
-    private let known: Knowledge
+    private let data: PageData
     private let target: Target
     /// The time for which to show the phones' state; nil means now.
     private let time: Int64?
     /// The search text that filters the key's subscribers, and the cursor at which their page begins.
     private let text: String
     private let after: Int64
-    private let result: Knowledge.Response
+    private let result: PageData.Response
 
-    init(_ known: Knowledge, _ target: Target, at time: Int64? = nil, text: String = "", after: Int64 = 0) {
-        (self.known, self.target, self.time) = (known, target, time)
+    init(_ data: PageData, _ target: Target, at time: Int64? = nil, text: String = "", after: Int64 = 0) {
+        (self.data, self.target, self.time) = (data, target, time)
         (self.text, self.after) = (text, after)
         let question = Question(.name(target, at: time, holding: text, after: after))
-        result = known.responses[question] ?? .failure(Fault(.noAnswer))
+        result = data.responses[question] ?? .failure(Fault(.noAnswer))
     }
 
     private var command: String {
@@ -31,17 +31,17 @@ struct KeyPage {
         case .failure(let fault): return HTTPResponse(page: fault)
         case .success(let json):
             let document: KeyPageReport = KeyPageReport(json: json)
-            guard let row = document.key.map({ KeyRow($0, node: document.node) }) else {
+            guard let row = document.key.map({ KeyListRow($0, node: document.node) }) else {
                 return HTTPResponse(
                     page: Fault(.unknownKey, "\(target.name.app), \(target.name.kind.name) \(target.name.name)"))
             }
-            return Frame(known, .names, title: row.name, command: command).response(body(document, row))
+            return Frame(data, .names, title: row.name, command: command).response(body(document, row))
         }
     }
 
-    private func body(_ document: KeyPageReport, _ row: KeyRow) -> HTML {
-        let findings: [Finding] = Finding.all(of: row, events: document.events, now: known.now)
-        let status: Finding = findings[0]
+    private func body(_ document: KeyPageReport, _ row: KeyListRow) -> HTML {
+        let findings: [DiagnosisFinding] = DiagnosisFinding.all(of: row, events: document.events, now: data.now)
+        let status: DiagnosisFinding = findings[0]
         let others: [HTML] = findings.dropFirst().map { "<li>\($0.html)</li>" }
         let notes: HTML = others.isEmpty ? "" : .section("Other findings", "<ul class=\"findings\">\(others)</ul>")
         let instance: HTML = row.instance > 1 ? ", instance \(row.instance)" : ""
@@ -49,9 +49,9 @@ struct KeyPage {
             <section class="answer \(status.isCause ? "bad" : "good") name">
             <p class="question">\(row.app), \(row.kind)\(instance)</p><h1><bdi>\(row.name)</bdi></h1>
             <p class="lead">\(status.fact)</p><p class="advice">\(.prose(status.advice))</p></section>
-            \(PhoneStates(document, row, at: time, now: known.now).body)
-            \(TimelineSection(row: row, now: known.now).body)
-            <div class="pair uneven">\(RecentEvents(document: document, row: row, now: known.now).body)
+            \(PhoneStates(document, row, at: time, now: data.now).body)
+            \(TimelineSection(row: row, now: data.now).body)
+            <div class="pair uneven">\(RecentEventsTable(document: document, row: row, now: data.now).body)
             <div>\(notes)\(budget(document))\(starts(document))\(subscribers(document))
             \(facts(document, row))</div></div>
             """
@@ -66,7 +66,7 @@ struct KeyPage {
         return """
             <section><h2>Rate limit</h2><p><strong>\(left)</strong> of \(capacity) broadcasts available.
             Refills at \(perMinute) per minute.</p>
-            <p class="gauge">\(Bar.share(left, of: capacity))</p></section>
+            <p class="gauge">\(SVGBar.share(left, of: capacity))</p></section>
             """
     }
 
@@ -92,7 +92,9 @@ struct KeyPage {
             ("updated and still subscribed", following),
             ("ended or dismissed", ended),
         ]
-        let rows = steps.map { "<li><strong>\($1)</strong> <span>\($0)</span>\(Bar.share($1, of: all))</li>" as HTML }
+        let rows = steps.map {
+            "<li><strong>\($1)</strong> <span>\($0)</span>\(SVGBar.share($1, of: all))</li>" as HTML
+        }
         return "<section><h2>Starts</h2><ol class=\"funnel\">\(rows)</ol>\(part)</section>"
     }
 
@@ -129,7 +131,8 @@ struct KeyPage {
             if !problem.isEmpty { state = "<mark>token rejected</mark>" }
             if token.isFCMToken { state += "<small>Android</small>" }
             let name: HTML =
-                who.isEmpty ? "<code>\(token.abbreviation)</code>" : Device(token.holder, app: target.name.app).link
+                who.isEmpty
+                ? "<code>\(token.abbreviation)</code>" : DiagnosedDevice(token.holder, app: target.name.app).link
             return "<tr><th scope=\"row\">\(name)</th><td>\(state)</td></tr>"
         }
         let columns: [Column] = [.text("Device"), .text("Status")]
@@ -168,7 +171,7 @@ struct KeyPage {
         return html
     }
 
-    private func facts(_ document: KeyPageReport, _ row: KeyRow) -> HTML {
+    private func facts(_ document: KeyPageReport, _ row: KeyListRow) -> HTML {
         var facts: [(HTML, HTML)] = [("Owner", "\(row.node)")]
         let channel = document.channelID ?? ""
         if !channel.isEmpty { facts.append(("APNs channel ID", "<code>\(channel)</code>")) }

@@ -10,10 +10,10 @@ struct LogPage {
     private let query: LogQuery
     private let report: LogReport
 
-    init(_ known: Knowledge, _ filter: LogFilter) {
+    init(_ data: PageData, _ filter: LogFilter) {
         self.filter = filter
-        query = known.logQuery(.entries) ?? filter.query(now: known.now)
-        report = known.log(query)
+        query = data.logQuery(.entries) ?? filter.query(now: data.now)
+        report = data.log(query)
     }
 
     var body: HTML {

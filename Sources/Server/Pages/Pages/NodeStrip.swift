@@ -3,13 +3,13 @@ internal import CarillonOverview
 
 /// The "Shards per node" section of the overview page: one bar for each node's share of the served shards.
 struct NodeStrip {
-    let known: Knowledge
+    let data: PageData
 
-    init(_ known: Knowledge) { self.known = known }
+    init(_ data: PageData) { self.data = data }
 
     var body: HTML {
-        let total = known.statuses.compactMap { $0.shards[.total] }.max() ?? 0
-        let nodes = known.nodes.sorted { $0.name < $1.name }.map { node -> HTML in
+        let total = data.statuses.compactMap { $0.shards[.total] }.max() ?? 0
+        let nodes = data.nodes.sorted { $0.name < $1.name }.map { node -> HTML in
             guard let status = node.status else {
                 return "<li class=\"bad\"><strong><bdi>\(node.name)</bdi></strong> <span>not responding</span></li>"
             }
@@ -18,7 +18,7 @@ struct NodeStrip {
             let label: String = (status.isRunning ? part : status.phase) ?? "unknown"
             return """
                 <li><strong><bdi>\(node.name)</bdi></strong> <span>\(label)</span>
-                \(Bar.share(active ?? 0, of: total))</li>
+                \(SVGBar.share(active ?? 0, of: total))</li>
                 """
         }
         return """

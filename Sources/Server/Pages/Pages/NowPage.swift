@@ -5,26 +5,26 @@ internal import Wire
 
 /// The console's overview page: delivery status, charts, the busiest keys and the pipeline.
 struct NowPage {
-    let known: Knowledge
+    let data: PageData
     private let health: ClusterHealth
     /// The keys with a pending update, the longest wait first.
-    private let waiting: [KeyRow]
+    private let waiting: [KeyListRow]
     private let stages: [String: Times]
     let verdict: Headline
 
-    init(_ known: Knowledge) {
-        self.known = known
-        health = ClusterHealth(known.nodes)
-        let reports: [(node: String, report: WaitingReport)] = known.waiting
+    init(_ data: PageData) {
+        self.data = data
+        health = ClusterHealth(data.nodes)
+        let reports: [(node: String, report: WaitingReport)] = data.waiting
         waiting = reports.flatMap { node, report in
-            report.delayed.map { KeyRow($0, node: node).listed(in: known) }
+            report.delayed.map { KeyListRow($0, node: node).listed(in: data) }
         }.sorted { ($0.unsent ?? 0, $1.name) > ($1.unsent ?? 0, $0.name) }
         var stages: [String: Times] = [:]
         for stage in reports.flatMap(\.report.stages.entries) {
             stages[stage.name, default: Times()].add(stage.value)
         }
         self.stages = stages
-        verdict = Headline(known, waiting, health)
+        verdict = Headline(data, waiting, health)
     }
 
     var body: HTML {
@@ -33,17 +33,17 @@ struct NowPage {
             <div class="first">
             \(.answer(verdict.mood.rawValue, about: "Delivery status", "\(verdict.word)", verdict.sentence))
             \(.conditions(title, health.conditions, atMost: 6))
-            \(RefusalSection(known: known).body)
-            \(known.nodes.count > 1 ? NodeStrip(known).body : "")
+            \(RefusalSection(data: data).body)
+            \(data.nodes.count > 1 ? NodeStrip(data).body : "")
             </div>
             """
         if verdict.word == Headline.unused { return first }
         return """
             \(first)
-            \(TrafficSections(known: known).charts)
+            \(TrafficSections(data: data).charts)
             \(waits)
-            \(Undelivered(known, .missed).table)
-            \(TrafficSections(known: known).busiest)
+            \(Undelivered(data, .missed).table)
+            \(TrafficSections(data: data).busiest)
             \(metrics)
             <div class="pair">
             \(way)
@@ -56,15 +56,15 @@ struct NowPage {
 
     private var metrics: HTML {
         var (ack, apns) = (Times(), Times())
-        for node in known.nodes {
+        for node in data.nodes {
             guard let status = node.status else { continue }
-            let before: StatusReport? = known.earlier[node.name]
+            let before: StatusReport? = data.earlier[node.name]
             ack.add(status.stages.replicate.histogram(.ackCounts))
             ack.subtract(before?.stages.replicate.histogram(.ackCounts))
             for app in status.apps { apns.add(app.metrics.histogram(.latencyCounts)) }
             for app in before?.apps ?? [] { apns.subtract(app.metrics.histogram(.latencyCounts)) }
         }
-        func count(_ metric: RouteMetric) -> String { Format.count(reported: known.sum { $0.route[metric] }) }
+        func count(_ metric: RouteMetric) -> String { Format.count(reported: data.sum { $0.route[metric] }) }
         return """
             <dl class="figures">
             <div><dt>Channels and activities</dt><dd>\(count(.keys))</dd></div>
@@ -117,8 +117,8 @@ struct NowPage {
     private var way: HTML {
         let longest = stages.values.compactMap { $0.percentile(0.99) }.max() ?? 0
         let rows = Self.stageWords.map { stage, meaning, counter -> HTML in
-            let rate = known.rate(counter)
-            let subject: String = stage == "settle" ? known.platform().service + " " : ""
+            let rate = data.rate(counter)
+            let subject: String = stage == "settle" ? data.platform().service + " " : ""
             let half = stages[stage]?.percentile(0.5)
             let most = stages[stage]?.percentile(0.99)
             return """
@@ -126,7 +126,7 @@ struct NowPage {
                 <td class="number">\(rate.map { Format.rate($0) } ?? "…")</td>
                 <td class="number">\(half.map { Format.duration($0 / 1000) } ?? "–")</td>
                 <td class="number">\(most.map { Format.duration($0 / 1000) } ?? "–")</td>
-                <td class="bar">\(Bar.spread(half ?? 0, most ?? 0, of: longest))</td></tr>
+                <td class="bar">\(SVGBar.spread(half ?? 0, most ?? 0, of: longest))</td></tr>
                 """
         }
         let columns: [Column] = [
@@ -136,12 +136,12 @@ struct NowPage {
     }
 
     private var answers: HTML {
-        let responses = ProviderResponses(known)
+        let responses = ProviderResponses(data)
         let fcm: HTML =
-            known.platform() == .ios ? "" : .section("FCM responses", ProviderResponses(known, on: .android).table)
+            data.platform() == .ios ? "" : .section("FCM responses", ProviderResponses(data, on: .android).table)
         return """
             <div><section><h2>APNs responses</h2>\(responses.table)
-            <p class="after"><a href="/console/apns">\(known.platform().services) details</a></p></section>\(fcm)</div>
+            <p class="after"><a href="/console/apns">\(data.platform().services) details</a></p></section>\(fcm)</div>
             """
     }
 }

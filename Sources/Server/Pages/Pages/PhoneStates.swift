@@ -4,13 +4,13 @@ internal import CarillonAPI
 /// beside the newest.
 struct PhoneStates {
     private let document: KeyPageReport
-    private let row: KeyRow
+    private let row: KeyListRow
     private let time: Int64?
     private let clock: Int64
     /// When each remembered state that APNs accepted was sent, oldest first.
     private let times: [Int64]
 
-    init(_ document: KeyPageReport, _ row: KeyRow, at time: Int64?, now: Int64) {
+    init(_ document: KeyPageReport, _ row: KeyListRow, at time: Int64?, now: Int64) {
         (self.document, self.row, self.time, clock) = (document, row, time, now)
         times = document.stateTimes
     }

@@ -20,15 +20,15 @@ struct ProviderResponses {
     private let scope: HTML
     private let platform: Platform
 
-    init(_ known: Knowledge, on platform: Platform = .ios) {
+    init(_ data: PageData, on platform: Platform = .ios) {
         self.platform = platform
-        let silent: String = known.nodes.filter { $0.document == nil }.map(\.name).joined(separator: ", ")
+        let silent: String = data.nodes.filter { $0.document == nil }.map(\.name).joined(separator: ", ")
         let missing: String = silent.isEmpty ? "" : " Requests sent by \(silent) are not included (not responding)."
         scope = "<p class=\"after\">Each node's counters reset when it restarts.\(missing)</p>"
-        for node in known.nodes {
+        for node in data.nodes {
             guard let status = node.status else { continue }
-            milliseconds = max(milliseconds, known.interval(of: node) ?? 0)
-            let before: [Counts] = known.earlier[node.name].map(counts) ?? []
+            milliseconds = max(milliseconds, data.interval(of: node) ?? 0)
+            let before: [Counts] = data.earlier[node.name].map(counts) ?? []
             for (app, accepted, refused) in counts(in: status) {
                 let former: Counts? = before.first { $0.app == app }
                 add(app, "", 200, accepted, before: former?.accepted)

@@ -4,17 +4,17 @@ internal import LiveActivity
 /// A form for publishing by hand. The page has no rights of its own: it sends the producer token that the user types
 /// in, and keeps that token only in memory.
 struct PublishPage {
-    private let known: Knowledge
+    private let data: PageData
 
-    init(_ known: Knowledge) { self.known = known }
+    init(_ data: PageData) { self.data = data }
 
     var body: HTML {
-        let apps = Set(known.statuses.flatMap(\.apps).map(\.name)).sorted()
+        let apps = Set(data.statuses.flatMap(\.apps).map(\.name)).sorted()
         // With the simulator, the form is ready to start a card on the phone that the Phones page suggests.
-        let app: String = known.phones?.apps.first { $0.linter != nil }?.name ?? ""
+        let app: String = data.phones?.apps.first { $0.linter != nil }?.name ?? ""
         var phone: SimulatedPhoneReport = SimulatedPhoneReport()
         phone.app = app
-        let sample = SampleCard(apps: known.phones?.apps ?? [], phone: phone, now: known.now)
+        let sample = SampleCard(apps: data.phones?.apps ?? [], phone: phone, now: data.now)
         let (name, user): (String, String) = app.isEmpty ? ("", "") : ("demo/1", "anna")
         let options: [HTML] = apps.map { "<option\($0 == app ? " selected" : "")>\($0)</option>" }
         let events: [HTML] = SampleCard.events.map { "<option value=\"\(sample.payload($0).pretty)\">\($0)</option>" }

@@ -7,10 +7,10 @@ struct RefusalSection {
     static let query: LogQuery = LogQuery(.refusals)
     private static let rowsMax: Int = 3
 
-    let known: Knowledge
+    let data: PageData
 
     var body: HTML {
-        let causes: [LoggedEvent] = known.log(Self.query).entries.merged(by: \.cause)
+        let causes: [LoggedEvent] = data.log(Self.query).entries.merged(by: \.cause)
         guard !causes.isEmpty else { return "" }
         let total: String = Format.count(causes.reduce(0) { $0 + $1.count }, "refused request")
         return """
@@ -27,7 +27,7 @@ struct RefusalSection {
             <li class="warning"><strong>\(Format.count(latest.count)) from \(sender): \
             \(latest.cause.fullReason)</strong>
             <span>\(.prose(latest.cause.explanation?.meaning ?? "")) The latest was \
-            \(Format.duration(known.now - latest.time)) ago\(name).</span></li>
+            \(Format.duration(data.now - latest.time)) ago\(name).</span></li>
             """
     }
 }

@@ -11,8 +11,8 @@ struct SchedulePage {
     private let starts: [ScheduleReport.Start]
     private let now: Int64
 
-    init(_ known: Knowledge, text: String) {
-        (listing, self.text, now) = (Listing(known, .starts), text, known.now)
+    init(_ data: PageData, text: String) {
+        (listing, self.text, now) = (Listing(data, .starts), text, data.now)
         func rank(_ start: ScheduleReport.Start) -> (Int64, String) { (start.dueAt, start.name) }
         let all: [ScheduleReport.Start] = listing.responses.flatMap(\.document.starts)
         starts = Array(all.sorted { rank($0) < rank($1) }.prefix(Self.rowsMax))
@@ -43,7 +43,7 @@ struct SchedulePage {
             let size: HTML = count == 0 ? "<mark>no follower</mark>" : "\(Format.count(reported: count, "follower"))"
             return "\(.topic(topic.name)) (\(size))"
         }
-        let users: [HTML] = start.recipients.map { Device($0, app: start.app).link }
+        let users: [HTML] = start.recipients.map { DiagnosedDevice($0, app: start.app).link }
         let due: Int64 = start.dueAt
         return """
             <tr><th scope="row">\(link(start))<small>\(start.app)</small></th>

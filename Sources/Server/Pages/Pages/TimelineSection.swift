@@ -2,7 +2,7 @@ internal import Wire
 
 /// A key's timeline: the entries that are still to come, and what became of the earlier ones.
 struct TimelineSection {
-    let row: KeyRow
+    let row: KeyListRow
     let now: Int64
 
     var body: HTML {

@@ -13,8 +13,8 @@ struct TopicsPage {
     /// The running and scheduled activities, by app and topic.
     private let uses: [[String]: [TopicReport]]
 
-    init(_ known: Knowledge, text: String) {
-        (listing, self.text) = (Listing(known, .topics), text)
+    init(_ data: PageData, text: String) {
+        (listing, self.text) = (Listing(data, .topics), text)
         registry = listing.responses.first?.document ?? TopicListReport()
         uses = Dictionary(grouping: listing.responses.flatMap(\.document.uses)) { [$0.app, $0.name] }
     }
@@ -72,7 +72,7 @@ struct TopicsPage {
 
     private func followers(of topic: TopicReport) -> HTML {
         let items: [HTML] = (topic.followers ?? []).map {
-            "<li>\(Device($0, app: topic.app).link)</li>"
+            "<li>\(DiagnosedDevice($0, app: topic.app).link)</li>"
         }
         let rest: Int64 = (topic.followerCount ?? 0) - Int64(items.count)
         let more: HTML = rest > 0 ? "<p class=\"after\">The command below lists \(Format.count(rest)) more.</p>" : ""

@@ -3,20 +3,20 @@ internal import Wire
 
 /// The traffic charts and the table of the busiest keys on the overview page.
 struct TrafficSections {
-    let known: Knowledge
+    let data: PageData
 
     var charts: HTML {
-        func points(_ series: Traffic.Series) -> [Double?] { known.traffic.points(series, now: known.now) }
+        func points(_ series: Traffic.Series) -> [Double?] { data.traffic.points(series, now: data.now) }
         let charts: [Chart] = [
             Chart(title: "Events/s", points: points(.events), format: Format.rate),
             Chart(title: "Pushes accepted/s", points: points(.pushes), format: Format.rate),
             Chart(title: "Delivery lag", points: points(.lag)) { Format.duration(Int64($0)) },
             Chart(
-                title: "\(known.platform().services) errors/s", points: points(.errors), isAlarming: true,
+                title: "\(data.platform().services) errors/s", points: points(.errors), isAlarming: true,
                 format: Format.rate),
         ]
-        let reporting: [String] = known.waiting.filter { $0.report.traffic != nil }.map(\.node)
-        let missing: String = known.silent { $0.subject == .waiting && reporting.contains($0.node ?? known.own) }
+        let reporting: [String] = data.waiting.filter { $0.report.traffic != nil }.map(\.node)
+        let missing: String = data.silent { $0.subject == .waiting && reporting.contains($0.node ?? data.own) }
             .joined(separator: ", ")
         let note: HTML = missing.isEmpty ? "" : "<p class=\"after\">The charts may lack the traffic of \(missing).</p>"
         return """
@@ -30,9 +30,9 @@ struct TrafficSections {
             let rate = Double(row.eventCount) / Double(max(1, row.windowMilliseconds))
             return (rate, (row.key.tokenCount ?? 0) + (row.key.onChannelCount ?? 0), row.key.name)
         }
-        let all: [WaitingReport.BusyKey] = known.waiting.flatMap(\.report.busiest)
+        let all: [WaitingReport.BusyKey] = data.waiting.flatMap(\.report.busiest)
         let rows = all.sorted { rank($0) > rank($1) }.prefix(6).map { document -> HTML in
-            let row = KeyRow(document.key, node: "").listed(in: known)
+            let row = KeyListRow(document.key, node: "").listed(in: data)
             return """
                 <tr><th scope="row">\(row.link)</th><td class="wide">\(row.app)</td>
                 <td class="wide">\(row.audience)</td>

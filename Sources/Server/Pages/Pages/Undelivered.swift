@@ -16,37 +16,37 @@ struct Undelivered {
     /// How many channels and activities the cluster has.
     private let keyCount: Int64
     /// Some of the `count` undelivered keys, large ones first. Each node lists only a few.
-    private let rows: [KeyRow]
+    private let rows: [KeyListRow]
 
-    init(_ known: Knowledge, _ kind: Kind) {
+    init(_ data: PageData, _ kind: Kind) {
         var total: Int64 = 0
-        var found: [KeyRow] = []
-        for (node, report) in known.waiting {
+        var found: [KeyListRow] = []
+        for (node, report) in data.waiting {
             let keys: [KeyReport] = kind == .missed ? report.missed : report.tokenless
             total += (kind == .missed ? report.missedCount : report.tokenlessCount) ?? Int64(keys.count)
-            found += keys.map { KeyRow($0, node: node).listed(in: known) }
+            found += keys.map { KeyListRow($0, node: node).listed(in: data) }
         }
         count = total
-        keyCount = max(total, known.sum(\.route[.keys]) ?? 0)
+        keyCount = max(total, data.sum(\.route[.keys]) ?? 0)
         rows = found.sorted { (Self.isLarge($0) ? 0 : 1, $0.name) < (Self.isLarge($1) ? 0 : 1, $1.name) }
     }
 
-    private static func isLarge(_ row: KeyRow) -> Bool {
+    private static func isLarge(_ row: KeyListRow) -> Bool {
         row.kind == "channel" || (row.phoneCount ?? 0) + row.refusedCount >= largeAudience
     }
 
     /// Whether the failures are more than the few bad tokens that every app has.
     var isSerious: Bool {
-        let (rows, count): ([KeyRow], Int64) = affected
+        let (rows, count): ([KeyListRow], Int64) = affected
         return count * Self.widespreadRatio >= keyCount || rows.contains { Self.isLarge($0) && !$0.isMissMinor }
     }
 
     /// The keys without scheduled or cancelled activities, and without those that missed only a few bad tokens.
-    private var affected: (rows: [KeyRow], count: Int64) {
-        let serious: [KeyRow] = self.rows.filter { !$0.isMissMinor && $0.startsAt == nil && !$0.isCancelled }
+    private var affected: (rows: [KeyListRow], count: Int64) {
+        let serious: [KeyListRow] = self.rows.filter { !$0.isMissMinor && $0.startsAt == nil && !$0.isCancelled }
         // If no listed key is serious but there are unlisted ones, report the listed ones anyway: the others may be
         // worse.
-        let rows: [KeyRow] = serious.isEmpty && self.count > self.rows.count ? self.rows : serious
+        let rows: [KeyListRow] = serious.isEmpty && self.count > self.rows.count ? self.rows : serious
         return (rows, count - Int64(self.rows.count - rows.count))
     }
 
@@ -58,7 +58,7 @@ struct Undelivered {
 
     /// A sentence for the headline that names an undelivered key and counts the others; nil if there are none.
     var sentence: HTML? {
-        let (rows, count): ([KeyRow], Int64) = affected
+        let (rows, count): ([KeyListRow], Int64) = affected
         guard let first = rows.first, let miss = first.miss else { return nil }
         var list: HTML = ""
         for (index, row) in rows.dropFirst().prefix(4).enumerated() {

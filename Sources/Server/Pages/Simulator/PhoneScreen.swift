@@ -9,7 +9,7 @@ struct PhoneScreen {
     let phone: SimulatedPhoneReport
     let simulator: SimulatedPhones
     /// What `why` says about cards that the phone lacks, or that get no updates.
-    let causes: [Finding]
+    let causes: [DiagnosisFinding]
     let now: Int64
 
     private var isOnline: Bool { phone.isOnline }
@@ -36,7 +36,7 @@ struct PhoneScreen {
             <p class="today"><time class="day" data-ms="\(now)">UTC</time>
             <time class="minute" data-ms="\(now)">\(String(Format.clock(now).prefix(5)))</time></p>
             <ul>\(cards)\(notification)\(empty)</ul></div>
-            <h2>\(Device(identity, app: phone.app).link)</h2>\(notes)
+            <h2>\(DiagnosedDevice(identity, app: phone.app).link)</h2>\(notes)
             \(form("\([button(toggle, "Go \(toggle)"), opener, button("remove", "Remove")])"))
             <details\(next.isEmpty ? " hidden" : "")><summary>Command for the sample card</summary>
             <pre><code>PRODUCER_TOKEN=$(cat data/token)</code></pre>

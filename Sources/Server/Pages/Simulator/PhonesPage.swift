@@ -4,7 +4,7 @@ internal import Codes
 /// The Lock Screens of the simulator's phones, and a form that adds one.
 struct PhonesPage {
     let simulator: SimulatedPhones
-    let known: Knowledge
+    let data: PageData
 
     var body: HTML {
         switch simulator.listing {
@@ -23,9 +23,9 @@ struct PhonesPage {
         let phones: [SimulatedPhoneReport] = listing.phones
         let screens: [HTML] = phones.map { phone in
             let id: [String] = [phone.app, phone.user, phone.deviceID]
-            let own: Diagnosis.Group? = Diagnosis(known, text: phone.holder).groups.first { $0.report?.device.id == id }
-            let causes: [Finding] = own?.findings.filter { $0.isCause && $0.reason != "dismissed" } ?? []
-            return PhoneScreen(phone: phone, simulator: simulator, causes: causes, now: known.now).body
+            let own: Diagnosis.Group? = Diagnosis(data, text: phone.holder).groups.first { $0.report?.device.id == id }
+            let causes: [DiagnosisFinding] = own?.findings.filter { $0.isCause && $0.reason != "dismissed" } ?? []
+            return PhoneScreen(phone: phone, simulator: simulator, causes: causes, now: data.now).body
         }
         var lead: HTML = "Start a sample card, or publish a start for a phone's user or topic."
         if phones.isEmpty {

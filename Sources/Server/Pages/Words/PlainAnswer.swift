@@ -13,13 +13,13 @@ public enum PlainAnswer {
         activity: (_ node: String, _ app: String, _ name: String) -> JSONValue? = { _, _, _ in nil },
         log: (LogQuery) -> [NodeResponse] = { _ in [] }
     ) -> (isWell: Bool, text: String, json: JSONValue) {
-        var responses: [Question: Knowledge.Response] = [:]
+        var responses: [Question: PageData.Response] = [:]
         for node in nodes { responses[Question(.phone(text), of: node.name)] = node.result }
         if let query = RefusedEvents.questions(after: responses, text: text).first?.log {
             for node in log(query) { responses[Question(log: query, of: node.name)] = node.result }
         }
-        let known = Knowledge(own: "", nodes: nodes, responses: responses, earlier: [:], now: 0)
-        let found = Diagnosis(known, text: text) { key in
+        let data = PageData(own: "", nodes: nodes, responses: responses, earlier: [:], now: 0)
+        let found = Diagnosis(data, text: text) { key in
             activity(key.node, key.app, key.name).map { KeyPageReport(json: $0).events } ?? []
         }
         let (mood, fact, advice) = found.verdict
@@ -65,7 +65,7 @@ public enum PlainAnswer {
 
     /// The table cells for a key in a node's list: app, kind, name and state.
     public static func cells(ofName document: JSONValue) -> [String] {
-        let row = KeyRow(KeyReport(json: document), node: "")
+        let row = KeyListRow(KeyReport(json: document), node: "")
         return [printable(row.app), printable(row.kind), printable(row.name), KeyListPage.state(of: row).plain]
     }
 

@@ -116,12 +116,12 @@ enum Words {
     }
 
     /// The same for a start of `key`, whose app's settings may explain a missing update token.
-    static func start(_ state: String, of key: KeyRow) -> (fact: String, advice: String) {
+    static func start(_ state: String, of key: KeyListRow) -> (fact: String, advice: String) {
         let words: (fact: String, advice: String) = start(state, on: key.platform)
         return words.advice == allowPrompt ? (words.fact, missingToken(of: key)) : words
     }
 
-    static func missingToken(of key: KeyRow) -> String {
+    static func missingToken(of key: KeyListRow) -> String {
         guard key.hasUnidentifiedCards else { return allowPrompt }
         return "`identify_cards` is off, so CarillonKit cannot tell which activity the card shows, and sends no "
             + "update token. Set `identify_cards = true` in [app.\(key.app)], reload, and start a new card. If your "

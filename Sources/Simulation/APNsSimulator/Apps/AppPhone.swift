@@ -51,11 +51,12 @@ struct AppPhone {
         }
     }
 
-    mutating func take(_ response: NodeLink.Response, to request: AppRequest, _ world: inout SimulatedAPNs, now: Int64)
-    {
+    mutating func handle(
+        _ response: NodeLink.Response, to request: AppRequest, _ world: inout SimulatedAPNs, now: Int64
+    ) {
         outbox.finish(request, response, now: now)
         guard response.isAccepted, case .ios(var iPhone) = kit else { return }
-        iPhone.take(response.body, to: request, &world, now: now)
+        iPhone.handle(response.body, to: request, &world, now: now)
         kit = .ios(iPhone)
     }
 

@@ -34,7 +34,7 @@ struct AppPhones {
         var exchanges: [Exchange] = []
         finished.take(into: &exchanges)
         underWay -= exchanges.count
-        for done in exchanges { phones[done.phone].take(done.response, to: done.request, &world, now: now) }
+        for done in exchanges { phones[done.phone].handle(done.response, to: done.request, &world, now: now) }
         for index in phones.indices where !phones[index].isRemoved || phones[index].outbox.count > 0 {
             phones[index].run(&world, fcm, now: now)
             guard underWay < Self.requestsMax, phones[index].isRemoved || phones[index].isOnline(world, fcm),

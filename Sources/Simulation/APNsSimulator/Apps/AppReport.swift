@@ -43,7 +43,7 @@ struct AppReport {
         }
     }
 
-    private func card(_ report: ActivityReport) -> Card {
+    private func card(_ report: SimulatedActivityReport) -> Card {
         let identity: CardIdentity? = CardIdentity(report.attributes)
         let alerted: Message? = world.lastAlert(ofActivity: report.index)
         var card: Card = Card()

@@ -88,7 +88,7 @@ struct IPhoneKit {
     }
 
     /// Acts on the response to an accepted request.
-    mutating func take(_ response: JSONValue, to request: AppRequest, _ world: inout SimulatedAPNs, now: Int64) {
+    mutating func handle(_ response: JSONValue, to request: AppRequest, _ world: inout SimulatedAPNs, now: Int64) {
         if request.fields["cards"]?.array?.isEmpty == false { checkAt = now + Self.settlingMilliseconds }
         guard let index = request.checkedCard, ledger.running.contains(where: { $0.index == index }) else { return }
         if response["keep"]?.bool == false {

@@ -27,7 +27,7 @@ extension SimulatedApp {
     }
 }
 
-extension ProviderKey {
+extension AccountKey {
     private static let idBytes = 1...32
 
     /// Reads an `add-key` command. The ID becomes part of a file's name.

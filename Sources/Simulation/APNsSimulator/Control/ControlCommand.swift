@@ -46,7 +46,7 @@ enum ControlCommand {
     case fault(FaultChange)
     case rules(RuleChange)
     case addApp(SimulatedApp)
-    case addKey(ProviderKey)
+    case addKey(AccountKey)
     case tokens(bundleID: String?)
     case wait(Condition, timeoutMilliseconds: Int64)
     case phone(PhoneCommand)
@@ -79,7 +79,7 @@ enum ControlCommand {
         case "fault": self = .fault(try FaultChange(members))
         case "rules": self = .rules(try RuleChange(members))
         case "add-app": self = .addApp(try SimulatedApp(members))
-        case "add-key": self = .addKey(try ProviderKey(members))
+        case "add-key": self = .addKey(try AccountKey(members))
         case "tokens": self = .tokens(bundleID: value["app"]?.string)
         case "wait":
             self = .wait(

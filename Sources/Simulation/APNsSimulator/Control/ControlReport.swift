@@ -96,7 +96,7 @@ enum ControlReport {
         ]
     }
 
-    private static func card(_ report: ActivityReport, now: Int64) -> [Member] {
+    private static func card(_ report: SimulatedActivityReport, now: Int64) -> [Member] {
         let end = report.lifetime.end(by: now)
         let details: [Member] = [
             text("status", report.lifetime.status(at: now).rawValue), text("token", report.token),
@@ -117,7 +117,7 @@ enum ControlReport {
         Member(name, value.map { .integer($0) } ?? .null)
     }
 
-    private static func activity(_ report: ActivityReport) -> [Member] {
+    private static func activity(_ report: SimulatedActivityReport) -> [Member] {
         [
             Member("activity", .integer(Int64(report.index))), Member("app", .string(report.bundleID)),
             Member("channel", report.channelID.map { .string($0) } ?? .null),

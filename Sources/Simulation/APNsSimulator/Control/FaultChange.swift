@@ -5,9 +5,9 @@ internal import LiveActivity
 /// The changes of a `fault` command. Settings that the command does not name stay as they are.
 struct FaultChange {
     private let value: JSONValue
-    private let reason: Reason?
-    private let goAwayReason: Reason?
-    private let denial: Reason?
+    private let reason: SimulatedReason?
+    private let goAwayReason: SimulatedReason?
+    private let denial: SimulatedReason?
     private let sabotage: Faults.Sabotage?
     private let sick: SickConnections?
     private let counts: [String: Int]
@@ -51,9 +51,9 @@ struct FaultChange {
             after: try members.count("sick_after", default: 0), listener: port)
     }
 
-    private static func reason(_ members: ControlMembers, _ name: String) throws(Fault) -> Reason? {
+    private static func reason(_ members: ControlMembers, _ name: String) throws(Fault) -> SimulatedReason? {
         guard let text = members.value[name]?.string else { return nil }
-        guard let reason = Reason(rawValue: text) else {
+        guard let reason = SimulatedReason(rawValue: text) else {
             throw Fault(.simulatorCommand, "unknown APNs reason: \(text.prefix(40))", at: name)
         }
         return reason

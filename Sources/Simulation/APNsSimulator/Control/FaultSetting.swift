@@ -15,9 +15,9 @@ public enum FaultSetting: Sendable, Hashable {
     case streams(Int)
     /// A connection processes `after` requests, ignores `lag` more, and then gets GOAWAY. An `after` of 0 disables the
     /// fault.
-    case goAway(after: Int, lag: Int = 0, reason: Reason? = nil)
+    case goAway(after: Int, lag: Int = 0, reason: SimulatedReason? = nil)
     /// The next `count` requests are refused.
-    case burst(Int, Reason = .tooManyRequests, retryAfterSeconds: Int? = nil)
+    case burst(Int, SimulatedReason = .tooManyRequests, retryAfterSeconds: Int? = nil)
     /// Delays every answer by this time.
     case delayMilliseconds(Int)
     /// Delays each delivery randomly by up to this time, so that deliveries overtake each other.
@@ -26,7 +26,7 @@ public enum FaultSetting: Sendable, Hashable {
     case lostOneIn(Int)
     /// Rejects every device token with this reason, or every channel if it is `ChannelNotRegistered`; nil disables the
     /// fault.
-    case denial(Reason?)
+    case denial(SimulatedReason?)
     /// Some connections stay open but fail their requests; nil for none.
     case sick(SickConnections?)
     /// Misbehaviour that a checker has to notice; nil: none.

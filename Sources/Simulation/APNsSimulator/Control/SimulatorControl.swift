@@ -172,7 +172,7 @@ public final class SimulatorControl {
 
     /// Makes a provider key; returns the path of the `.p8` file. Throws `simulator-credentials` when there is one of
     /// this ID.
-    public func addKey(_ key: ProviderKey) throws(Fault) -> String {
+    public func addKey(_ key: AccountKey) throws(Fault) -> String {
         try send("add-key", key.members)["key_file"]?.string ?? ""
     }
 

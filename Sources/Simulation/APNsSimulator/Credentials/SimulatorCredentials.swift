@@ -46,7 +46,7 @@ public struct SimulatorCredentials: Sendable, Hashable {
         // First, because nodes wait only for the other files. A read-only directory from an earlier release must still
         // serve APNs.
         if !fileExists(serviceAccountPath), access(directory, W_OK) == 0 {
-            try writeFile(serviceAccountPath, try ServiceAccount.makeFile(), mode: 0o600)
+            try writeFile(serviceAccountPath, try SimulatedServiceAccount.makeFile(), mode: 0o600)
         }
         let server = [authorityPath, authorityKeyPath, certificatePath, certificateKeyPath]
         if !server.allSatisfy(fileExists) {
@@ -65,7 +65,7 @@ public struct SimulatorCredentials: Sendable, Hashable {
         try makePrivateDirectory(directory)
         // The provider key goes first and returns last, so that the next start completes an interrupted change.
         unlink(providerKeyPath)
-        let account: [UInt8] = ServiceAccount.file(
+        let account: [UInt8] = SimulatedServiceAccount.file(
             keyPEM: try SeededKeys.rsa(seed: seed("simulator account key", 256)),
             idSeed: try seed("simulator account ID", 40))
         try writeFile(serviceAccountPath, account, mode: 0o600)

@@ -53,7 +53,7 @@ struct TokenVerifier: ~Copyable {
         guard let text = ProviderTokenText(authorization: authorization) else { return .malformed }
         serial += 1
         let credential = Credential.token(
-            ProviderToken(
+            PresentedToken(
                 serial: serial, keyID: text.keyID, teamID: text.teamID, issuedAtSeconds: text.issuedAtSeconds,
                 verdict: verdict(text)))
         // Clear the whole cache, so that a flood of an attacker's tokens cannot keep valid ones out of it.

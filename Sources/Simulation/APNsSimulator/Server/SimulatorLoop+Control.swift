@@ -137,7 +137,7 @@ extension SimulatorLoop {
     }
 
     /// Makes a provider key; its secret half goes into the credentials directory, never over the socket.
-    private func addKey(_ key: ProviderKey) throws(Fault) -> String {
+    private func addKey(_ key: AccountKey) throws(Fault) -> String {
         let path = credentials.providerKeyPath(of: key.id)
         guard !fileExists(path) else {
             throw Fault(.simulatorCredentials, "a key with this ID already exists", at: path)

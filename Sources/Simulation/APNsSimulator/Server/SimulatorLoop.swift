@@ -28,7 +28,7 @@ actor SimulatorLoop {
     var world: SimulatedAPNs
     var fcm: SimulatedFCM
     var appPhones: AppPhones
-    let serviceAccount: ServiceAccount
+    let serviceAccount: SimulatedServiceAccount
     var verifier: TokenVerifier
     let certificates: CertificateVerifier
     let credentials: SimulatorCredentials
@@ -58,13 +58,13 @@ actor SimulatorLoop {
         try credentials.prepare(serverNames: settings.serverNames)
         self.credentials = credentials
         certificates = try CertificateVerifier(authorityPEM: readFile(credentials.authorityPath))
-        let account: ServiceAccount = try ServiceAccount(file: credentials.serviceAccountPath)
+        let account: SimulatedServiceAccount = try SimulatedServiceAccount(file: credentials.serviceAccountPath)
         fcm = SimulatedFCM(account: account.identity, seed: settings.seed)
         serviceAccount = account
         initialRules = settings.rules
         appPhones = AppPhones(settings.phoneApps)
         let ownKey = SimulatorKey(
-            ProviderKey(id: settings.keyID, teamID: settings.teamID),
+            AccountKey(id: settings.keyID, teamID: settings.teamID),
             publicKeyPEM: try SimulatorCredentials.publicKeyPEM(ofPrivate: readFile(credentials.providerKeyPath)))
         let secondKeys: [String: [UInt8]] = (try? [settings.keyID: readFile(credentials.secondKeyPath)]) ?? [:]
         verifier = try TokenVerifier([ownKey] + settings.keys, secondKeys: secondKeys)

@@ -69,12 +69,12 @@ public struct KnownChannel: Sendable, Hashable {
 /// A provider key of which the simulator knows the public half.
 public struct SimulatorKey: Sendable, Hashable {
     /// ID, team and scope.
-    public var key: ProviderKey
+    public var key: AccountKey
     /// `-----BEGIN PUBLIC KEY-----` …
     public var publicKeyPEM: [UInt8]
 
     /// Joins a key with its public half.
-    public init(_ key: ProviderKey, publicKeyPEM: [UInt8]) {
+    public init(_ key: AccountKey, publicKeyPEM: [UInt8]) {
         self.key = key
         self.publicKeyPEM = publicKeyPEM
     }

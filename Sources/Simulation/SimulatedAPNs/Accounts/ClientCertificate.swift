@@ -16,7 +16,7 @@ public struct ClientCertificate: Hashable, Sendable {
     }
 
     /// Why APNs rejects the certificate in `environment`; nil if it is accepted.
-    func problem(in environment: Environment) -> Reason? {
+    func problem(in environment: Environment) -> SimulatedReason? {
         guard isValid else { return .badCertificate }
         return environments.contains(environment) ? nil : .badCertificateEnvironment
     }

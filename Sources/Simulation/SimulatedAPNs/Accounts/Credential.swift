@@ -5,7 +5,7 @@ public enum Credential: Hashable, Sendable {
     /// An `authorization` field that is no ES256 provider token.
     case malformed
     /// A provider token, its signature judged.
-    case token(ProviderToken)
+    case token(PresentedToken)
 }
 
 /// The verdict of the signature check.
@@ -19,7 +19,7 @@ public enum TokenVerdict: Hashable, Sendable {
 }
 
 /// A provider token as far as APNs judges it (Docs/APNs.md 2.1).
-public struct ProviderToken: Hashable, Sendable {
+public struct PresentedToken: Hashable, Sendable {
     /// A number for this exact string, given by the shell: two requests carry the same token when their serials agree.
     public var serial: UInt64
     /// `kid`.

@@ -29,14 +29,14 @@ struct PayloadReading {
             guard let aps else { return nil }
             let inner = bytes.extracting(aps)
             var reading = PayloadReading()
-            try JSONScanner.forEachMember(inner) { reading.take($0, inner) }
+            try JSONScanner.forEachMember(inner) { reading.readMember($0, inner) }
             self = reading
         } catch { return nil }
     }
 
     private init() {}
 
-    private mutating func take(_ member: JSONMember, _ bytes: borrowing Span<UInt8>) {
+    private mutating func readMember(_ member: JSONMember, _ bytes: borrowing Span<UInt8>) {
         if member.isNamed("content-state", in: bytes) {
             if member.kind == .object { state = copy(bytes, member.value) }
         } else if member.isNamed("timestamp", in: bytes) {

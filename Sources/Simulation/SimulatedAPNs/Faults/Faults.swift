@@ -26,11 +26,11 @@ public struct Faults: Hashable, Sendable {
     /// are not processed.
     public var goAwayLag: Int
     /// The reason in the debug data of that GOAWAY (Docs/APNs.md 1.4); nil: empty debug data.
-    public var goAwayReason: Reason?
+    public var goAwayReason: SimulatedReason?
     /// Requests still to be refused with `burstReason`.
     public var burstRemaining: Int
     /// The reason of a burst: `TooManyRequests`, `ServiceUnavailable`, `InternalServerError`, `Shutdown` or any other.
-    public var burstReason: Reason
+    public var burstReason: SimulatedReason
     /// `retry-after` in seconds on the answers of a burst; nil: none, as Apple documents none.
     public var burstRetryAfterSeconds: Int?
     /// The longest random delay of a delivery, which lets deliveries overtake each other; 0 delivers at once.
@@ -39,7 +39,7 @@ public struct Faults: Hashable, Sendable {
     public var lostOneIn: Int
     /// Rejects every device token with this reason, or every channel if it is `ChannelNotRegistered`; nil disables the
     /// fault.
-    public var denial: Reason?
+    public var denial: SimulatedReason?
     /// Connections that stay open but fail their requests; nil for none.
     public var sick: SickConnections?
     /// Deliberate misbehaviour of delivery and devices.
@@ -48,9 +48,10 @@ public struct Faults: Hashable, Sendable {
     /// Makes a set of faults, all disabled by default.
     public init(
         unansweredOneIn: Int = 0, refusedOneIn: Int = 0, cutAfter: Int = 0, streams: Int? = nil, goAwayAfter: Int = 0,
-        goAwayLag: Int = 0, goAwayReason: Reason? = nil,
-        burstRemaining: Int = 0, burstReason: Reason = .tooManyRequests, burstRetryAfterSeconds: Int? = nil,
-        reorderMilliseconds: Int64 = 0, lostOneIn: Int = 0, denial: Reason? = nil, sick: SickConnections? = nil,
+        goAwayLag: Int = 0, goAwayReason: SimulatedReason? = nil,
+        burstRemaining: Int = 0, burstReason: SimulatedReason = .tooManyRequests, burstRetryAfterSeconds: Int? = nil,
+        reorderMilliseconds: Int64 = 0, lostOneIn: Int = 0, denial: SimulatedReason? = nil,
+        sick: SickConnections? = nil,
         sabotage: Sabotage? = nil
     ) {
         self.unansweredOneIn = unansweredOneIn

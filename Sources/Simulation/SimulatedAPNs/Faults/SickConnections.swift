@@ -104,11 +104,11 @@ extension SimulatedAPNs {
     }
 
     /// Throws the error that the connection's illness gives to every request, valid or not.
-    func checkHealth(_ inquiry: Inquiry) throws(Refusal) {
+    func checkHealth(_ inquiry: Inquiry) throws(SimulatedRefusal) {
         switch connections[inquiry.request.id.connection]?.illness {
-        case .errors: throw Refusal(.internalServerError, isOrdered: true)
-        case .unavailable: throw Refusal(.serviceUnavailable, isOrdered: true)
-        case .distrust: throw Refusal(.invalidProviderToken, isOrdered: true)
+        case .errors: throw SimulatedRefusal(.internalServerError, isOrdered: true)
+        case .unavailable: throw SimulatedRefusal(.serviceUnavailable, isOrdered: true)
+        case .distrust: throw SimulatedRefusal(.invalidProviderToken, isOrdered: true)
         default: break
         }
     }

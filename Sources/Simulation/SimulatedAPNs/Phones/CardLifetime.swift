@@ -28,7 +28,7 @@ package struct CardLifetime: Hashable, Sendable {
     private var stalePeriods: [Range<Int64>] = []
     private static let stalePeriodsMax: Int = 256
 
-    init(startedAt: Int64, rules: PhoneRules) {
+    init(startedAt: Int64, rules: SimulatedPhoneRules) {
         self.startedAt = startedAt
         expiresAt = rules.runningMilliseconds.map { startedAt + $0 }
         lingering = rules.lingeringMilliseconds

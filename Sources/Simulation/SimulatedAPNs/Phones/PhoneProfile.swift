@@ -10,9 +10,9 @@ package struct PhoneProfile: Hashable, Sendable {
     /// How many cards can run at once. An ended card leaves the screen when a new one needs its place.
     package var runningCardsMax: Int = Limits.activitiesPerDevice
     /// Whether, while several cards run, a low-priority push waits briefly and is lost to one for another card.
-    /// Nil follows `PhoneRules.isRealistic`.
+    /// Nil follows `SimulatedPhoneRules.isRealistic`.
     package var keepsLastLowPriority: Bool?
-    /// Whether the start budget applies even without `PhoneRules.isRealistic`.
+    /// Whether the start budget applies even without `SimulatedPhoneRules.isRealistic`.
     package var hasStartBudget: Bool = false
 
     /// How long a push waits with `keepsLastLowPriority`.

@@ -94,7 +94,7 @@ extension SimulatedAPNs {
     package mutating func rotateStartToken(
         bundleID: String, device: Int, attributesType: String
     ) throws(PopulationFault) -> String {
-        let kind = PushToken.Kind.start(device: device, attributesType: attributesType)
+        let kind = SimulatedToken.Kind.start(device: device, attributesType: attributesType)
         let earlier = tokens.filter { $0.value.kind == kind && $0.value.bundleID == bundleID }
         let token = try addStartToken(bundleID: bundleID, device: device, attributesType: attributesType)
         for old in earlier.keys { tokens[old]?.isReplaced = true }

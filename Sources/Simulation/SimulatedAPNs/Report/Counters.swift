@@ -5,7 +5,7 @@ public struct Counters: Hashable, Sendable {
     /// Answers with status 200, 201 or 204.
     public var accepted = 0
     /// Error answers by reason.
-    public var refused: [Reason: Int] = [:]
+    public var refused: [SimulatedReason: Int] = [:]
     /// Requests carried out and left unanswered by a fault.
     public var unanswered = 0
     /// Requests above the last stream of a GOAWAY: not carried out.
@@ -63,5 +63,5 @@ public struct Counters: Hashable, Sendable {
     /// Error answers over all reasons.
     public var refusedTotal: Int { refused.values.reduce(0, +) }
 
-    mutating func refuse(_ reason: Reason) { refused[reason, default: 0] += 1 }
+    mutating func refuse(_ reason: SimulatedReason) { refused[reason, default: 0] += 1 }
 }

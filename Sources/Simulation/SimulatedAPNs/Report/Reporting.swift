@@ -35,7 +35,7 @@ extension SimulatedAPNs {
     }
 
     /// Describes one activity; nil when there is none of this index.
-    public func report(ofActivity index: Int) -> ActivityReport? {
+    public func report(ofActivity index: Int) -> SimulatedActivityReport? {
         guard activities.indices.contains(index) else { return nil }
         let activity = activities[index]
         var channelID: String?
@@ -44,7 +44,7 @@ extension SimulatedAPNs {
         case .channel(let id): channelID = id
         case .token(let text): token = text
         }
-        return ActivityReport(
+        return SimulatedActivityReport(
             index: index, device: activity.device, isOnline: devices[activity.device].isOnline,
             bundleID: activity.bundleID, channelID: channelID, hasEnded: activity.hasEnded(by: clockMilliseconds),
             timestampSeconds: activity.timestampSeconds, shownAtMilliseconds: activity.shownAtMilliseconds,
@@ -79,7 +79,7 @@ extension SimulatedAPNs {
         }
     }
 
-    func token(of index: Int) -> PushToken? {
+    func token(of index: Int) -> SimulatedToken? {
         guard case .token(let text) = activities[index].way else { return nil }
         return tokens[text]
     }

@@ -92,7 +92,7 @@ public struct StateReport: Hashable, Sendable {
 }
 
 /// One activity in detail.
-public struct ActivityReport: Hashable, Sendable {
+public struct SimulatedActivityReport: Hashable, Sendable {
     /// Its index.
     public var index: Int
     /// Device it is on.

@@ -39,7 +39,7 @@ public enum Check: String, Hashable, Sendable, CaseIterable {
     static let allChannels: [Check] = operation
 
     /// The whole order for a kind of request.
-    public static func order(of kind: Operation) -> [Check] {
+    public static func order(of kind: SimulatedOperation) -> [Check] {
         switch kind {
         case .device, .start: first + device
         case .broadcast: first + broadcast
@@ -50,7 +50,7 @@ public enum Check: String, Hashable, Sendable, CaseIterable {
     }
 
     /// The reasons that this check can give, with a note where several checks give the same reason.
-    public var reasons: [(reason: Reason, note: String)] {
+    public var reasons: [(reason: SimulatedReason, note: String)] {
         switch self {
         case .idle: [(.idleTimeout, "where `idle_is_answered` is set")]
         case .path: [(.badPath, "")]
@@ -86,7 +86,7 @@ public enum Check: String, Hashable, Sendable, CaseIterable {
         }
     }
 
-    private var reasonsOfContent: [(reason: Reason, note: String)] {
+    private var reasonsOfContent: [(reason: SimulatedReason, note: String)] {
         switch self {
         case .priority: [(.badPriority, "missing on a broadcast, too")]
         case .expiration: [(.badExpirationDate, "no date; missing on a broadcast")]

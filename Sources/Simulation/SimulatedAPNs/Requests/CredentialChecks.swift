@@ -2,50 +2,50 @@
 extension SimulatedAPNs {
     private static let tokenAgeSecondsMax: Int64 = 3600
 
-    func checkIdle(_ inquiry: Inquiry) throws(Refusal) {
+    func checkIdle(_ inquiry: Inquiry) throws(SimulatedRefusal) {
         guard rules.idleIsAnswered, let limit = rules.idleMilliseconds, inquiry.idleMilliseconds >= limit else {
             return
         }
-        throw Refusal(.idleTimeout)
+        throw SimulatedRefusal(.idleTimeout)
     }
 
-    func checkCertificate(_ inquiry: Inquiry) throws(Refusal) {
-        if let problem = inquiry.certificate?.problem(in: rules.environment) { throw Refusal(problem) }
+    func checkCertificate(_ inquiry: Inquiry) throws(SimulatedRefusal) {
+        if let problem = inquiry.certificate?.problem(in: rules.environment) { throw SimulatedRefusal(problem) }
     }
 
-    func checkProviderToken(_ inquiry: inout Inquiry) throws(Refusal) {
+    func checkProviderToken(_ inquiry: inout Inquiry) throws(SimulatedRefusal) {
         guard inquiry.certificate == nil else { return }
         switch inquiry.request.credential {
-        case .missing: throw Refusal(.missingProviderToken)
-        case .malformed: throw Refusal(.invalidProviderToken)
+        case .missing: throw SimulatedRefusal(.missingProviderToken)
+        case .malformed: throw SimulatedRefusal(.invalidProviderToken)
         case .token(let token):
             guard token.verdict == .good, let key = keys[token.keyID], key.teamID == token.teamID
-            else { throw Refusal(.invalidProviderToken) }
+            else { throw SimulatedRefusal(.invalidProviderToken) }
             inquiry.key = key
         }
     }
 
-    func checkKeyScope(_ inquiry: Inquiry) throws(Refusal) {
+    func checkKeyScope(_ inquiry: Inquiry) throws(SimulatedRefusal) {
         guard let key = inquiry.key else { return }
-        guard key.serves(rules.environment) else { throw Refusal(.badEnvironmentKeyIDInToken) }
+        guard key.serves(rules.environment) else { throw SimulatedRefusal(.badEnvironmentKeyIDInToken) }
         guard let first = connections[inquiry.request.id.connection]?.firstKey else { return }
-        guard key.mixes(with: first) else { throw Refusal(.unrelatedKeyIDInToken) }
+        guard key.mixes(with: first) else { throw SimulatedRefusal(.unrelatedKeyIDInToken) }
     }
 
-    func checkTokenAge(_ inquiry: Inquiry) throws(Refusal) {
+    func checkTokenAge(_ inquiry: Inquiry) throws(SimulatedRefusal) {
         guard let token = inquiry.providerToken else { return }
         let age = inquiry.now / 1000 - token.issuedAtSeconds
-        if age > Self.tokenAgeSecondsMax { throw Refusal(.expiredProviderToken) }
-        if age < -Self.tokenAgeSecondsMax { throw Refusal(.invalidProviderToken) }
+        if age > Self.tokenAgeSecondsMax { throw SimulatedRefusal(.expiredProviderToken) }
+        if age < -Self.tokenAgeSecondsMax { throw SimulatedRefusal(.invalidProviderToken) }
     }
 
-    func checkTokenUpdates(_ inquiry: Inquiry) throws(Refusal) {
+    func checkTokenUpdates(_ inquiry: Inquiry) throws(SimulatedRefusal) {
         guard let token = inquiry.providerToken,
             let connection = connections[inquiry.request.id.connection], let serial = connection.tokenSerial,
             serial != token.serial
         else { return }
         if inquiry.now - connection.tokenSinceMilliseconds < rules.tokenUpdateMilliseconds {
-            throw Refusal(.tooManyProviderTokenUpdates)
+            throw SimulatedRefusal(.tooManyProviderTokenUpdates)
         }
     }
 

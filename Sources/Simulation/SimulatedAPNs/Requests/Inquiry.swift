@@ -5,9 +5,9 @@ struct Inquiry {
     let request: Request
     let listener: ListenerKind
     let now: Int64
-    var route: Route?
+    var route: SimulatedRoute?
     var app: SimulatedApp?
-    var key: ProviderKey?
+    var key: AccountKey?
     /// The client's certificate; then the provider token is not looked at.
     var certificate: ClientCertificate?
     /// How long the connection had no request before this one.
@@ -28,7 +28,7 @@ struct Inquiry {
     var fields: RequestFields { request.fields }
 
     /// The provider token; nil if there is none or the client has a certificate.
-    var providerToken: ProviderToken? {
+    var providerToken: PresentedToken? {
         guard certificate == nil, case .token(let token) = request.credential else { return nil }
         return token
     }

@@ -1,18 +1,18 @@
 /// Runs the checks that apply to a request; see `Check` for their order.
 extension SimulatedAPNs {
     /// Goes through the checks in their order.
-    mutating func judge(_ inquiry: inout Inquiry) throws(Refusal) {
-        inquiry.route = Route(inquiry.fields.path, on: inquiry.listener)
+    mutating func judge(_ inquiry: inout Inquiry) throws(SimulatedRefusal) {
+        inquiry.route = SimulatedRoute(inquiry.fields.path, on: inquiry.listener)
         try checkIdle(inquiry)
-        guard let route = inquiry.route else { throw Refusal(.badPath) }
-        guard route.allows(inquiry.fields.method) else { throw Refusal(.methodNotAllowed) }
+        guard let route = inquiry.route else { throw SimulatedRefusal(.badPath) }
+        guard route.allows(inquiry.fields.method) else { throw SimulatedRefusal(.methodNotAllowed) }
         for check in checks(of: route, inquiry.fields.method) {
             try perform(check, &inquiry)
             if check == .tokenUpdates { acceptToken(inquiry) }
         }
     }
 
-    private func checks(of route: Route, _ method: String) -> [Check] {
+    private func checks(of route: SimulatedRoute, _ method: String) -> [Check] {
         switch route {
         case .device: Check.device
         case .broadcast: Check.broadcast
@@ -21,10 +21,10 @@ extension SimulatedAPNs {
         }
     }
 
-    private mutating func perform(_ check: Check, _ inquiry: inout Inquiry) throws(Refusal) {
+    private mutating func perform(_ check: Check, _ inquiry: inout Inquiry) throws(SimulatedRefusal) {
         switch check {
         case .idle, .path, .method: break
-        case .duplicateHeaders: if inquiry.fields.hasDuplicates { throw Refusal(.duplicateHeaders) }
+        case .duplicateHeaders: if inquiry.fields.hasDuplicates { throw SimulatedRefusal(.duplicateHeaders) }
         case .certificate: try checkCertificate(inquiry)
         case .providerToken: try checkProviderToken(&inquiry)
         case .keyScope: try checkKeyScope(inquiry)
@@ -39,14 +39,16 @@ extension SimulatedAPNs {
         case .topic: try checkTopic(&inquiry)
         case .bundleID: try checkBundleID(&inquiry)
         case .broadcastFeature:
-            if inquiry.app?.broadcastEnabled != true { throw Refusal(.broadcastFeatureNotEnabled) }
+            if inquiry.app?.broadcastEnabled != true { throw SimulatedRefusal(.broadcastFeatureNotEnabled) }
         case .operationRate: try checkOperationRate(inquiry)
         case .priority: try checkPriority(inquiry)
         case .expiration: try checkExpiration(&inquiry)
         case .collapseID: try checkCollapseID(inquiry)
-        case .payloadPresent: if inquiry.request.bodyLength == 0 { throw Refusal(.payloadEmpty) }
+        case .payloadPresent: if inquiry.request.bodyLength == 0 { throw SimulatedRefusal(.payloadEmpty) }
         case .payloadSize:
-            if inquiry.request.bodyLength > inquiry.route?.payloadBytesMax ?? 0 { throw Refusal(.payloadTooLarge) }
+            if inquiry.request.bodyLength > inquiry.route?.payloadBytesMax ?? 0 {
+                throw SimulatedRefusal(.payloadTooLarge)
+            }
         case .payloadReadable: try checkPayloadReadable(inquiry)
         case .deviceToken: try checkDeviceToken(&inquiry)
         case .tokenTopic: try checkTokenTopic(inquiry)
@@ -61,9 +63,9 @@ extension SimulatedAPNs {
     }
 
     /// Refuses the request while an injected burst of errors lasts.
-    private mutating func checkBurst() throws(Refusal) {
+    private mutating func checkBurst() throws(SimulatedRefusal) {
         guard faults.burstRemaining > 0 else { return }
         faults.burstRemaining -= 1
-        throw Refusal(faults.burstReason, retryAfterSeconds: faults.burstRetryAfterSeconds, isOrdered: true)
+        throw SimulatedRefusal(faults.burstReason, retryAfterSeconds: faults.burstRetryAfterSeconds, isOrdered: true)
     }
 }

@@ -32,7 +32,7 @@ public struct SimulatedResponse: Hashable, Sendable {
     public func value(of name: String) -> String? { fields.first { $0.name == name }?.value }
 
     /// An error answer: `{"reason":…}`, with `timestamp` in milliseconds for 410 only (Docs/APNs.md 3.1).
-    static func failure(_ refusal: Refusal, fields: [Field]) -> SimulatedResponse {
+    static func failure(_ refusal: SimulatedRefusal, fields: [Field]) -> SimulatedResponse {
         var text = "{\"reason\":\"\(refusal.reason.rawValue)\""
         if let since = refusal.sinceMilliseconds { text += ",\"timestamp\":\(since)" }
         text += "}"
@@ -43,8 +43,8 @@ public struct SimulatedResponse: Hashable, Sendable {
 }
 
 /// Why a request is refused and, for a dead token, since when it has been invalid.
-struct Refusal: Error, Hashable, Sendable {
-    var reason: Reason
+struct SimulatedRefusal: Error, Hashable, Sendable {
+    var reason: SimulatedReason
     var sinceMilliseconds: Int64?
     var retryAfterSeconds: Int?
     /// Whether an injected fault caused the refusal, in which case the request may have been valid.
@@ -53,7 +53,10 @@ struct Refusal: Error, Hashable, Sendable {
     /// Whether APNs counts it against the connection: 410 does not (Docs/APNs.md 1.3).
     var countsAgainstConnection: Bool { !isOrdered && (400..<500).contains(reason.status) && reason.status != 410 }
 
-    init(_ reason: Reason, sinceMilliseconds: Int64? = nil, retryAfterSeconds: Int? = nil, isOrdered: Bool = false) {
+    init(
+        _ reason: SimulatedReason, sinceMilliseconds: Int64? = nil, retryAfterSeconds: Int? = nil,
+        isOrdered: Bool = false
+    ) {
         self.reason = reason
         self.sinceMilliseconds = sinceMilliseconds
         self.retryAfterSeconds = retryAfterSeconds

@@ -3,7 +3,7 @@ internal import LiveActivity
 /// Carries out the pushes, broadcasts and channel requests that have passed all checks.
 extension SimulatedAPNs {
     /// Carries out a valid request and returns its response.
-    mutating func carryOut(_ inquiry: inout Inquiry) throws(Refusal) -> SimulatedResponse {
+    mutating func carryOut(_ inquiry: inout Inquiry) throws(SimulatedRefusal) -> SimulatedResponse {
         let fields = identity(of: &inquiry)
         switch inquiry.route {
         case .device: return push(inquiry, fields)
@@ -15,7 +15,7 @@ extension SimulatedAPNs {
             default: return deleteChannel(bundle, inquiry, fields)
             }
         case .allChannels(let bundle): return listChannels(bundle, fields)
-        case nil: throw Refusal(.badPath)
+        case nil: throw SimulatedRefusal(.badPath)
         }
     }
 
@@ -33,7 +33,7 @@ extension SimulatedAPNs {
             status: 200, fields: fields + [SimulatedResponse.Field("apns-unique-id", random.uuid().lowercased())])
     }
 
-    private mutating func deliver(_ inquiry: Inquiry, to token: inout PushToken) {
+    private mutating func deliver(_ inquiry: Inquiry, to token: inout SimulatedToken) {
         guard !token.isReplaced else {
             counters.toReplacedTokens += 1
             return
@@ -170,7 +170,7 @@ extension SimulatedAPNs {
         -> SimulatedResponse
     {
         let added = try? addChannel(bundleID: bundle, policy: inquiry.policy, nowMilliseconds: inquiry.now)
-        guard let id = added else { return .failure(Refusal(.cannotCreateChannelConfig), fields: fields) }
+        guard let id = added else { return .failure(SimulatedRefusal(.cannotCreateChannelConfig), fields: fields) }
         return SimulatedResponse(status: 201, fields: fields + [SimulatedResponse.Field("apns-channel-id", id)])
     }
 

@@ -29,7 +29,7 @@ extension SimulatedAPNs {
     }
 
     /// Adds a provider key to the account, or changes it.
-    public mutating func add(_ key: ProviderKey) throws(PopulationFault) {
+    public mutating func add(_ key: AccountKey) throws(PopulationFault) {
         guard keys[key.id] != nil || keys.count < Limits.keys else { throw .full }
         keys[key.id] = key
     }
@@ -112,7 +112,7 @@ extension SimulatedAPNs {
         guard devices[device].profile.supportsPushToStart else {
             throw .refused("push-to-start needs iOS 17.2, and this phone has iOS \(devices[device].profile.ios)")
         }
-        tokens[token] = PushToken(bundleID: bundleID, kind: .start(device: device, attributesType: attributesType))
+        tokens[token] = SimulatedToken(bundleID: bundleID, kind: .start(device: device, attributesType: attributesType))
         return token
     }
 
@@ -121,7 +121,7 @@ extension SimulatedAPNs {
         bundleID: String, device: Int, byteCount: Int = 32
     ) throws(PopulationFault) -> String {
         let token = try newToken(bundleID, device, byteCount)
-        tokens[token] = PushToken(bundleID: bundleID, kind: .ordinary(device: device))
+        tokens[token] = SimulatedToken(bundleID: bundleID, kind: .ordinary(device: device))
         return token
     }
 
@@ -190,7 +190,7 @@ extension SimulatedAPNs {
         devices[activity.device].activities.append(index)
         switch activity.way {
         case .token(let token):
-            tokens[token] = PushToken(bundleID: activity.bundleID, kind: .update(activity: index))
+            tokens[token] = SimulatedToken(bundleID: activity.bundleID, kind: .update(activity: index))
         case .channel(let id): join(index, id, activity.schema, now)
         }
         return index

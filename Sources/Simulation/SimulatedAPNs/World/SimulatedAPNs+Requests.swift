@@ -41,12 +41,14 @@ extension SimulatedAPNs {
     /// Whether a fault that hits one request in `oneIn` hits this one.
     private func isChosen(_ oneIn: Int) -> Bool { oneIn > 0 && requestCount % UInt64(oneIn) == 0 }
 
-    private mutating func response(to request: Request, idle: Int64, _ now: Int64) -> (SimulatedResponse, Refusal?) {
+    private mutating func response(to request: Request, idle: Int64, _ now: Int64) -> (
+        SimulatedResponse, SimulatedRefusal?
+    ) {
         let connection = connections[request.id.connection]
         var inquiry = Inquiry(request, listener: connection?.listener ?? .send, now)
         inquiry.certificate = connection?.certificate
         inquiry.idleMilliseconds = idle
-        do throws(Refusal) {
+        do throws(SimulatedRefusal) {
             try judge(&inquiry)
             let response = try carryOut(&inquiry)
             counters.accepted += 1
@@ -60,7 +62,7 @@ extension SimulatedAPNs {
     /// Updates a connection after an answer: client errors lower its stream limit and eventually close it, and a
     /// success restores the limit (Docs/APNs.md 1.3). This must follow the answer, because the limit is one stream
     /// until a request with a valid token has been answered.
-    private mutating func settle(_ id: RequestID, _ refusal: Refusal?, _ effects: inout [Effect]) {
+    private mutating func settle(_ id: RequestID, _ refusal: SimulatedRefusal?, _ effects: inout [Effect]) {
         let number = id.connection
         guard let refusal else {
             if let errors = connections[number]?.errors, errors > 0 { connections[number]?.errors = errors - 1 }
@@ -100,7 +102,7 @@ extension SimulatedAPNs {
     var streamsAllowed: Int { faults.streams ?? rules.streamsMax }
 
     /// Whether its token was accepted, or its certificate is good.
-    private func isTrusted(_ connection: Connection) -> Bool {
+    private func isTrusted(_ connection: SimulatedConnection) -> Bool {
         connection.firstKey != nil || connection.certificate.map { $0.problem(in: rules.environment) == nil } ?? false
     }
 
@@ -136,7 +138,9 @@ extension SimulatedAPNs {
 
     /// Drops a request above the GOAWAY's last stream, and sends the GOAWAY once `goAwayLag` such requests have
     /// arrived.
-    private mutating func refuseAfterGoAway(_ request: Request, _ phase: Connection.Phase, _ effects: inout [Effect]) {
+    private mutating func refuseAfterGoAway(
+        _ request: Request, _ phase: SimulatedConnection.Phase, _ effects: inout [Effect]
+    ) {
         counters.unprocessed += 1
         guard case .refusing(let lastStream, let remaining) = phase else { return }
         if remaining > 1 {
@@ -158,7 +162,9 @@ extension SimulatedAPNs {
         connections.filter { if case .refusing = $0.value.phase { true } else { false } }.keys.sorted()
     }
 
-    mutating func sendGoAway(_ number: UInt64, lastStream: Int32, reason: Reason?, into effects: inout [Effect]) {
+    mutating func sendGoAway(
+        _ number: UInt64, lastStream: Int32, reason: SimulatedReason?, into effects: inout [Effect]
+    ) {
         connections[number]?.phase = .leaving
         counters.goAways += 1
         let debugData = reason.map { "{\"reason\":\"\($0.rawValue)\"}" } ?? ""

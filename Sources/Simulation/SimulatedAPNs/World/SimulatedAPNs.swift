@@ -18,13 +18,13 @@ public struct SimulatedAPNs: Sendable {
     public internal(set) var counters = Counters()
 
     var apps: [String: SimulatedApp] = [:]
-    var keys: [String: ProviderKey] = [:]
+    var keys: [String: AccountKey] = [:]
     var schemas: [ActivitySchema] = []
-    var connections: [UInt64: Connection] = [:]
+    var connections: [UInt64: SimulatedConnection] = [:]
     var channels: [String: Channel] = [:]
     /// Channel IDs of each app in the order of their creation.
     var channelIDs: [String: [String]] = [:]
-    var tokens: [String: PushToken] = [:]
+    var tokens: [String: SimulatedToken] = [:]
     /// Update tokens that activities started by push received, in the order of the starts.
     var issuedTokens: [String] = []
     /// Management requests that each app may still make, by bundle ID.
@@ -42,7 +42,7 @@ public struct SimulatedAPNs: Sendable {
     var clockMilliseconds: Int64 = 0
 
     /// A world with these apps and keys and no device yet.
-    public init(rules: Rules, apps: [SimulatedApp], keys: [ProviderKey], schemas: [ActivitySchema] = [], seed: UInt64) {
+    public init(rules: Rules, apps: [SimulatedApp], keys: [AccountKey], schemas: [ActivitySchema] = [], seed: UInt64) {
         self.rules = rules
         self.schemas = schemas
         random = SplitMix64(seed: seed)
@@ -53,7 +53,7 @@ public struct SimulatedAPNs: Sendable {
     /// A client has connected without a certificate; `connection` is new. It may have `Rules.streamsAtFirst` streams
     /// open until the world says otherwise.
     public mutating func open(connection: UInt64, on listener: ListenerKind, nowMilliseconds: Int64) {
-        connections[connection] = Connection(
+        connections[connection] = SimulatedConnection(
             listener: listener, certificate: nil, streams: rules.streamsAtFirst, nowMilliseconds: nowMilliseconds)
     }
 
@@ -63,7 +63,7 @@ public struct SimulatedAPNs: Sendable {
         connection: UInt64, on listener: ListenerKind, certificate: ClientCertificate, nowMilliseconds: Int64,
         into effects: inout [Effect]
     ) {
-        connections[connection] = Connection(
+        connections[connection] = SimulatedConnection(
             listener: listener, certificate: certificate, streams: rules.streamsAtFirst,
             nowMilliseconds: nowMilliseconds)
         guard let problem = certificate.problem(in: rules.environment) else {

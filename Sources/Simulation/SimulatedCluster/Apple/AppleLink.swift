@@ -31,7 +31,7 @@ struct AppleLink: Sendable {
     }
 
     /// A new stream for a request.
-    mutating func take(_ id: FlightID) -> Int32 {
+    mutating func openStream(_ id: FlightID) -> Int32 {
         lastStream += 2
         flights.append((lastStream, id))
         if flights.count > 64 { flights.removeFirst() }

@@ -12,18 +12,18 @@ struct OfferChecks: Sendable {
         for destination in destinations { waiting.append((item, destination)) }
     }
 
-    mutating func withdrawn(_ tickets: [UInt64]) { waiting.removeAll { tickets.contains($0.item.ticket) } }
+    mutating func withdrawn(_ keyHandles: [UInt64]) { waiting.removeAll { keyHandles.contains($0.item.keyHandle) } }
 
     mutating func posted(_ item: PushItem, to destination: Destination) -> Checks.Problem? {
-        var name: String { "an offer of ticket \(item.ticket)" }
+        var name: String { "an offer of ticket \(item.keyHandle)" }
         guard let place = waiting.firstIndex(where: { $0.destination == destination && $0.item == item }) else {
             return (.offersKeepOrder, "posts \(name) twice, or after its withdrawal")
         }
         let passed = waiting[..<place].first {
-            $0.item.ticket == item.ticket || $0.item.isRecall && $0.destination == destination
+            $0.item.keyHandle == item.keyHandle || $0.item.isRecall && $0.destination == destination
         }
         if let older = passed?.item {
-            return (.offersKeepOrder, "posts \(name) before an older one of ticket \(older.ticket)")
+            return (.offersKeepOrder, "posts \(name) before an older one of ticket \(older.keyHandle)")
         }
         if place > 0 { overtakes += 1 }
         waiting.remove(at: place)
@@ -32,6 +32,6 @@ struct OfferChecks: Sendable {
 
     /// Call it when the node says that no offer waits.
     func drained() -> Checks.Problem? {
-        waiting.first.map { (.offersKeepOrder, "has lost an offer of ticket \($0.item.ticket)") }
+        waiting.first.map { (.offersKeepOrder, "has lost an offer of ticket \($0.item.keyHandle)") }
     }
 }

@@ -52,7 +52,7 @@ extension World {
         for phone in phones { checkShown(phone) }
         for producer in producers { checkAnswered(producer) }
         checkReceipts()
-        checkBooks()
+        checkQuotaTrackers()
         checkForgotten()
     }
 

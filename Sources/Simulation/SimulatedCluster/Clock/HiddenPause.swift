@@ -14,7 +14,7 @@ struct HiddenPause: Sendable {
 
     /// Notes a pause that begins now, or a step of the wall clock. A core that sees either announces its lease anew,
     /// so `leaseSaidAt` tells whether it has looked since the last one.
-    mutating func note(paused: Int64 = 0, stepped: Int64 = 0, at time: Int64, leaseSaidAt: Int64) {
+    mutating func record(paused: Int64 = 0, stepped: Int64 = 0, at time: Int64, leaseSaidAt: Int64) {
         if leaseSaidAt > changedAt { unseen = (0, 0) }
         changedAt = time
         unseen = (unseen.paused + paused, unseen.stepped + stepped)

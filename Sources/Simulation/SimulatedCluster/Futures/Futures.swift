@@ -36,7 +36,7 @@ final class Futures {
         for backend in backends where backend.kind != .userStarts { backend.stepNow(&dice) }
     }
 
-    func note(_ plan: PlanView, of name: String, isLost: Bool, now: Int64) {
+    func record(_ plan: PlanView, of name: String, isLost: Bool, now: Int64) {
         let found: String? = ledger.problem(withReport: plan, of: name, isLost: isLost, now: now)
         problem = problem ?? found
     }

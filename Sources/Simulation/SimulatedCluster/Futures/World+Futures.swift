@@ -105,7 +105,7 @@ extension World {
         backup.restore(resumes: false, opensAudiences: true)
         wait(for: "the import") {
             for (name, plan) in backup.takePlans() {
-                futures.note(plan.plan, of: name, isLost: plan.isLost, now: story.now)
+                futures.record(plan.plan, of: name, isLost: plan.isLost, now: story.now)
             }
             return backup.isImported
         }
@@ -126,7 +126,7 @@ extension World {
         advance(to: time + 1_000)
         for key in (0..<Story.activityCount).compactMap({ Self.key($0, of: 0, scheme.plan) }) {
             let plans = nodes.flatMap { $0.core.owner.inspector.view(of: key, now: $0.now(time))?.row.lostPlans ?? [] }
-            for plan in plans { futures.note(plan, of: key.name, isLost: true, now: time) }
+            for plan in plans { futures.record(plan, of: key.name, isLost: true, now: time) }
         }
         if let text = futures.problem { fail(.futuresAreKept, nil, text) }
     }

@@ -1,7 +1,7 @@
 internal import CarillonGateway
 
 /// The connections of producers to one run of a node. A producer has at most one, which begins with `hello`. A
-/// `ProducerBook` lets them in and is told of them as in a real node, where each name has one key.
+/// `QuotaTracker` lets them in and is told of them as in a real node, where each name has one key.
 struct ProducerLines: Sendable {
     /// The default limits of a producer. Those of the gateway and of HTTP do not apply here.
     private static let limits: ListenerLimits = {
@@ -10,7 +10,7 @@ struct ProducerLines: Sendable {
         return ListenerLimits(caller: caller, connectionsPerMinute: 60, httpRequests: 256, waitingBytes: 64 << 20)
     }()
 
-    private var book = ProducerBook(limits: [:], otherLimits: Self.limits)
+    private var quotaTracker = QuotaTracker(limits: [:], otherLimits: Self.limits)
     /// A separate generator keeps the failed connections from changing the other random numbers.
     private var dice: Dice
     /// The number of the latest connection that ended without a message, far above those of the others.
@@ -24,13 +24,13 @@ struct ProducerLines: Sendable {
     subscript(producer: Int) -> UInt64? { byProducer[producer] }
 
     /// Returns the producer's connection. If it has none, it gets a new one with the number after `last`, or nil if the
-    /// book refuses that. `now` is in milliseconds since boot.
+    /// tracker refuses that. `now` is in milliseconds since boot.
     mutating func open(for producer: Int, last: inout UInt64, now: Int64) -> UInt64? {
         if let line = byProducer[producer] { return line }
         guard allows(last + 1, of: producer, now: now) else { return nil }
         last += 1
-        book.heard(last, of: Seat.user(producer))
-        book.hidden.heard(last, with: Seat.credential(producer))
+        quotaTracker.heard(last, of: Seat.user(producer))
+        quotaTracker.hidden.heard(last, with: Seat.credential(producer))
         byProducer[producer] = last
         requireHello(on: last)
         return last
@@ -44,20 +44,20 @@ struct ProducerLines: Sendable {
     /// Breaks the producer's connection. Its next few break before their first message, of which no node is told.
     mutating func close(for producer: Int, now: Int64) {
         guard byProducer.removeValue(forKey: producer) != nil else { return }
-        book.ended(Seat.user(producer))
+        quotaTracker.ended(Seat.user(producer))
         for _ in 0..<1 + dice.below(8) {
             lastSilent += 1
             _ = allows(lastSilent, of: producer, now: now)
         }
     }
 
-    /// Says what the book still holds against a producer some seconds after `now`, beyond its open connection.
+    /// Says what the tracker still holds against a producer some seconds after `now`, beyond its open connection.
     func leak(of producer: Int, now: Int64) -> String? {
         var later = self
         let (user, then) = (Seat.user(producer), now + 3_000)
         later.look(now: then)
-        let counted = later.book.reports.first { $0.name == user }?.connections ?? 0
-        let silent = later.book.silentCount(of: user, as: Seat.credential(producer))
+        let counted = later.quotaTracker.reports.first { $0.name == user }?.connections ?? 0
+        let silent = later.quotaTracker.silentCount(of: user, as: Seat.credential(producer))
         let open = byProducer[producer] == nil ? 0 : 1
         guard counted == open, silent == 0 else {
             return "\(user) has \(open) connections, and the book counts \(counted) and \(silent) silent ones"
@@ -67,13 +67,13 @@ struct ProducerLines: Sendable {
 
     private mutating func allows(_ line: UInt64, of producer: Int, now: Int64) -> Bool {
         look(now: now)
-        return book.allowsCaller(line, of: Seat.user(producer), as: Seat.credential(producer), now: now)
+        return quotaTracker.allowsCaller(line, of: Seat.user(producer), as: Seat.credential(producer), now: now)
     }
 
     /// A real node looks ten times a second. Only a new connection depends on the result, so the world looks then.
-    /// No open connection is silent, hidden or has bytes waiting, so the book needs to be shown none.
+    /// No open connection is silent, hidden or has bytes waiting, so the tracker needs to be shown none.
     private mutating func look(now: Int64) {
-        if book.hidden.isCountDue(now: now) { book.hidden.counted(0, now: now) }
-        _ = book.excess([], now: now)
+        if quotaTracker.hidden.isCountDue(now: now) { quotaTracker.hidden.counted(0, now: now) }
+        _ = quotaTracker.excess([], now: now)
     }
 }

@@ -25,7 +25,7 @@ final class SimulatedNode {
     var halves: [UInt64: Key.Kind] = [:]
     /// The room that each request of this turn found, by origin (plan `limits`).
     var roomByOrigin: [UInt64: RequestRoom] = [:]
-    /// The shards of the partitions that have made offers in this run, by ticket.
+    /// The shards of the partitions that have made offers in this run, by key handle.
     var partitions: [UInt64: UInt16] = [:]
     /// When it last told another node that it does not coordinate, or left a request for a lease unread.
     var turnedAwayAt: Int64 = 0
@@ -196,7 +196,7 @@ final class SimulatedNode {
     func runLoop(at time: Int64) {
         let now: Moment = now(time)
         (mailReadAt, queuedOffers) = (time, 0)
-        for letter in mail { loop.take(letter, now: now) }
+        for letter in mail { loop.handle(letter, now: now) }
         mail.removeAll(keepingCapacity: true)
         loop.run(now: now)
     }
@@ -258,6 +258,6 @@ final class SimulatedNode {
         clock.wake(at: time)
         let before = now(time).wallMilliseconds
         clock.set(at: time, skewMilliseconds: dice.between(-50, 50), ratePPM: dice.between(-100, 100))
-        hiddenPause.note(stepped: now(time).wallMilliseconds - before, at: time, leaseSaidAt: leaseSaidAt)
+        hiddenPause.record(stepped: now(time).wallMilliseconds - before, at: time, leaseSaidAt: leaseSaidAt)
     }
 }

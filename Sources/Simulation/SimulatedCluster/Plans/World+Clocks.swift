@@ -54,7 +54,7 @@ extension World {
         }
         scheme.clockSetAt = time
         node.clock.step(at: time, byMilliseconds: step)
-        node.hiddenPause.note(stepped: step, at: time, leaseSaidAt: node.leaseSaidAt)
+        node.hiddenPause.record(stepped: step, at: time, leaseSaidAt: node.leaseSaidAt)
     }
 
     mutating func suspend(_ node: SimulatedNode, _ milliseconds: Int64) {
@@ -64,6 +64,6 @@ extension World {
         node.freeze(at: time, for: milliseconds)
         scheme.clockSetAt = end
         node.clock.pause(from: time, until: end)
-        node.hiddenPause.note(paused: milliseconds, at: time, leaseSaidAt: node.leaseSaidAt)
+        node.hiddenPause.record(paused: milliseconds, at: time, leaseSaidAt: node.leaseSaidAt)
     }
 }

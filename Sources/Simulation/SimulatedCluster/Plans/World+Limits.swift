@@ -18,10 +18,10 @@ struct RequestRoom: Sendable {
 extension World {
     /// I22: passes a request to a core, and checks that no table grows beyond its limit by it.
     mutating func applyWithinLimits(_ input: NodeInput, _ node: SimulatedNode, _ now: Moment) {
-        var tables: [Filling] {
-            node.core.owner.status.fillings.filter { [.keys, .updateTokens, .deviceTokens].contains($0.capacity) }
+        var tables: [CapacityUsage] {
+            node.core.owner.status.usages.filter { [.keys, .updateTokens, .deviceTokens].contains($0.capacity) }
         }
-        let before: [Filling] = tables
+        let before: [CapacityUsage] = tables
         applyWithinMemory(input, node, now)
         for (old, new) in zip(before, tables) where new.count > max(old.count, old.most) {
             fail(.queuesAreBounded, node, "has \(new.count) \(new.capacity.things), and may have \(old.most)")

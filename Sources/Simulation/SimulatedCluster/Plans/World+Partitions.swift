@@ -17,8 +17,8 @@ extension World {
 
     /// Remembers which partition an offer comes from, because the core may have lost it when the push is written.
     mutating func notePartition(of item: PushItem, _ node: SimulatedNode) {
-        guard let shard = node.core.owner.inspector.key(ofTicket: item.ticket)?.partitionShard else { return }
-        node.partitions[item.ticket] = shard
+        guard let shard = node.core.owner.inspector.key(ofKeyHandle: item.keyHandle)?.partitionShard else { return }
+        node.partitions[item.keyHandle] = shard
         report.partitionOffers += 1
     }
 }

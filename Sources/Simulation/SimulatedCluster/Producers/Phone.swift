@@ -113,5 +113,5 @@ final class Phone {
     }
 
     /// Notes that APNs has accepted the event with this number for it.
-    func take(_ number: Int) { newestTaken = max(newestTaken, number) }
+    func recordAccepted(_ number: Int) { newestTaken = max(newestTaken, number) }
 }

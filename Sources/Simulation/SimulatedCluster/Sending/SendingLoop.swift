@@ -70,7 +70,7 @@ final class SendingLoop {
 
     // MARK: Mail and time
 
-    func take(_ mail: SendingMail, now: Moment) {
+    func handle(_ mail: SendingMail, now: Moment) {
         let now = lease.corrected(now)
         switch mail {
         case .offers(let offers):
@@ -81,8 +81,8 @@ final class SendingLoop {
                 if place.provider == .fcm, fcm == nil { fcm = FCMLoop(seed: seed, now: now) }
                 (place.provider == .fcm ? fcm?.sender : sender)?.lanes.offer(item, to: place, now: now)
             }
-        case .withdraw(let tickets):
-            for lanes in [sender.lanes, fcm?.sender.lanes] { lanes?.withdraw(tickets: tickets, now: now) }
+        case .withdraw(let keyHandles):
+            for lanes in [sender.lanes, fcm?.sender.lanes] { lanes?.withdraw(keyHandles: keyHandles, now: now) }
         case .lease(let lease): self.lease = lease
         }
     }

@@ -7,7 +7,7 @@ struct IdlePhoneChecks {
     /// The addresses whose last push had priority 5.
     private var unrepeated: Set<String> = []
 
-    mutating func note(_ push: StoryPush, priority: UInt8) {
+    mutating func record(_ push: StoryPush, priority: UInt8) {
         if priority == 10 { unrepeated.remove(push.address) } else { unrepeated.insert(push.address) }
     }
 

@@ -39,7 +39,7 @@ final class StoryAndroid {
     }
 
     /// Takes a request that FCM has accepted, and returns what is wrong with it.
-    func take(_ request: PushRequest, delay: Int64, calmAt: Int64) -> String? {
+    func receive(_ request: PushRequest, delay: Int64, calmAt: Int64) -> String? {
         let address: String = request.destination.withFCMToken { String(decoding: $0, as: UTF8.self) }
         guard address.hasSuffix(":\(role)") else { return nil }
         guard let message = FCMMessage(request.item, nowSeconds: now / 1_000) else { return "gets an empty message" }

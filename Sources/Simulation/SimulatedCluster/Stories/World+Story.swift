@@ -53,10 +53,10 @@ extension World {
         trace(node, "is asked \(Self.text(of: request.frames()))")
         let hello: [ProducerMessage] = node.lines.greet(on: line) ? [.hello(Hello(sequence: 0, client: "story"))] : []
         for message in hello + [request] {
-            node.pipeline.gateway.take(
+            node.pipeline.gateway.receive(
                 ProducerMessage.decode(message.frames()), from: Connection(number: line), node.core, now: now
             ) {
-                Visitor(
+                Principal(
                     user: Seat.user(caller), credential: Seat.credential(caller), role: isAdmin ? .admin : .producer)
             }
         }
@@ -99,7 +99,7 @@ extension World {
             return fail(.futuresAreKept, node, text)
         }
         if let text = story.polling?.deliver(push, apple: &apple) { return fail(.putsAreIdempotent, node, text) }
-        storyChecks?.idlePhones.note(push, priority: accepted.item.priority)
+        storyChecks?.idlePhones.record(push, priority: accepted.item.priority)
         story.deliver(push, apple: &apple)
         if push.isStart { report.starts += 1 }
         if push.isFallback { report.fallbacks += 1 }
@@ -117,7 +117,7 @@ extension World {
         let delay: Int64 = dice.chance(perMille: 200) ? dice.below(2_000) : 0
         if let text = story.polling?.deliver(request, after: delay) { fail(.putsAreIdempotent, node, text) }
         for android in story.androids {
-            guard let text = android.take(request, delay: delay, calmAt: story.calmAt) else { continue }
+            guard let text = android.receive(request, delay: delay, calmAt: story.calmAt) else { continue }
             fail(.departuresAreFinal, node, "\(android.user) \(text)")
         }
         if request.item.event == .start, isAimed, dice.chance(perMille: 50) { strike(node.index, within: 40) }

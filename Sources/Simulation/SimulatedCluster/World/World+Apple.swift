@@ -113,7 +113,7 @@ extension World {
         if !push.item.isRepeatedEnd { checks.receipts.accepted(own, push) }
         if let problem = checks.receipts.contradiction(of: own) { fail(problem.0, nodes[push.node], problem.1) }
         noteReached(push.destination, own)
-        for phone in audience[push.destination] ?? [] { phone.take(mark.number) }
+        for phone in audience[push.destination] ?? [] { phone.recordAccepted(mark.number) }
     }
 
     /// Breaks a connection. The node notices almost at once; requests already written still reach APNs.

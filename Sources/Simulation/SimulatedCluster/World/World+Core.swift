@@ -33,16 +33,16 @@ extension World {
             }
         case .notice, .stage, .sendReplication: break
         case .offer(let item, let places):
-            trace(node, "offers v\(item.sequence) of ticket \(item.ticket) to \(places.count)")
+            trace(node, "offers v\(item.sequence) of ticket \(item.keyHandle) to \(places.count)")
             notePartition(of: item, node)
             if !item.isRecall { spend(node, item, places, now) }
             noteLateOffer(item, places)
             if let story, !item.isRecall { noteStarts(item, places, by: node, in: story) }
             if scheme.plan == .fallbacks { noteAlertOffer(item, places) }
             node.offerChecks.released(item, to: places)
-        case .withdraw(let tickets):
-            trace(node, "withdraws tickets \(tickets)")
-            node.offerChecks.withdrawn(tickets)
+        case .withdraw(let keyHandles):
+            trace(node, "withdraws tickets \(keyHandles)")
+            node.offerChecks.withdrawn(keyHandles)
         case .lease(let lease):
             node.announce(lease, at: time)
             noteClock(of: node, lease)

@@ -24,12 +24,12 @@ extension World {
             // A producer is not told of a refused handshake, so its attempt times out.
             return trace(node, "refuses a connection of \(Seat.user(producer))")
         }
-        if node.lines.greet(on: line) { take(.hello(Hello(sequence: 0, client: "world")), from: producer, node, now) }
+        if node.lines.greet(on: line) { ingest(.hello(Hello(sequence: 0, client: "world")), from: producer, node, now) }
         attempts[origin]?.line = line
-        take(request, from: producer, node, now)
+        ingest(request, from: producer, node, now)
     }
 
-    private mutating func take(_ request: ProducerMessage, from producer: Int, _ node: SimulatedNode, _ now: Moment) {
+    private mutating func ingest(_ request: ProducerMessage, from producer: Int, _ node: SimulatedNode, _ now: Moment) {
         let read = ProducerMessage.decode(request.frames())
         if case .failure(let fault) = read {
             return fail(.responsesAreTrue, node, "a producer's request cannot be read: \(fault.detail)")
@@ -39,8 +39,8 @@ extension World {
             checks.receipts.asked(request.sequence, of: mark, over: node.lines[producer] ?? 0)
         }
         let connection = Connection(number: node.lines[producer] ?? 0)
-        node.pipeline.gateway.take(read, from: connection, node.core, now: now) {
-            Visitor(user: Seat.user(producer), credential: Seat.credential(producer), role: .producer)
+        node.pipeline.gateway.receive(read, from: connection, node.core, now: now) {
+            Principal(user: Seat.user(producer), credential: Seat.credential(producer), role: .producer)
         }
     }
 
@@ -208,8 +208,8 @@ extension World {
 
     // MARK: At rest
 
-    /// I22: a node's book holds nothing of connections that have ended, so no producer is locked out for good.
-    mutating func checkBooks() {
+    /// I22: a node's tracker holds nothing of connections that have ended, so no producer is locked out for good.
+    mutating func checkQuotaTrackers() {
         for node in nodes where node.isUp {
             let now = node.now(time).bootMilliseconds
             for producer in producers {

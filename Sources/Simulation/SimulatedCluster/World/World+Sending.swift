@@ -94,7 +94,7 @@ extension World {
         }
         guard violation == nil else { return }
         guard let number = node.connections[connection], var link = links[number] else { return }
-        let stream = link.take(id)
+        let stream = link.openStream(id)
         link.lastArrival = max(link.lastArrival, time + appleWeather.latency(&dice))
         links[number] = link
         let push = PushUnderWay(
@@ -118,7 +118,7 @@ extension World {
         let event: EventMark = item.event == .start ? EventMark(of: item) ?? mark : mark
         checks.receipts.written(event)
         checkLease(node)
-        checkPlace(node, mark.producer, partition: node.partitions[item.ticket])
+        checkPlace(node, mark.producer, partition: node.partitions[item.keyHandle])
         checkAge(node, item)
         checkFollows(node, place, mark)
         checkAudience(node, place, mark)
@@ -126,7 +126,8 @@ extension World {
         checkExpiry(node, event)
         checkOrder(node, place, mark, item)
         let latest = SimulatedClock.start + time + scheme.clocksAheadMost
-        let problem = checks.deliveries.written(mark, item, in: node.partitions[item.ticket], wallMilliseconds: latest)
+        let problem = checks.deliveries.written(
+            mark, item, in: node.partitions[item.keyHandle], wallMilliseconds: latest)
         if let problem { fail(problem.0, node, problem.1) }
         checkStartOrder(node, mark, item)
     }

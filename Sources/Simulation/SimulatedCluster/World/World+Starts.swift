@@ -55,7 +55,7 @@ extension World {
     mutating func checkStartOrder(_ node: SimulatedNode, _ mark: EventMark, _ item: PushItem) {
         let producer = producer(of: mark)
         guard producer.startsByPush else { return }
-        let problem = checks.deliveries.follows(mark, item, in: node.partitions[item.ticket]) {
+        let problem = checks.deliveries.follows(mark, item, in: node.partitions[item.keyHandle]) {
             producer.mayEndExpired($0.instance, from: $0.number)
         }
         if let problem { fail(problem.0, node, problem.1) }

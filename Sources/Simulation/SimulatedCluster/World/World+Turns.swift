@@ -92,11 +92,11 @@ extension World: PipelineIO {
         return true
     }
 
-    func beginRequests(from listener: Listener, now: Moment) -> Bool {
+    func beginRequests(from listener: RequestSource, now: Moment) -> Bool {
         listener == .zeroMQ && node.startGate.opens(node.core, now: now) && !node.inbox.requests.isEmpty
     }
 
-    mutating func receiveRequests(from listener: Listener, atMost count: Int, now: Moment) -> ReadStep {
+    mutating func receiveRequests(from listener: RequestSource, atMost count: Int, now: Moment) -> ReadStep {
         var taken: Int = 0
         while taken < count, let origin = node.inbox.requests.removeFirst() {
             ask(origin, node, now)
@@ -164,8 +164,8 @@ extension World: PipelineIO {
         return []
     }
 
-    mutating func withdraw(tickets: [UInt64]) -> Bool {
-        post(.withdraw(tickets), toLoopOf: node)
+    mutating func withdraw(keyHandles: [UInt64]) -> Bool {
+        post(.withdraw(keyHandles), toLoopOf: node)
         return true
     }
 }

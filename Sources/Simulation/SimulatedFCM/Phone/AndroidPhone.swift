@@ -2,7 +2,7 @@
 /// `now` is in milliseconds since 1970.
 package struct AndroidPhone: Hashable, Sendable {
     private struct Entry: Hashable {
-        var record: CardRecord
+        var record: PhoneCardRecord
         var changedAt: Int64
     }
 
@@ -32,9 +32,10 @@ package struct AndroidPhone: Hashable, Sendable {
             doubt(message, at: now)
             return true
         }
-        var record: CardRecord = CardRecord(instance: message.instance, awaitsCheck: now < checksNewCardsUntil)
-        if let known: CardRecord = self.record(message.activity, at: now) {
-            let age: CardRecord.Age = known.age(of: message)
+        var record: PhoneCardRecord = PhoneCardRecord(
+            instance: message.instance, awaitsCheck: now < checksNewCardsUntil)
+        if let known: PhoneCardRecord = self.record(message.activity, at: now) {
+            let age: PhoneCardRecord.Age = known.age(of: message)
             if age == .older { return true }
             if age == .same { record = known }
         } else {
@@ -53,7 +54,9 @@ package struct AndroidPhone: Hashable, Sendable {
 
     /// Applies the response to a check of `card`, unless another instance has replaced the card meanwhile.
     package mutating func apply(_ check: CardCheck, began: Int64? = nil, to card: ListedCard, at now: Int64) {
-        guard var record: CardRecord = record(card.activity, at: now), record.instance == card.instance else { return }
+        guard var record: PhoneCardRecord = record(card.activity, at: now), record.instance == card.instance else {
+            return
+        }
         if let began, record.precedes(began: began) { return (entries[card.activity], owesListing) = (nil, true) }
         if check == .remove, record.awaitsCheck, record.listing(card.activity)?.generation == card.generation {
             return entries[card.activity] = nil
@@ -65,7 +68,7 @@ package struct AndroidPhone: Hashable, Sendable {
     /// The user dismisses a notification. Returns false if it is not in the shade.
     @discardableResult
     package mutating func swipe(_ activity: String, at now: Int64) -> Bool {
-        guard var record: CardRecord = record(activity, at: now), record.isShowing(at: now) else { return false }
+        guard var record: PhoneCardRecord = record(activity, at: now), record.isShowing(at: now) else { return false }
         record.swipe()
         store(record, activity, at: now)
         owesListing = true
@@ -110,7 +113,7 @@ package struct AndroidPhone: Hashable, Sendable {
     // MARK: Records
 
     private mutating func doubt(_ removal: CardMessage, at now: Int64) {
-        guard var record: CardRecord = record(removal.activity, at: now) else { return }
+        guard var record: PhoneCardRecord = record(removal.activity, at: now) else { return }
         switch record.age(of: removal) {
         case .older: break
         case .newer: entries[removal.activity] = nil
@@ -122,11 +125,11 @@ package struct AndroidPhone: Hashable, Sendable {
 
     private static func isKept(_ entry: Entry, at now: Int64) -> Bool { now - entry.changedAt < 2 * dayMilliseconds }
 
-    private func record(_ activity: String, at now: Int64) -> CardRecord? {
+    private func record(_ activity: String, at now: Int64) -> PhoneCardRecord? {
         entries[activity].flatMap { Self.isKept($0, at: now) ? $0.record : nil }
     }
 
-    private mutating func store(_ record: CardRecord, _ activity: String, at now: Int64) {
+    private mutating func store(_ record: PhoneCardRecord, _ activity: String, at now: Int64) {
         if entries[activity]?.record != record { entries[activity] = Entry(record: record, changedAt: now) }
     }
 }

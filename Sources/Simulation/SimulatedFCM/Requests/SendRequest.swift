@@ -23,7 +23,7 @@ struct SendRequest {
     private static let reservedKeys: Set<String> = ["from", "message_type", "collapse_key"]
 
     let target: Target
-    let message: DataMessage
+    let message: FCMDataMessage
     let validatesOnly: Bool
 
     init(_ body: [UInt8]) throws(SendError) {
@@ -41,7 +41,7 @@ struct SendRequest {
         target = try Self.target(fields)
         let bytesMax: Int = if case .topic = target { 2_048 } else { 4_096 }
         let common: [String: String] = try Self.data(fields, bytesMax: bytesMax, at: "message.data")
-        message = DataMessage(
+        message = FCMDataMessage(
             data: android["data"] == nil
                 ? common : try Self.data(android, bytesMax: bytesMax, at: "message.android.data"),
             isHighPriority: try Self.isHighPriority(android), ttlMilliseconds: try Self.ttl(android))

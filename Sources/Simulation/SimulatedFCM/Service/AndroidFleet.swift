@@ -15,7 +15,7 @@ struct AndroidFleet {
 
     private(set) var installations: [Installation] = []
     private var indices: [String: Int] = [:]
-    private var underWay: TimeLine<(index: Int, message: DataMessage)> = TimeLine()
+    private var underWay: TimeLine<(index: Int, message: FCMDataMessage)> = TimeLine()
     private var random: SplitMix64
 
     init(seed: UInt64) { random = SplitMix64(seed: seed) }
@@ -53,14 +53,16 @@ struct AndroidFleet {
     }
 
     /// Delivers a message after a random delay of up to `jitter` milliseconds.
-    mutating func send(_ message: DataMessage, to index: Int, jitter: Int, at now: Int64, counters: inout FCMCounters) {
-        guard jitter > 0 else { return installations[index].take(message, at: now, counters: &counters) }
+    mutating func send(
+        _ message: FCMDataMessage, to index: Int, jitter: Int, at now: Int64, counters: inout FCMCounters
+    ) {
+        guard jitter > 0 else { return installations[index].receive(message, at: now, counters: &counters) }
         underWay.append(.init(item: (index, message), milliseconds: now + random.below(Int64(jitter) + 1)))
     }
 
     mutating func advance(to now: Int64, counters: inout FCMCounters) {
         while let due: Int64 = nextArrival, let (index, message) = underWay.takeDue(now) {
-            installations[index].take(message, at: due, counters: &counters)
+            installations[index].receive(message, at: due, counters: &counters)
         }
     }
 

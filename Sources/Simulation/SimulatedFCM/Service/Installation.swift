@@ -1,7 +1,7 @@
 /// An app installed on a phone, with the messages that FCM stores while the phone is offline.
 package struct Installation: Sendable {
     private struct Stored {
-        let message: DataMessage
+        let message: FCMDataMessage
         let expiresAt: Int64
     }
 
@@ -24,7 +24,7 @@ package struct Installation: Sendable {
     }
 
     /// Delivers a message, or stores it if the phone is offline.
-    mutating func take(_ message: DataMessage, at now: Int64, counters: inout FCMCounters) {
+    mutating func receive(_ message: FCMDataMessage, at now: Int64, counters: inout FCMCounters) {
         guard token != nil else { return }
         guard !isOnline else {
             counters.delivered += 1
@@ -41,7 +41,7 @@ package struct Installation: Sendable {
     mutating func disconnect() { isOnline = false }
 
     /// Goes online, and returns the stored messages that are still to be delivered.
-    mutating func connect(at now: Int64, counters: inout FCMCounters) -> [DataMessage] {
+    mutating func connect(at now: Int64, counters: inout FCMCounters) -> [FCMDataMessage] {
         if hasDiscarded { keep(.deletedMessages) }
         dropExpired(at: now, counters: &counters)
         defer { (stored, hasDiscarded, isOnline) = ([], false, true) }

@@ -147,7 +147,7 @@ private final class BatchClient {
         offers.reserveCapacity(count)
         for _ in 0..<count {
             let item = PushItem(
-                ticket: UInt64(offered % destinations.count), sequence: UInt64(offered), timestampSeconds: timestamp,
+                keyHandle: UInt64(offered % destinations.count), sequence: UInt64(offered), timestampSeconds: timestamp,
                 event: .update, important: false, quiet: false, priority: 10, expirationSeconds: 1_767_225_600,
                 expiresAtMilliseconds: nil, payload: body, layout: Self.layout)
             offers.append(LaneOffer(SharedItem(item), destination: destinations[offered % destinations.count]))

@@ -60,7 +60,7 @@ struct GoalReport {
     }
 
     /// Says which Debian packages a comparison lacks, if any.
-    mutating func note(missing: [String]) {
+    mutating func record(missing: [String]) {
         if !missing.isEmpty { notes.append("comparison skipped: apt-get install " + missing.joined(separator: " ")) }
     }
 }

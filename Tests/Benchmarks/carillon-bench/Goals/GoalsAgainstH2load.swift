@@ -35,7 +35,7 @@ extension GoalsBenchmark {
             "pushes/s", ours.map(\.perSecond), against: "h2load", theirs.map { 1e6 / $0.wall }, goal: .atLeast(80_000))
         report.add("CPU µs/push", ours.map(\.nodeCPU), against: "h2load", theirs.map(\.cpu), goal: .ratioAtMost(4))
         report.add("events per push", events, goal: nil)
-        if theirs.isEmpty { report.note(missing: ["nghttp2-client"]) }
+        if theirs.isEmpty { report.record(missing: ["nghttp2-client"]) }
     }
 
     func audience(_ report: inout GoalReport) throws(Fault) {
@@ -62,7 +62,7 @@ extension GoalsBenchmark {
             if let run = try bench.h2load(requests: tokens) { theirs.append(run.wall * Double(tokens) / 1000) }
         }
         report.add("ms to the last answer", ours, against: "h2load", theirs, goal: .ratioAtMost(1.3))
-        if theirs.isEmpty { report.note(missing: ["nghttp2-client"]) }
+        if theirs.isEmpty { report.record(missing: ["nghttp2-client"]) }
 
         let producer = try CarillonProducer(bench.settings)
         _ = try NodeBench.wait { () async throws(Refusal) in try await producer.ping() }

@@ -9,7 +9,7 @@ extension GoalsBenchmark {
             "Carillon: 275 bytes checked and on 2 of 3 disks; \(keys) names, to the owner, no CURVE, sliding window",
             "Redis: batches of XADD and WAIT 1; two replicas, appendfsync always, no rewriting of the log",
         ]
-        report.note(missing: redis.missing)
+        report.record(missing: redis.missing)
         let bench = try ClusterBench(insecure: true, keysMax: keys)
         defer { bench.end() }
         let load = try ReplicatedBenchmark.load(bench, keys, toOwners: true)
@@ -41,7 +41,7 @@ extension GoalsBenchmark {
             "Redis with \(nodes > 1 ? "appendfsync always and WAIT 1" : "appendfsync everysec"): "
                 + "no encryption, order or look-up; to the worker's answer",
         ]
-        report.note(missing: redis.missing)
+        report.record(missing: redis.missing)
         let bench = try GoalCluster(nodes: nodes, delayMilliseconds: Int(delay), gatherMilliseconds: gather)
         if let gather { report.notes.append("gather_ms = \(gather)") }
         defer { bench.end() }

@@ -57,7 +57,7 @@ final class ClusterBench {
         repeat {
             do throws(Fault) {
                 let responses = try cluster.nodes.map { node throws(Fault) in try shards(of: node.name) }
-                if isHealthy(responses) { return map.take(responses[0]) }
+                if isHealthy(responses) { return map.update(responses[0]) }
                 seen = responses.map { "\($0.active) served, \($0.replicas) copies" }.joined(separator: "; ")
             } catch {
                 seen = "\(error)"

@@ -42,7 +42,7 @@ struct ClusterMap {
     func shards(of node: String) -> [UInt16] { (0..<Shard.count).filter { owners[Int($0)] == node } }
 
     /// Takes the owners from a `shards` document.
-    mutating func take(_ document: ShardsResponse) { owners = document.owners }
+    mutating func update(_ document: ShardsResponse) { owners = document.owners }
 }
 
 /// What is needed of a node's `shards` document (Docs/Protocol/Producer.md, `node-status`).

@@ -36,7 +36,7 @@ final class AckLoad: Sendable {
         payloads = (0..<1000).map { NodeBench.payload($0, noteBytes: noteBytes) }
         clients = choose.map { choose in targets.map(choose) }
         for settings in settings {
-            let producer = try CarillonProducer(settings) { [weak self] in self?.take($0) }
+            let producer = try CarillonProducer(settings) { [weak self] in self?.record($0) }
             producers.withLock { $0.append(producer) }
             _ = try NodeBench.wait { () async throws(Refusal) in try await producer.ping() }
         }
@@ -61,7 +61,7 @@ final class AckLoad: Sendable {
     /// Nanoseconds from handing over to the answer, of the last run.
     var latencies: [Int64] { state.withLock { $0.latencies } }
 
-    private func take(_ results: [PublishResult]) {
+    private func record(_ results: [PublishResult]) {
         let (next, ended) = state.withLock { state in
             let now = Clock.monotonicNanoseconds()
             var next: [Item] = []

@@ -73,7 +73,7 @@ final class DeliveryLoad: Sendable {
         let receipts = producer.receipts
         Task.detached {
             for await batch in receipts {
-                Self.take(batch, state)
+                Self.record(batch, state)
                 changed.signal()
             }
         }
@@ -81,7 +81,7 @@ final class DeliveryLoad: Sendable {
         _ = try NodeBench.wait { () async throws(Refusal) in try await producer.ping() }
     }
 
-    private static func take(_ batch: [EventReport], _ state: Lock<State>) {
+    private static func record(_ batch: [EventReport], _ state: Lock<State>) {
         let now = Clock.monotonicNanoseconds()
         state.withLock { state in
             for report in batch {

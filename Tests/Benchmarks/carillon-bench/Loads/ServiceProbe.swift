@@ -35,7 +35,7 @@ final class ServiceProbe: Sendable {
         state = Lock(State(number: from))
         var settings = settings
         settings.answerMilliseconds = Self.answerMilliseconds
-        let producer = try CarillonProducer(settings) { [weak self] in self?.take($0) }
+        let producer = try CarillonProducer(settings) { [weak self] in self?.record($0) }
         self.producer.withLock { $0 = producer }
         for _ in 0..<50 where (try? NodeBench.wait { () async throws(Refusal) in try await producer.ping() }) == nil {}
     }
@@ -78,7 +78,7 @@ final class ServiceProbe: Sendable {
         if !batch.isEmpty { _ = producer.withLock { $0 }?.submit(batch) }
     }
 
-    private func take(_ results: [PublishResult]) {
+    private func record(_ results: [PublishResult]) {
         let now = Clock.monotonicNanoseconds()
         state.withLock { state in
             for result in results {

@@ -24,7 +24,7 @@ final class SteadyLoad: Sendable {
         state = Lock(State(number: from))
         targets = (0..<keys).compactMap { Target(app: "cricket", kind: .activity, name: "match/\($0)") }
         for settings in settings {
-            let producer = try CarillonProducer(settings) { [weak self] in self?.take($0) }
+            let producer = try CarillonProducer(settings) { [weak self] in self?.record($0) }
             producers.withLock { $0.append(producer) }
             _ = try NodeBench.wait { () async throws(Refusal) in try await producer.ping() }
         }
@@ -66,7 +66,7 @@ final class SteadyLoad: Sendable {
         )
     }
 
-    private func take(_ results: [PublishResult]) {
+    private func record(_ results: [PublishResult]) {
         let now = Clock.monotonicNanoseconds()
         state.withLock { state in
             for result in results {

@@ -13,7 +13,7 @@ class AccountTests {
 
     private fun switchedApp(): TestApp = server.signedInApp().also {
         it.carillon.signIn("ben").await()
-        server.take()
+        server.drain()
     }
 
     fun nothingIsSentOrShownBeforeTheSignIn() {
@@ -21,12 +21,12 @@ class AccountTests {
         app.carillon.follow("red")
         app.carillon.setToken(TOKEN).await()
         app.receive("start", 0)
-        assertEquals(emptyList(), server.take() + app.posts)
+        assertEquals(emptyList(), server.drain() + app.posts)
         assertNull(app.alarm)
         app.carillon.signIn("anna").await()
         assertEquals(
             listOf(registration("anna"), "devices anna add_topics:[red]", "devices anna cards:[]"),
-            server.take(),
+            server.drain(),
         )
     }
 
@@ -36,21 +36,21 @@ class AccountTests {
         app.restartProcess()
         app.carillon.setToken(TOKEN)
         app.carillon.signIn("anna").await()
-        assertEquals(emptyList(), server.take())
+        assertEquals(emptyList(), server.drain())
     }
 
     fun theRegistrationIsRepeatedWhenItChangesOrIsTwoDaysOld() {
         val app = server.signedInApp()
         app.pass(48 * HOUR - 1)
         app.carillon.refresh().await()
-        assertEquals(listOf("devices anna cards:[]"), server.take())
+        assertEquals(listOf("devices anna cards:[]"), server.drain())
         app.pass(1)
         app.carillon.refresh().await()
-        assertEquals(listOf(registration("anna"), "devices anna cards:[]"), server.take())
+        assertEquals(listOf(registration("anna"), "devices anna cards:[]"), server.drain())
         app.language = "fr"
         app.areNotificationsEnabled = false
         app.carillon.wake().await()
-        assertEquals(listOf(registration("anna").replace("de-AT", "fr").replace("true", "false")), server.take())
+        assertEquals(listOf(registration("anna").replace("de-AT", "fr").replace("true", "false")), server.drain())
     }
 
     fun aSignOutRemovesCardsAndUnsentChoicesAndIgnoresMessages() {
@@ -62,10 +62,10 @@ class AccountTests {
         app.receive("update", 1)
         assertNull(app.state)
         server.respond = { null }
-        server.take()
+        server.drain()
         app.restartProcess()
         app.pass(HOUR)
-        assertEquals(listOf("devices/remove anna end:true"), server.take())
+        assertEquals(listOf("devices/remove anna end:true"), server.drain())
     }
 
     fun aFormerUsersSignOutWaitsForTheNetworkButNotForCredentials() {
@@ -73,9 +73,12 @@ class AccountTests {
         server.respond = { throw IOException("offline") }
         app.carillon.signIn("ben").await()
         server.respond = { if (it.path == "devices/remove") CarillonResponse(401, "") else null }
-        server.take()
+        server.drain()
         app.pass(HOUR)
-        assertEquals(listOf("devices/remove anna end:true", registration("ben"), "devices ben cards:[]"), server.take())
+        assertEquals(
+            listOf("devices/remove anna end:true", registration("ben"), "devices ben cards:[]"),
+            server.drain(),
+        )
     }
 
     fun aGuestKeepsItsCardsAndChoices() {
@@ -85,14 +88,14 @@ class AccountTests {
         app.carillon.signIn("")
         app.carillon.setMuted(true, "red").await()
         app.receive("start", 0)
-        assertEquals(registration("-"), server.take().first())
+        assertEquals(registration("-"), server.drain().first())
         app.restartProcess()
         app.carillon.signIn("anna").await()
         val choices = listOf("devices anna add_topics:[red]", "devices anna mute_topics:[red]")
-        assertEquals(listOf(registration("anna")) + choices, server.take().dropLast(1))
+        assertEquals(listOf(registration("anna")) + choices, server.drain().dropLast(1))
         assertEquals(score(0), app.state)
         app.carillon.signOut().await()
-        assertEquals(listOf("devices/remove anna end:true"), server.take())
+        assertEquals(listOf("devices/remove anna end:true"), server.drain())
     }
 
     fun aGuestsChoicesDoNotPassToTheNextUserIfTheServerMissedTheFirst() {
@@ -104,10 +107,10 @@ class AccountTests {
         app.carillon.signIn("anna")
         app.carillon.signIn("ben").await()
         server.respond = { null }
-        server.take()
+        server.drain()
         app.pass(HOUR)
         val signOuts = listOf("devices/remove anna end:true", "devices/remove - end:true")
-        assertEquals(signOuts + registration("ben") + "devices ben end_topics:[red]", server.take().dropLast(1))
+        assertEquals(signOuts + registration("ben") + "devices ben end_topics:[red]", server.drain().dropLast(1))
     }
 
     fun aFormerUsersCardIsNeverShownAndDoesNotBlockThePresentUsers() {
@@ -128,7 +131,7 @@ class AccountTests {
         app.receive("start", 0, "alert" to "1")
         app.receive("update", 1)
         assertEquals(emptyList(), app.posts)
-        assertEquals(1, server.take().size)
+        assertEquals(1, server.drain().size)
         server.respond = { null }
         app.restartProcess()
         app.pass(2 * SECOND)
@@ -164,7 +167,7 @@ class AccountTests {
             null
         }
         app.receive("start", 0)
-        assertEquals(2, server.take().size)
+        assertEquals(2, server.drain().size)
         assertEquals(emptyList(), app.posts + app.errors)
     }
 
@@ -173,10 +176,10 @@ class AccountTests {
         app.pass(24 * HOUR - 1)
         app.receive("start", 86_398)
         app.receive("update", 86_399)
-        assertEquals(1, server.take().size)
+        assertEquals(1, server.drain().size)
         app.pass(1)
         app.receive("start", 86_400, "instance" to 2)
-        assertEquals(emptyList(), server.take())
+        assertEquals(emptyList(), server.drain())
         assertEquals(score(86_400), app.state)
     }
 }

@@ -20,7 +20,7 @@ class CardTests {
         val card = Card(MATCH, 1, 1, "Match", """{"home":"Red"}""", score(0), false, null, "\"Kick-off\"")
         assertEquals(listOf(card), app.posts)
         app.pass(HOUR)
-        assertEquals(emptyList(), server.take())
+        assertEquals(emptyList(), server.drain())
     }
 
     fun otherMessagesAreLeftToTheApp() {
@@ -47,15 +47,15 @@ class CardTests {
         app.receive("update", 5, "attributes" to null)
         app.restartProcess()
         app.pass(14 * SECOND)
-        assertEquals(emptyList(), server.take())
+        assertEquals(emptyList(), server.drain())
         app.pass(6 * SECOND)
-        assertEquals(listOf("devices anna cards:[]"), server.take())
+        assertEquals(listOf("devices anna cards:[]"), server.drain())
         app.receive("update", 6, "attributes" to null)
         app.pass(HOUR)
-        assertEquals(emptyList(), server.take() + app.posts)
+        assertEquals(emptyList(), server.drain() + app.posts)
         app.receive("update", 7, "attributes" to null, "generation" to 2)
         app.pass(20 * SECOND)
-        assertEquals(listOf("devices anna cards:[]"), server.take())
+        assertEquals(listOf("devices anna cards:[]"), server.drain())
         app.receive("start", 0, "generation" to 3)
         assertEquals(score(7), app.state)
     }
@@ -64,19 +64,19 @@ class CardTests {
         app.receive("update", 5, "attributes" to null)
         app.receive("start", 0)
         app.pass(HOUR)
-        assertEquals(emptyList(), server.take())
+        assertEquals(emptyList(), server.drain())
     }
 
     fun aSwipeIsListedUntilAnHourAfterTheServerKnows() {
         app.receive("start", 0)
         app.swipe(MATCH)
-        assertEquals(listOf(list("dismissed")), server.take())
+        assertEquals(listOf(list("dismissed")), server.drain())
         app.receive("start", 1, "generation" to 2)
         app.carillon.refresh().await()
-        assertEquals(listOf(list("dismissed")), server.take())
+        assertEquals(listOf(list("dismissed")), server.drain())
         app.pass(HOUR)
         app.carillon.refresh().await()
-        assertEquals(listOf("devices anna cards:[]"), server.take())
+        assertEquals(listOf("devices anna cards:[]"), server.drain())
         assertEquals(1, app.posts.size)
     }
 
@@ -94,7 +94,7 @@ class CardTests {
         app.receive("start", 1, "instance" to 2)
         app.carillon.swiped(MATCH, 1, 2).await()
         assertEquals(score(1), app.state)
-        assertEquals(emptyList(), server.take())
+        assertEquals(emptyList(), server.drain())
     }
 
     fun aSwipeHoldsAgainstAFloorThatCameBeforeIt() {
@@ -109,12 +109,12 @@ class CardTests {
         server.respond = { CarillonResponse(503, "", 5) }
         app.carillon.restart(MATCH).await()
         server.respond = { null }
-        server.take()
+        server.drain()
         app.carillon.end(MATCH).await()
         app.receive("update", 1)
         app.pass(HOUR)
         assertNull(app.state)
-        assertEquals(listOf(list("closed")), server.take())
+        assertEquals(listOf(list("closed")), server.drain())
     }
 
     fun anEndStaysForFourHoursAndItsSwipeIsNotReported() {
@@ -127,7 +127,7 @@ class CardTests {
         app.receive("start", 2, "instance" to 2)
         app.receive("end", 3, "instance" to 2)
         app.swipe(MATCH)
-        assertEquals(emptyList(), server.take())
+        assertEquals(emptyList(), server.drain())
     }
 
     fun anEndIsFinalEvenAgainstANewerUpdate() {
@@ -161,7 +161,7 @@ class CardTests {
         assertEquals(listOf("1"), app.alerts)
         assertEquals(app.now + 48 * HOUR, app.alarm)
         val check = "activities/match%2F7/cards/check anna instance:1,generation:1"
-        assertEquals(listOf(list("running"), check), server.take())
+        assertEquals(listOf(list("running"), check), server.drain())
     }
 
     fun aCheckBringsTheStateAndLeavesTheAlertToItsMessage() {
@@ -180,7 +180,7 @@ class CardTests {
         server.answerChecks("""{"keep":false,"reason":"replaced"}""")
         app.carillon.refresh().await()
         assertNull(app.state)
-        assertEquals(list("removed"), server.take().last())
+        assertEquals(list("removed"), server.drain().last())
         app.receive("start", 0, "generation" to 2)
         server.respond = {
             if (it.isCheck) app.receive("start", 0, "generation" to 3)
@@ -222,7 +222,7 @@ class CardTests {
         server.answerChecks("""{"keep":true,"began":${(EPOCH + 5) * 1000}}""")
         app.carillon.refresh().await()
         assertNull(app.state)
-        assertEquals("devices anna cards:[]", server.take().last())
+        assertEquals("devices anna cards:[]", server.drain().last())
         app.receive("start", 5, "began" to (EPOCH + 5) * 1000, "generation" to 2)
         assertEquals(score(5), app.state)
     }
@@ -230,7 +230,7 @@ class CardTests {
     fun theListHasAtMost64CardsAndPrefersRunningOnes() {
         for (number in 1..70) app.receive(if (number <= 10) "remove" else "start", 0, "activity" to "order/$number")
         app.carillon.refresh().await()
-        val statuses = Regex("status:(\\w+)").findAll(server.take().first()).groupingBy { it.groupValues[1] }
+        val statuses = Regex("status:(\\w+)").findAll(server.drain().first()).groupingBy { it.groupValues[1] }
         assertEquals(mapOf("running" to 60, "removed" to 4), statuses.eachCount())
     }
 

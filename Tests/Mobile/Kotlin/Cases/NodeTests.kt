@@ -176,7 +176,7 @@ class NodeTests {
         waitForStartState("dismissed")
         publish("update", 2)
         phone.carillon.refresh().await()
-        phone.deliver(phone.take())
+        phone.deliver(phone.drain())
         assertEquals(1, phone.app.posts.size)
         phone.carillon.restart(match).await()
         phone.runUntilScore(2)
@@ -214,7 +214,7 @@ class NodeTests {
         }
         Node.run("send_own_messages", phone.token, 100)
         phone.control("android-online")
-        val messages = phone.take()
+        val messages = phone.drain()
         assertEquals(listOf(null), messages)
         phone.deliver(messages)
         assertEquals(score(1), phone.card?.state)
@@ -270,7 +270,7 @@ class NodeTests {
         // Anna's JWT is lost, so that only the token's registration can sign her out.
         phone.app.restartProcess()
         phone.signIn(ben)
-        phone.deliver(stored + phone.take())
+        phone.deliver(stored + phone.drain())
         assertEquals(emptyList(), phone.app.posts)
         assertEquals(emptyList(), devices(anna).flatMap { it["tokens"]?.list.orEmpty() })
         assertEquals(1, devices(ben).size)

@@ -27,7 +27,7 @@ class ProxyTests {
             app.carillon.follow("red").await()
             server.respond = { null }
             app.pass(HOUR)
-            assertEquals(if (case in final) 1 else 2, server.take().size, "$case")
+            assertEquals(if (case in final) 1 else 2, server.drain().size, "$case")
         }
     }
 
@@ -37,9 +37,9 @@ class ProxyTests {
             app.carillon.signIn("ben").await()
             app.pass(HOUR)
             server.respond = { null }
-            server.take()
+            server.drain()
             app.pass(2 * HOUR)
-            assertEquals("devices/remove anna end:true", server.take().first(), "$status")
+            assertEquals("devices/remove anna end:true", server.drain().first(), "$status")
             app.carillon.signIn("anna").await()
         }
     }
@@ -48,9 +48,9 @@ class ProxyTests {
         server.respond = { error("a firewall has answered") }
         app.carillon.signIn("ben").await()
         server.respond = { null }
-        server.take()
+        server.drain()
         app.pass(HOUR)
-        assertEquals("devices/remove anna end:true", server.take().first())
+        assertEquals("devices/remove anna end:true", server.drain().first())
     }
 
     fun aRelayThatRefusesWithAPageIsAskedOnceAnHourInTheEnd() {
@@ -74,9 +74,9 @@ class ProxyTests {
             app.pass(blockedFor)
             app.restartProcess()
             server.respond = { null }
-            server.take()
+            server.drain()
             app.pass(2 * HOUR)
-            assertEquals(restarts, server.take().size)
+            assertEquals(restarts, server.drain().size)
         }
     }
 
@@ -84,7 +84,7 @@ class ProxyTests {
         server.respond = { throw UnknownHostException() }
         for (topic in listOf("red", "blue")) app.carillon.follow(topic).await()
         app.pass(HOUR)
-        assertEquals(setOf("devices anna add_topics:[red]"), server.take().toSet())
+        assertEquals(setOf("devices anna add_topics:[red]"), server.drain().toSet())
     }
 
     fun aGuestsSignOutNeverFollowsTheNextUsersRequests() {
@@ -93,7 +93,7 @@ class ProxyTests {
         app.carillon.signOut()
         app.carillon.signIn("ben").await()
         app.pass(HOUR)
-        assertTrue(server.take().any { it.startsWith("devices ben fcm_token") })
+        assertTrue(server.drain().any { it.startsWith("devices ben fcm_token") })
         assertNull(app.alarm)
     }
 
@@ -106,10 +106,10 @@ class ProxyTests {
         guest.carillon.signIn("anna")
         guest.carillon.refresh().await()
         guest.pass(HOUR)
-        assertEquals(0, server.take().count { "/check" in it })
+        assertEquals(0, server.drain().count { "/check" in it })
         server.respond = { null }
         guest.pass(2 * HOUR)
-        assertEquals(1, server.take().count { "/check" in it })
+        assertEquals(1, server.drain().count { "/check" in it })
     }
 
     fun theServerEndsUpWithTheUsersChoicesWhateverFailsOnTheWay() {

@@ -21,7 +21,7 @@ class UploadTests {
             assertTrue(pause in seconds * 1000..seconds * 1500, "$pause ms instead of $seconds s")
             app.restartProcess()
             app.carillon.wake().await()
-            assertEquals(1, server.take().size)
+            assertEquals(1, server.drain().size)
             app.pass(pause)
         }
         server.respond = { null }
@@ -34,14 +34,14 @@ class UploadTests {
         app.carillon.follow("red").await()
         server.respond = { CarillonResponse(429, "", retryAfterSeconds = 600) }
         app.carillon.follow("blue").await()
-        assertEquals(2, server.take().size)
+        assertEquals(2, server.drain().size)
         server.respond = { null }
         app.restartProcess()
         app.carillon.unfollow("red").await()
         app.pass(600 * SECOND - 1)
-        assertEquals(emptyList(), server.take())
+        assertEquals(emptyList(), server.drain())
         app.pass(300 * SECOND)
-        assertEquals(listOf("devices anna add_topics:[blue]", "devices anna remove_topics:[red]"), server.take())
+        assertEquals(listOf("devices anna add_topics:[blue]", "devices anna remove_topics:[red]"), server.drain())
     }
 
     fun aClockThatIsSetBackDoesNotProlongAPause() {
@@ -49,7 +49,7 @@ class UploadTests {
         app.carillon.follow("red").await()
         app.now -= HOUR
         app.carillon.wake().await()
-        assertEquals(2, server.take().size)
+        assertEquals(2, server.drain().size)
     }
 
     fun onlyTemporaryFailuresAreRetried() {
@@ -59,7 +59,7 @@ class UploadTests {
             server.respond = { null }
             app.pass(HOUR)
             assertEquals(status, (app.errors.last() as CarillonException).status)
-            server.take().size
+            server.drain().size
         }
         assertEquals(setOf(302, 401, 408, 429, 500, 503), attempts.filterValues { it == 2 }.keys)
         assertEquals("POST devices failed with status 503. CRL-P1 Why.", app.errors.last().message)
@@ -69,9 +69,9 @@ class UploadTests {
         server.respond = { CarillonResponse(400, "{}") }
         app.carillon.setToken("another-$TOKEN").await()
         app.pass(HOUR)
-        assertEquals(1, server.take().count { "fcm_token" in it })
+        assertEquals(1, server.drain().count { "fcm_token" in it })
         app.carillon.refresh().await()
-        assertEquals(1, server.take().count { "fcm_token" in it })
+        assertEquals(1, server.drain().count { "fcm_token" in it })
     }
 
     fun anUnavailableActivityDoesNotHoldUpOtherRequests() {
@@ -80,7 +80,7 @@ class UploadTests {
         app.carillon.unfollow("red", endingCards = true).await()
         app.pass(10 * SECOND)
         val restart = "activities/%C3%A9%2F%2E%2E%20%2B/cards/restart anna"
-        assertEquals(listOf(restart, restart, "devices anna end_topics:[red]"), server.take().take(3))
+        assertEquals(listOf(restart, restart, "devices anna end_topics:[red]"), server.drain().take(3))
     }
 
     fun aSlowRequestNeitherDelaysCardsNorLosesALaterChoice() {
@@ -98,6 +98,6 @@ class UploadTests {
         assertEquals(app.now + 60 * SECOND, app.alarm, "an alarm covers the death of the process")
         released.complete(Unit)
         sent.await()
-        assertEquals(listOf("devices anna add_topics:[red]", "devices anna remove_topics:[red]"), server.take())
+        assertEquals(listOf("devices anna add_topics:[red]", "devices anna remove_topics:[red]"), server.drain())
     }
 }

@@ -24,7 +24,7 @@ class ScriptedServer : Transport {
     }
 
     /** The requests since the last call, as `PATH USER FIELDS` without the device ID, braces and quotes. */
-    fun take(): List<String> = requests.map {
+    fun drain(): List<String> = requests.map {
         val user = Json.parse(it.body)["user"]?.string ?: "-"
         val fields = it.body.substringAfter("\"device\":").substringAfter(",", "").removeSuffix("}").replace("\"", "")
         "${it.path} $user $fields".trim()
@@ -38,7 +38,7 @@ class ScriptedServer : Transport {
     fun signedInApp(storage: Storage = MemoryStorage()): TestApp = TestApp(this, storage).also {
         it.carillon.setToken(TOKEN)
         it.carillon.signIn("anna").await()
-        take()
+        drain()
     }
 }
 

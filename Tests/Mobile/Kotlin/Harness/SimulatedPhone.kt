@@ -41,7 +41,7 @@ class SimulatedPhone(user: String, usesInstallationId: Boolean = false) {
     internal fun control(command: String): Json = Node.simulator(command, "token" to token)
 
     /** Takes what FCM has delivered, without giving it to the app. Null stands for "deleted messages". */
-    fun take(): List<Map<String, String>?> = control("android-messages")["messages"]?.list.orEmpty().map { message ->
+    fun drain(): List<Map<String, String>?> = control("android-messages")["messages"]?.list.orEmpty().map { message ->
         message["data"]?.let { data -> data.names.associateWith { checkNotNull(data[it]?.string) } }
     }
 
@@ -49,7 +49,7 @@ class SimulatedPhone(user: String, usesInstallationId: Boolean = false) {
     fun takeUntil(state: String): List<Map<String, String>> {
         val taken = mutableListOf<Map<String, String>>()
         Node.waitFor("a message with $state", { taken }) {
-            taken += take().filterNotNull()
+            taken += drain().filterNotNull()
             taken.any { it["state"] == state }
         }
         return taken
@@ -65,7 +65,7 @@ class SimulatedPhone(user: String, usesInstallationId: Boolean = false) {
     fun runUntil(what: String, condition: () -> Boolean) {
         Node.waitFor(what, { "Shade: ${app.shade}. Received: $received. Errors: ${app.errors}" }) {
             app.pass(maxOf(0, System.currentTimeMillis() - app.now))
-            deliver(take())
+            deliver(drain())
             condition()
         }
     }

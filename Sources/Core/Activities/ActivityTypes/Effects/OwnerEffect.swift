@@ -14,9 +14,9 @@ package enum OwnerEffect: Hashable, Sendable {
     indirect case receipt(Receipt)
     /// Pass the push to the lanes of these tokens and channels. Its `EventRecord` is already committed.
     indirect case offer(PushItem, [Destination])
-    /// Remove from the lanes all pushes of these keys, given by their `Tickets` (the numbers by which lanes know them).
-    /// Later reports on those pushes are ignored.
-    case withdraw(tickets: [UInt64])
+    /// Remove from the lanes all pushes of these keys, given by their `KeyHandles` (the numbers by which lanes know
+    /// them). Later reports on those pushes are ignored.
+    case withdraw(keyHandles: [UInt64])
     /// Tell the coordinator's catalogue that APNs reports this key's channel as missing.
     case channelLost(Key)
     /// Tell the coordinator's catalogue that this channel ended `delete_channels_after_ms` ago and can be deleted.

@@ -3,8 +3,8 @@ package import CarillonDelivery
 /// A step on an event's path that its owner reports for tracing. The gateway reports the earlier steps; see "The path
 /// of an event" in Docs/Internals/Architecture.md.
 package enum TraceStage: Hashable, Sendable {
-    /// The event became the newest record of its key. `ticket` identifies that key to the lanes (see `Tickets`).
-    case accepted(EventRecord, ticket: UInt64)
+    /// The event became the newest record of its key. `keyHandle` identifies that key to the lanes (see `KeyHandles`).
+    case accepted(EventRecord, keyHandle: UInt64)
     /// The event was released to the lanes.
     case admitted
     /// The event was released to the lanes after being deferred for this reason.

@@ -65,7 +65,7 @@ package enum Capacity: String, CaseIterable, Sendable {
 }
 
 /// How full a `Capacity` is.
-package struct Filling: Hashable, Sendable {
+package struct CapacityUsage: Hashable, Sendable {
     package let capacity: Capacity
     /// The producer, app or activity that it applies to; empty for the node.
     package let holder: String

@@ -45,7 +45,7 @@ package struct CardImporter {
         fields.originalSequence = known?.storedEvent.originalSequence ?? freeSequence(for: audience.event, in: keyState)
         fields.version.sequence = fields.originalSequence
         let request: StartRequest = StartRequest(
-            StoredEvent(loaded: EventRecord(fields), ticket: keyState.tickets.current), options: options,
+            StoredEvent(loaded: EventRecord(fields), keyHandle: keyState.keyHandles.current), options: options,
             targets: StartTargets(audience), in: records.plan(of: keyState))
         request.outcome = outcome
         install(request, replacing: known)

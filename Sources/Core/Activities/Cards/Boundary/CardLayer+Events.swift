@@ -133,7 +133,7 @@ extension CardLayer {
                 keyState, .startPlan, StartRowKey(plan, .anchor, former.storedEvent.originalSequence).bytes, nil)
         }
         reconciler.open(request)
-        largeActivities.note(keyState, count: plan.requests.count, most: Self.keptStartsMax)
+        largeActivities.record(keyState, count: plan.requests.count, most: Self.keptStartsMax)
     }
 
     /// Gives a start another row before a new event replaces the key's newest record, if that is the start's only row.

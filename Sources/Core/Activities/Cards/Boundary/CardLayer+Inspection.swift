@@ -73,7 +73,7 @@ extension CardLayer {
             // `Admission` does not know about missing rights or full lanes.
             if events.scheduler.holds.isWithheld(keyState) { return .rights }
             if context.lanesAreFull || events.scheduler.waitsForLanes(keyState) { return .lanes }
-            return events.scheduler.admission.deferral(of: keyState.tickets.first).map { .budget($0) } ?? .turn
+            return events.scheduler.admission.deferral(of: keyState.keyHandles.first).map { .budget($0) } ?? .turn
         }
         if keyState.offeredBatch > shard.committed { return .replicas }
         // The key keeps a channel that APNs has rejected until the loss is confirmed.

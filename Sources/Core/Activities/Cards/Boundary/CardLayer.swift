@@ -113,8 +113,8 @@ package final class CardLayer {
 
     package func followRegistry() {
         let changed: [DeviceName] = registry.takeChangedDevices()
-        reviewer.note(changed, registry.takeDepartures())
-        resender.note(registry.takeReporters())
+        reviewer.recordChanges(changed, registry.takeDepartures())
+        resender.queueCheck(registry.takeReporters())
         reconciler.follow(changed)
     }
 
@@ -130,7 +130,7 @@ package final class CardLayer {
     /// Handles a phone's list of cards for which `isRoutine` is true. Every node gets such a list, and none stores it.
     package func hear(_ list: CardList) {
         reviewer.hear(list)
-        resender.note(list)
+        resender.queueCheck(list)
     }
 
     /// Does one turn's share of re-checking cards, and of asking `Admission` for the starts and fallback notifications
@@ -143,10 +143,10 @@ package final class CardLayer {
     }
 
     /// Sends the starts or fallback notifications that the budget has released.
-    package func release(_ ticket: UInt64) {
-        switch ChunkKind(ticket: ticket) {
-        case .starts: reconciler.release(ticket)
-        case .fallbacks: eventFallbacks.release(ticket)
+    package func release(_ keyHandle: UInt64) {
+        switch ChunkKind(keyHandle: keyHandle) {
+        case .starts: reconciler.release(keyHandle)
+        case .fallbacks: eventFallbacks.release(keyHandle)
         case nil: break
         }
     }

@@ -43,7 +43,7 @@ final class EventFallbacks {
 
     /// The searches for devices without a card, by when each continues, in milliseconds since boot.
     private var waiting: TimeLine<Pass> = TimeLine()
-    /// The devices whose notifications wait for the app's budget, by `Admission` ticket.
+    /// The devices whose notifications wait for the app's budget, by `Admission` key handle.
     private var chunks: [UInt64: (pass: Pass, devices: [DeviceName])] = [:]
     private var passCounts: [KeyState: Int] = [:]
     private var serial: UInt64 = 0
@@ -107,9 +107,9 @@ final class EventFallbacks {
         while left > 0, let pass = waiting.takeDue(now.bootMilliseconds) { left -= Self.stepCost + step(pass) }
     }
 
-    /// Sends the fallback notifications that waited for the app's budget under this ticket, if there are any.
-    func release(_ ticket: UInt64) {
-        guard let (pass, devices) = chunks.removeValue(forKey: ticket) else { return }
+    /// Sends the fallback notifications that waited for the app's budget under this key handle, if there are any.
+    func release(_ keyHandle: UInt64) {
+        guard let (pass, devices) = chunks.removeValue(forKey: keyHandle) else { return }
         defer { resume(pass) }
         guard isWanted(pass) else { return }
         let storedSeconds: Int64 = context.settings.storedSeconds
@@ -160,9 +160,9 @@ final class EventFallbacks {
             return checked.count
         }
         serial += 1
-        let ticket: UInt64 = ChunkKind.fallbacks.ticket(serial: serial)
-        chunks[ticket] = (pass, found)
-        events.scheduler.request(ticket: ticket, for: keyState, cost: found.count, isUrgent: false)
+        let keyHandle: UInt64 = ChunkKind.fallbacks.keyHandle(serial: serial)
+        chunks[keyHandle] = (pass, found)
+        events.scheduler.request(keyHandle: keyHandle, for: keyState, cost: found.count, isUrgent: false)
         return checked.count
     }
 

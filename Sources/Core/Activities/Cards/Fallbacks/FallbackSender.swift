@@ -119,7 +119,7 @@ final class FallbackSender {
         for fallback in inFlight.remove(token) {
             close(fallback.event, as: .unknown)
             context.buffer.afterWrites(
-                fallback.keyState.shard, .offer(PushItem(recalling: fallback.item.ticket, upTo: .max), [token]))
+                fallback.keyState.shard, .offer(PushItem(recalling: fallback.item.keyHandle, upTo: .max), [token]))
         }
     }
 

@@ -13,7 +13,7 @@ struct Fallbacks {
         var keyState: KeyState { event.keyState }
 
         fileprivate func isMeant(by report: LaneReport) -> Bool {
-            item.ticket == report.ticket && item.offer == report.offer
+            item.keyHandle == report.keyHandle && item.offer == report.offer
         }
     }
 

@@ -53,8 +53,8 @@ struct AudienceWalk {
         let (app, share): (UInt16, AudienceShare?) = (keyState.account.app, keyState.share)
         if share?.isEmpty == true { topic = targets.topics.count }
         hasBegun = true
-        guard isInPass else { return Self.take(count, from: &latecomers, targets, table) }
-        var found = Self.take(count, from: &retries, targets, table)
+        guard isInPass else { return Self.dequeue(count, from: &latecomers, targets, table) }
+        var found = Self.dequeue(count, from: &retries, targets, table)
         guard !isThrough else { return found }
         while found.count < count, recipient < targets.recipients.count {
             found += table.devices(of: targets.recipients[recipient], app: app).filter {
@@ -74,7 +74,7 @@ struct AudienceWalk {
     }
 
     /// Removes up to `count` devices from the queue, and returns those that are still in the audience.
-    private static func take(
+    private static func dequeue(
         _ count: Int, from queue: inout FIFO<DeviceName>, _ targets: StartTargets, _ table: DeviceTable
     ) -> [DeviceName] {
         (0..<min(count, queue.count)).compactMap { _ in queue.removeFirst() }.filter {

@@ -177,7 +177,7 @@ final class BroadcastRepeater {
 
     private func offer(_ end: EventRecord, to channel: ChannelSubscriber, of keyState: KeyState) {
         var item: PushItem = PushItem(
-            StoredEvent(loaded: end, ticket: keyState.tickets.current), of: keyState, payload: Array(end.payload),
+            StoredEvent(loaded: end, keyHandle: keyState.keyHandles.current), of: keyState, payload: Array(end.payload),
             layout: end.layout, timestamp: max(end.timestampSeconds, context.now.wallSeconds),
             storedSeconds: context.settings.storedSeconds)
         (item.offer, item.quiet, item.passesPause) = (Offer(subject: .reminder), true, end.isAdminEnd)

@@ -79,7 +79,7 @@ final class CardEditor {
         guard let attempt = plan.attempts[key] else { return nil }
         plan.attempts.change(key) { $0.isObsolete = true }
         context.buffer.afterWrites(
-            plan.keyState.shard, .offer(PushItem(recalling: plan.ticket, upTo: attempt.offer), [token]))
+            plan.keyState.shard, .offer(PushItem(recalling: plan.keyHandle, upTo: attempt.offer), [token]))
         return attempt.request
     }
 

@@ -73,7 +73,7 @@ final class CardReviewer {
     /// Whether a lost start is about to be repeated. The next owner may lack the list that has shown the loss.
     func awaitsRepeat(in shard: UInt16) -> Bool { now < (lastRepeatAt[shard] ?? 0) + 1_000 }
 
-    func note(_ devices: [DeviceName], _ departures: [TopicDeparture]) {
+    func recordChanges(_ devices: [DeviceName], _ departures: [TopicDeparture]) {
         guard !audiences.isEmpty else { return }
         for departure in departures { changed.append((departure.device, departure.topics)) }
         for device in devices where context.settings.cardPolicies[device.app] != nil { changed.append((device, [])) }

@@ -169,7 +169,9 @@ struct StartComposer {
         var item = PushItem(
             request.storedEvent, of: request.keyState, payload: payload, layout: layout, timestamp: timestamp,
             storedSeconds: storedSeconds)
-        (item.ticket, item.registrant, item.important) = (request.keyState.tickets.current, variant.registrant, true)
+        (item.keyHandle, item.registrant, item.important) = (
+            request.keyState.keyHandles.current, variant.registrant, true
+        )
         let record: EventRecord = request.storedEvent.record
         if let seconds = record.lifecycle?.startExpirationSeconds, seconds > 0, item.expirationSeconds > 0 {
             let latest: Int64 = record.expiresAtMilliseconds == nil ? .max : item.expirationSeconds

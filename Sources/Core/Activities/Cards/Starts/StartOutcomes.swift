@@ -24,7 +24,7 @@ struct StartOutcomes {
         }
     }
 
-    func note(_ report: LaneReport, of request: StartRequest) {
+    func record(_ report: LaneReport, of request: StartRequest) {
         if case .deferred(let reason) = report.outcome, report.offer.counts {
             events.settler.noteDeferred(request.storedEvent, reason, request.keyState)
         }

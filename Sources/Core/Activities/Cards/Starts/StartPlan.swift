@@ -89,9 +89,9 @@ final class StartPlan {
     var topics: Set<[UInt8]> = []
     /// The keys under which `Audiences` lists the cards that devices have kept after leaving those topics.
     var leavers: Set<Int> = []
-    /// The ticket under which the starts in `attempts` were offered, and by which the lanes' reports find this
+    /// The key handle under which the starts in `attempts` were offered, and by which the lanes' reports find this
     /// `StartPlan`.
-    var ticket: UInt64 = 0
+    var keyHandle: UInt64 = 0
     /// Nil until a start on a channel was sent.
     var repeats: BroadcastRepeater.Repeats?
     /// Whether one of the starts has a lasting audience (`StartAudience.isLasting`).

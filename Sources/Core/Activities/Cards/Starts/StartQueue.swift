@@ -79,27 +79,30 @@ final class StartQueue {
 
     // MARK: Budget
 
-    /// Asks `Admission` for the budget to start a chunk's devices. Each chunk has a ticket of its own, so the pacing of
-    /// the activity's key does not delay it.
+    /// Asks `Admission` for the budget to start a chunk's devices. Each chunk has a key handle of its own, so the
+    /// pacing of the activity's key does not delay it.
     func requestBudget(for chunk: Chunk) {
         serial += 1
-        let ticket = ChunkKind.starts.ticket(serial: serial)
-        chunks[ticket] = chunk
-        chunk.request.wait = .budget(ticket: ticket)
+        let keyHandle = ChunkKind.starts.keyHandle(serial: serial)
+        chunks[keyHandle] = chunk
+        chunk.request.wait = .budget(keyHandle: keyHandle)
         let isUrgent = chunk.request.storedEvent.record.important && !chunk.request.hasTopics
-        scheduler.request(ticket: ticket, for: chunk.request.keyState, cost: chunk.devices.count, isUrgent: isUrgent)
+        scheduler.request(
+            keyHandle: keyHandle, for: chunk.request.keyState, cost: chunk.devices.count, isUrgent: isUrgent)
     }
 
-    func takeChunk(_ ticket: UInt64) -> Chunk? {
-        chunks[ticket]?.request.wait = .idle
-        return chunks.removeValue(forKey: ticket)
+    func takeChunk(_ keyHandle: UInt64) -> Chunk? {
+        chunks[keyHandle]?.request.wait = .idle
+        return chunks.removeValue(forKey: keyHandle)
     }
 
     func holdsFirstPass(of request: StartRequest) -> Bool {
-        if case .budget(let ticket) = request.wait { chunks[ticket]?.isFirstPass == true } else { false }
+        if case .budget(let keyHandle) = request.wait { chunks[keyHandle]?.isFirstPass == true } else { false }
     }
 
     func cancel(_ request: StartRequest) {
-        if case .budget(let ticket) = request.wait, takeChunk(ticket) != nil { scheduler.withdraw(ticket: ticket) }
+        if case .budget(let keyHandle) = request.wait, takeChunk(keyHandle) != nil {
+            scheduler.withdraw(keyHandle: keyHandle)
+        }
     }
 }

@@ -205,9 +205,9 @@ final class StartReconciler {
         return request.lastProvider
     }
 
-    /// Sends the starts of the devices that waited for the app's budget under this ticket.
-    func release(_ ticket: UInt64) {
-        guard let chunk = queue.takeChunk(ticket) else { return }
+    /// Sends the starts of the devices that waited for the app's budget under this key handle.
+    func release(_ keyHandle: UInt64) {
+        guard let chunk = queue.takeChunk(keyHandle) else { return }
         let request = chunk.request
         guard maySend(request, chunk.provider) else { return request.resetWalks() }
         let choices = selector.choose(among: chunk.devices, for: request, isFirstPass: chunk.isFirstPass)
@@ -224,7 +224,7 @@ final class StartReconciler {
     /// Applies a lane's report about a start.
     func settle(_ report: LaneReport) {
         guard let request = sender.settle(report) else { return }
-        outcomes.note(report, of: request)
+        outcomes.record(report, of: request)
         if report.outcome == .overloaded { queue.pause(request, for: 1_000, because: .lanes) }
         review(request)
     }

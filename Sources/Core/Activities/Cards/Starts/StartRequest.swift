@@ -26,7 +26,7 @@ final class StartRequest {
         case idle
         case turn
         case timer(Delay)
-        case budget(ticket: UInt64)
+        case budget(keyHandle: UInt64)
     }
 
     /// What a packed start reads from its row again, or no longer needs.
@@ -111,7 +111,7 @@ final class StartRequest {
         guard let stored = row?.value.flatMap({ StartRequestRow($0) }), let record = stored.record,
             let options = StartAudience(packed: record.audience)
         else { preconditionFailure("a start was packed without a readable row") }
-        let event: StoredEvent = StoredEvent(loaded: record, ticket: keyState.tickets.current)
+        let event: StoredEvent = StoredEvent(loaded: record, keyHandle: keyState.keyHandles.current)
         event.restoreSettled(packedTally)
         let details: Details = Details(event, options, stored.targets)
         unpacked = details

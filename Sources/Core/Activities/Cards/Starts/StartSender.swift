@@ -15,7 +15,7 @@ final class StartSender {
     /// activity. They then queue apart in the lanes, and do not delay small activities.
     private static let smallChunkMax: Int = 100
 
-    /// The activity instances with starts in the lanes, by `StartPlan.ticket`.
+    /// The activity instances with starts in the lanes, by `StartPlan.keyHandle`.
     private var busy: LargeMap<UInt64, StartPlan> = LargeMap()
 
     private let context: OwnerContext
@@ -46,7 +46,9 @@ final class StartSender {
     var shards: [UInt16] { Set(busy.all.map(\.value.keyState.shard)).sorted() }
 
     func isSending(in shard: UInt16) -> Bool { busy.all.contains { $0.value.keyState.shard == shard } }
-    func isSending(for keyState: KeyState) -> Bool { isSending && keyState.tickets.all.contains(where: busy.contains) }
+    func isSending(for keyState: KeyState) -> Bool {
+        isSending && keyState.keyHandles.all.contains(where: busy.contains)
+    }
 
     /// Offers starts for the chosen devices to the lanes, once their `CardRecord`s are committed, so that no start is
     /// sent without its record. `counts` says whether the results count for the start's receipt.
@@ -179,8 +181,8 @@ final class StartSender {
         card: CardAddress?
     ) {
         let plan = request.plan
-        plan.ticket = item.ticket
-        busy.updateValue(plan, forKey: item.ticket)
+        plan.keyHandle = item.keyHandle
+        busy.updateValue(plan, forKey: item.keyHandle)
         if state != request.storedEvent.originalSequence {
             plan.keyState.storedEvent(originalSequence: state)?.noteSentToOthers()
         }
@@ -197,7 +199,7 @@ final class StartSender {
             assert(!plan.attempts.contains(choice.key), "a token has two starts in flight")
             plan.attempts.updateValue(attempt, forKey: choice.key)
             if card != nil { subscriptions.reserve(choice.token.destination, for: attempt) }
-            request.windows[choice.token.destination.provider].take()
+            request.windows[choice.token.destination.provider].acquire()
             plan.attemptCounts[choice.token.destination.provider] += 1
         }
         if !item.offer.counts { request.storedEvent.noteSentToOthers() }
@@ -217,13 +219,13 @@ final class StartSender {
     /// Applies a lane's report. Returns the published start that it is about; nil if the report is about no start that
     /// is in flight.
     func settle(_ report: LaneReport) -> StartRequest? {
-        guard let plan = busy[report.ticket] else { return nil }
+        guard let plan = busy[report.keyHandle] else { return nil }
         let key = StartPlan.Token(report.destination)
         guard report.isFinal else { return plan.attempts[key]?.request }
         let offer: UInt64 = report.offer.number
         guard let attempt = plan.attempts.removeValue(forKey: key, if: { $0.offer == offer }) else { return nil }
         if plan.attempts.isEmpty {
-            busy.removeValue(forKey: report.ticket)
+            busy.removeValue(forKey: report.keyHandle)
             plan.attempts = LargeMap()
         }
         if attempt.renewsToken, report.isAccepted { noteUse(of: report.destination, by: attempt.request) }
@@ -344,7 +346,7 @@ final class StartSender {
     /// still wait for those.
     func recall(_ plan: StartPlan) {
         guard !plan.attempts.isEmpty else { return }
-        let item = PushItem(recalling: plan.ticket, upTo: plan.keyState.offerCount)
+        let item = PushItem(recalling: plan.keyHandle, upTo: plan.keyState.offerCount)
         let recall = OwnerEffect.offer(item, plan.attempts.all.map(\.key.destination))
         if context.buffer.heldCount(of: plan.keyState.shard) > 0 {
             context.buffer.afterWrites(plan.keyState.shard, recall)
@@ -359,7 +361,7 @@ final class StartSender {
     /// Deletes the rows that were stored for a forgotten key's starts in flight.
     func deleteReservedRows(of keyState: KeyState) {
         guard isSending else { return }
-        for case let plan? in keyState.tickets.all.map({ busy[$0] }) {
+        for case let plan? in keyState.keyHandles.all.map({ busy[$0] }) {
             for (token, attempt) in plan.attempts.all { subscriptions.deleteRow(of: token.destination, for: attempt) }
         }
     }
@@ -367,7 +369,7 @@ final class StartSender {
     /// Forgets a key's starts in flight (`StartPlan.attempts`). Call it when its offers are withdrawn from the lanes.
     func abandon(_ keyState: KeyState) {
         guard isSending else { return }
-        for case let plan? in keyState.tickets.all.map({ busy.removeValue(forKey: $0) }) {
+        for case let plan? in keyState.keyHandles.all.map({ busy.removeValue(forKey: $0) }) {
             (plan.attempts, plan.attemptCounts) = (LargeMap(), ByProvider { _ in 0 })
         }
     }

@@ -24,7 +24,7 @@ struct StartWindow {
         sizeMax = max(2_048, min(16_384, count * 19 / 1_000)) / parts
     }
 
-    mutating func take() { used += 1 }
+    mutating func acquire() { used += 1 }
 
     /// Frees the place of a start that has ended. The window may use `percent` of its maximum.
     mutating func giveBack(after milliseconds: Int64, percent: Int) {

@@ -27,14 +27,14 @@ final class StateResender {
     var deadline: Int64 { waiting.first.map { max($0.at, context.now.bootMilliseconds + 1) } ?? .max }
 
     /// Queues the stored card lists of these devices, which have just changed, to be checked for missed states.
-    func note(_ reporters: [DeviceName]) {
+    func queueCheck(_ reporters: [DeviceName]) {
         for device in reporters where events.tokens.tokenCount > 0 {
             guard let profile = registry.table.profileWithoutTopics(of: device) else { continue }
-            note(CardList(device: device, cards: profile.cards, reportedAt: profile.cardsReportedAt))
+            queueCheck(CardList(device: device, cards: profile.cards, reportedAt: profile.cardsReportedAt))
         }
     }
 
-    func note(_ list: CardList) {
+    func queueCheck(_ list: CardList) {
         guard events.tokens.tokenCount > 0, list.cards.contains(where: { token(of: $0, on: list.device) != nil })
         else { return }
         waiting.append((context.now.bootMilliseconds + Tolerance.listGrace, list))

@@ -161,7 +161,7 @@ struct StartLoader {
         }
         let event =
             plan.keyState.storedEvent(originalSequence: record.originalSequence)
-            ?? StoredEvent(loaded: record, ticket: plan.keyState.tickets.current)
+            ?? StoredEvent(loaded: record, keyHandle: plan.keyState.keyHandles.current)
         if record.expiresAtMilliseconds != event.record.expiresAtMilliseconds { event.apply(.closed) }
         guard let request = open(event, row.targets, row.outcome, in: plan, isAnchor: isAnchor) else { return false }
         (request.storage, request.channelsMax, request.row) = (.ownRow, row.channelsMax, stored)

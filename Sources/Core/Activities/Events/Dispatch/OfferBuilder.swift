@@ -194,7 +194,7 @@ final class OfferBuilder {
     /// in the `Gate`.
     private func traceRelease(_ event: StoredEvent, of keyState: KeyState) -> ByProvider<UInt64> {
         guard context.settings.traces else { return ByProvider { _ in 0 } }
-        let cause = scheduler.admission.lastDeferral(of: keyState.tickets.first)
+        let cause = scheduler.admission.lastDeferral(of: keyState.keyHandles.first)
         let id = TraceID(event, of: keyState)
         context.outbox.emit(.stage(id, cause.map { TraceStage.admittedAfter($0) } ?? TraceStage.admitted))
         if event.sequence != event.originalSequence { context.outbox.emit(.stage(id, .timestampRenewed)) }

@@ -54,7 +54,7 @@ package struct PriorityAllowance {
 
     /// How many events of priority 10 a key may send in an hour; nil if they are counted but never demoted.
     private let perHour: Int?
-    /// Each key's counts for its current hour, keyed by `KeyState.tickets.first`.
+    /// Each key's counts for its current hour, keyed by `KeyState.keyHandles.first`.
     private var hours: NumberMap<Hour> = NumberMap()
     private var apps: [App] = []
 
@@ -81,7 +81,7 @@ package struct PriorityAllowance {
     private mutating func store(_ hour: Hour, of keyState: KeyState, now: Int64) {
         let app: Int = Int(keyState.account.app)
         while apps.count <= app { apps.append(App()) }
-        hours.set(hour, for: keyState.tickets.first)
+        hours.set(hour, for: keyState.keyHandles.first)
         guard hour.pushes > apps[app].busiest.pushes || apps[app].busiest.end <= now else { return }
         (apps[app].busiest, apps[app].use.busiestName) = (hour, keyState.key.name)
     }
@@ -113,17 +113,17 @@ package struct PriorityAllowance {
 
     /// The key's current hour, or one that begins now.
     private func hour(of keyState: KeyState, instance: UInt32, now: Int64) -> Hour {
-        if let hour = hours[keyState.tickets.first], hour.end > now, hour.instance >= instance { return hour }
+        if let hour = hours[keyState.keyHandles.first], hour.end > now, hour.instance >= instance { return hour }
         return Hour(end: now + Self.hourMilliseconds, instance: instance)
     }
 
     private static func isPlain(_ event: StoredEvent) -> Bool { !event.isImportant && !event.record.layout.hasAlert }
 
-    mutating func remove(_ keyState: KeyState) { hours.remove(keyState.tickets.first) }
+    mutating func remove(_ keyState: KeyState) { hours.remove(keyState.keyHandles.first) }
 
     /// How many events of priority 10 the key has sent in its current hour, and the limit, if there is one.
     package func use(of keyState: KeyState, now: Int64) -> (count: Int, limit: Int?) {
-        let hour: Hour = hours[keyState.tickets.first] ?? Hour()
+        let hour: Hour = hours[keyState.keyHandles.first] ?? Hour()
         return (hour.end > now && hour.instance == keyState.instance ? Int(hour.count) : 0, perHour)
     }
 

@@ -36,7 +36,7 @@ package final class SendScheduler {
         resends = ResendQueue(sendingMax: context.settings.resendingKeysMax)
         var admission = admission
         // Leave room for every key, even loaded ones beyond `keysMax`, so that a release request never fails.
-        admission.ticketsMax = Int(Int32.max)
+        admission.keyHandlesMax = Int(Int32.max)
         self.admission = Admission(settings: admission)
         priorities = PriorityAllowance(perHour: admission.priority10PerHour)
     }
@@ -61,7 +61,7 @@ package final class SendScheduler {
             plainBulk.remove(keyState)
         }
         guard var turn = next, !waitsForLanes(keyState), !resends.holdsBack(keyState) else {
-            if keyState.takeAskedTurn() != nil { admission.withdraw(ticket: keyState.tickets.first) }
+            if keyState.takeAskedTurn() != nil { admission.withdraw(keyHandle: keyState.keyHandles.first) }
             return
         }
         if holds.hasHold(on: keyState) {
@@ -73,7 +73,7 @@ package final class SendScheduler {
         }
         guard keyState.ask(for: turn) else { return }
         admission.request(
-            ticket: keyState.tickets.first, account: keyState.budgetAccount, payer: keyState.payer,
+            keyHandle: keyState.keyHandles.first, account: keyState.budgetAccount, payer: keyState.payer,
             cost: Int(turn.cost),
             urgent: turn.isUrgent, notBeforeMilliseconds: turn.notBefore, charge: turn.charge, now: now)
     }
@@ -90,7 +90,7 @@ package final class SendScheduler {
     /// Whether the key's update stays unreleased because `lanesAreBehind`. It uses no budget meanwhile. A key that
     /// already waits for its app's budget keeps its place, or repeated holds could starve it.
     package func waitsForLanes(_ keyState: KeyState) -> Bool {
-        lanesAreBehind && plainBulk.contains(keyState) && !admission.isQueued(keyState.tickets.first)
+        lanesAreBehind && plainBulk.contains(keyState) && !admission.isQueued(keyState.keyHandles.first)
     }
 
     /// Whether the turn would only release an update without an alert to a large audience.
@@ -101,7 +101,7 @@ package final class SendScheduler {
         return keyState.waiting === newest && !turn.isUrgent && !newest.isStart && !newest.record.layout.hasAlert
     }
 
-    /// Appends the tickets of the keys whose turn has come, and charges their budgets.
+    /// Appends the handles of the keys whose turn has come, and charges their budgets.
     package func takeDue(into due: inout [UInt64]) {
         for keyState in resends.takeDue(now: now.bootMilliseconds) { requestTurn(keyState) }
         admission.release(
@@ -109,13 +109,14 @@ package final class SendScheduler {
             into: &due)
     }
 
-    /// Asks `Admission` for the budget to send a chunk of starts. `takeDue` yields `ticket` when it is granted.
-    package func request(ticket: UInt64, for keyState: KeyState, cost: Int, isUrgent: Bool) {
+    /// Asks `Admission` for the budget to send a chunk of starts. `takeDue` yields `keyHandle` when it is granted.
+    package func request(keyHandle: UInt64, for keyState: KeyState, cost: Int, isUrgent: Bool) {
         admission.request(
-            ticket: ticket, account: keyState.account, payer: keyState.payer, cost: cost, urgent: isUrgent, now: now)
+            keyHandle: keyHandle, account: keyState.account, payer: keyState.payer, cost: cost, urgent: isUrgent,
+            now: now)
     }
 
-    package func withdraw(ticket: UInt64) { admission.withdraw(ticket: ticket) }
+    package func withdraw(keyHandle: UInt64) { admission.withdraw(keyHandle: keyHandle) }
 
     /// Counts an event that is being released against its key's hourly allowance of priority 10, which may demote it.
     func chargePriority(_ event: StoredEvent, of keyState: KeyState) {
@@ -135,7 +136,7 @@ package final class SendScheduler {
     }
 
     func remove(_ keyState: KeyState) {
-        withdraw(ticket: keyState.tickets.first)
+        withdraw(keyHandle: keyState.keyHandles.first)
         priorities.remove(keyState)
         paused.remove(keyState)
         plainBulk.remove(keyState)

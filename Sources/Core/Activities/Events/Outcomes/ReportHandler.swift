@@ -34,13 +34,16 @@ package final class ReportHandler {
     /// large audience's do. Returns the index of the next report, which the caller must pass to `settle`. The last of
     /// a run is always left to that, since it may settle the event.
     package func settleRun(in batch: [LaneReport], from start: Int) -> Int {
-        let (offer, ticket): (Offer, UInt64) = (batch[start].offer, batch[start].ticket)
+        let (offer, keyHandle): (Offer, UInt64) = (batch[start].offer, batch[start].keyHandle)
         func isInRun(_ index: Int) -> Bool {
-            guard index < batch.count, batch[index].ticket == ticket, batch[index].offer == offer else { return false }
+            guard index < batch.count, batch[index].keyHandle == keyHandle, batch[index].offer == offer else {
+                return false
+            }
             return batch[index].isAccepted && !batch[index].mayHaveArrived && batch[index].destination.kind == .token
         }
         guard isInRun(start + 1), isInRun(start), offer.subject == .event, offer.counts,
-            let keyState = keys.states[ticket: ticket], let event = keyState.storedEvent(originalSequence: offer.event),
+            let keyState = keys.states[keyHandle: keyHandle],
+            let event = keyState.storedEvent(originalSequence: offer.event),
             !event.isSettled, !event.isPassedOn, !context.shards[keyState.shard].isPaused,
             !monitor.hasStragglers(keyState)
         else { return start }
@@ -63,7 +66,7 @@ package final class ReportHandler {
     /// last report of a run, so the caller must pass the next one at once.
     package func settle(_ report: inout LaneReport, isInRun: Bool) -> Bool {
         context.outbox.counters.reports += 1
-        guard let keyState = keys.states[ticket: report.ticket] else {
+        guard let keyState = keys.states[keyHandle: report.keyHandle] else {
             context.outbox.counters.reportsUnmatched += 1
             return true
         }
@@ -87,7 +90,7 @@ package final class ReportHandler {
             (report.outcome, report.mayHaveArrived) = (.superseded, true)
         }
         if context.mutant == .givenBackForgotten, report.isGivenBack { subscriber?.skip(upTo: report.offer.event) }
-        let event = keyState.take(report, from: subscriber, now: now)
+        let event = keyState.applyReport(report, from: subscriber, now: now)
         if let subscriber { noteResponse(report, of: subscriber, keyState) }
         rejections.noteDeath(report, keyState)
         if let event, !event.isSettled {
@@ -168,7 +171,7 @@ extension LaneReport {
         guard case .accepted = outcome, case .accepted = earlier.outcome, case .event = offer.subject else {
             return false
         }
-        return ticket == earlier.ticket && offer.event == earlier.offer.event && destination.kind == .token
+        return keyHandle == earlier.keyHandle && offer.event == earlier.offer.event && destination.kind == .token
             && earlier.destination.kind == .token
     }
 }

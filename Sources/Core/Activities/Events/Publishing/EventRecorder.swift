@@ -32,7 +32,7 @@ package final class EventRecorder {
         let replacesUrgent =
             protected != nil && protected !== keyState.protected || newest != nil && newest !== keyState.protected
         let priority = replacesUrgent && !event.waits(now) ? 10 : event.priority
-        if isNext { keyState.closeInstance(nextTicket: keys.makeTicket(for: keyState), now: now) }
+        if isNext { keyState.closeInstance(nextKeyHandle: keys.makeKeyHandle(for: keyState), now: now) }
         let epoch = context.shards[keyState.shard].epoch
         let stored = keyState.accept(event, instance: instance, epoch: epoch, rule: rule, priority: priority, now: now)
         // A key remembers only this many recent events, so it cannot track more unsettled ones either.

@@ -84,7 +84,7 @@ package final class KeyRecovery {
         if older != nil, !isPassedOn { summary.quieted += 1 }
         if !keyState.needsLoadedProtected, !isPassedOn, repeated.isEmpty { clearLoadedProtected(keyState) }
         if let protected = keyState.protected, protected.record.instance != keyState.instance {
-            keyState.resumeInstance(ticket: keys.makeTicket(for: keyState))
+            keyState.resumeInstance(keyHandle: keys.makeKeyHandle(for: keyState))
         }
         if keyState.resumeEvents(mutant: context.mutant) { keys.writer.touchSettlement(keyState) }
         let reasserts = adoption.isReassertion && context.mutant != .noReassertion && mayBeOvertaken(keyState)

@@ -59,7 +59,7 @@ package final class SignOutEnds {
         let payload = DismissalPayload(state: state.map { Array($0.record.payload) }, nowSeconds: now.wallSeconds)
         let expiry = now.wallSeconds + context.settings.storedSeconds
         var item = PushItem(
-            ticket: keyState.tickets.current, sequence: keyState.lastSequence,
+            keyHandle: keyState.keyHandles.current, sequence: keyState.lastSequence,
             timestampSeconds: keyState.dismissalTimestamp(now: now), event: .end,
             important: true, quiet: false, priority: 10, expirationSeconds: expiry,
             expiresAtMilliseconds: expiry * 1_000, payload: payload.bytes, layout: payload.layout)
@@ -83,7 +83,7 @@ package final class SignOutEnds {
     }
 
     package func settle(_ report: LaneReport) {
-        guard report.isFinal, let end = pending[report.destination], end.item.ticket == report.ticket,
+        guard report.isFinal, let end = pending[report.destination], end.item.keyHandle == report.keyHandle,
             end.item.offer == report.offer
         else { return }
         let isSuspended: Bool = report.outcome == .environmentUnavailable
@@ -95,7 +95,7 @@ package final class SignOutEnds {
     package func cancel(for destination: Destination) {
         guard let end = pending[destination] else { return }
         if end.isInLane, end.token.keyState.isUsed {
-            let recall = PushItem(recalling: end.item.ticket, upTo: end.item.offer.number)
+            let recall = PushItem(recalling: end.item.keyHandle, upTo: end.item.offer.number)
             context.buffer.afterWrites(end.token.keyState.shard, .offer(recall, [destination]))
         }
         finish(end)

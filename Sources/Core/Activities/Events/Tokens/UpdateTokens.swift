@@ -122,7 +122,9 @@ package final class UpdateTokens {
         for destination: Destination, _ keyState: KeyState?, _ instance: UInt32, by producer: [UInt8] = []
     ) -> StartLimit? {
         let own: Int = keyState?.wholeTokenCount(of: instance) ?? 0
-        if let keyState { largeActivities.note(keyState, count: own + 1, most: context.settings.tokensPerActivityMax) }
+        if let keyState {
+            largeActivities.record(keyState, count: own + 1, most: context.settings.tokensPerActivityMax)
+        }
         if own >= context.settings.tokensPerActivityMax { return .activityTokens }
         return isFull(app: destination.app, by: producer, freeing: quarantine[destination] == nil ? 0 : 1)
             ? .nodeTokens : nil

@@ -11,7 +11,7 @@ extension PushItem {
         storedSeconds: Int64
     ) {
         self.init(
-            ticket: event.ticket, sequence: event.sequence, timestampSeconds: timestamp,
+            keyHandle: event.keyHandle, sequence: event.sequence, timestampSeconds: timestamp,
             event: event.record.event, important: event.needsProtectedSlot, quiet: false,
             priority: event.record.priority,
             expirationSeconds: Self.expiration(of: event, keyState, timestamp, storedSeconds),

@@ -34,8 +34,8 @@ package final class StoredEvent {
     /// How many offers of the event are in lanes without a final report. Offers to subscribers that joined after its
     /// release are not counted.
     package internal(set) var inLanes: UInt32 = 0
-    /// The ticket by which the lanes know the event's key and instance (see `Tickets`).
-    var ticket: UInt64
+    /// The key handle by which the lanes know the event's key and instance (see `KeyHandles`).
+    var keyHandle: UInt64
     /// The number of the write batch that stores the record's current version. Offers wait for its commit.
     package internal(set) var batch: UInt64 = 0
     /// The batch whose commit acknowledges the event; 0 if the record was loaded from a row.
@@ -77,9 +77,9 @@ package final class StoredEvent {
     var heldSubscribers: UInt32 = 0
 
     /// An event that a producer has just published.
-    init(_ record: consuming EventRecord, of event: borrowing PublishInput, ticket: UInt64, now: Moment) {
+    init(_ record: consuming EventRecord, of event: borrowing PublishInput, keyHandle: UInt64, now: Moment) {
         self.record = record
-        self.ticket = ticket
+        self.keyHandle = keyHandle
         mayHaveLeft = false
         acceptedHereAt = now.bootMilliseconds
         origin = event.origin
@@ -90,9 +90,9 @@ package final class StoredEvent {
     }
 
     /// A record that was loaded from a row. A former owner may have sent it.
-    package init(loaded record: EventRecord, ticket: UInt64) {
+    package init(loaded record: EventRecord, keyHandle: UInt64) {
         self.record = record
-        self.ticket = ticket
+        self.keyHandle = keyHandle
         mayHaveLeft = true
         acceptedHereAt = nil
         origin = nil

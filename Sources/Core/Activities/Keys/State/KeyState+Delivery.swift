@@ -168,7 +168,7 @@ extension KeyState {
     /// Applies a lane's report to the subscriber's progress and the event's tally. `subscriber` is nil if the
     /// destination has left since the offer. Returns the event that the report is about, or nil if that is settled and
     /// replaced.
-    package func take(_ report: LaneReport, from subscriber: Subscriber?, now: Moment) -> StoredEvent? {
+    package func applyReport(_ report: LaneReport, from subscriber: Subscriber?, now: Moment) -> StoredEvent? {
         let event = storedEvent(originalSequence: report.offer.event)
         let awaiting = subscriber?.awaits(report.offer) == true ? subscriber : nil
         defer { if let subscriber { markPending(subscriber, now: now) } }
@@ -192,8 +192,8 @@ extension KeyState {
         return event
     }
 
-    /// Does what `take` does for an accepted offer that counts for the unsettled `event`. Returns false, and changes
-    /// nothing, if the token does not await that offer or has a `behind` row to delete.
+    /// Does what `applyReport` does for an accepted offer that counts for the unsettled `event`. Returns false, and
+    /// changes nothing, if the token does not await that offer or has a `behind` row to delete.
     package func takeAcceptance(of offer: Offer, _ event: StoredEvent, from token: TokenEntry, now: Moment) -> Bool {
         guard token.keyState === self, token.awaits(offer), !token.isBehind else { return false }
         token.finishOffer(mayHaveArrived: true)

@@ -7,7 +7,9 @@ import LiveActivity
 extension KeyState {
     /// The effect that recalls this key's offers from a subscriber's lane; nil if the lane has none.
     package func recall(from subscriber: Subscriber) -> OwnerEffect? {
-        subscriber.underWay.map { .offer(PushItem(recalling: $0.ticket, upTo: offerCount), [subscriber.destination]) }
+        subscriber.underWay.map {
+            .offer(PushItem(recalling: $0.keyHandle, upTo: offerCount), [subscriber.destination])
+        }
     }
 
     /// Whether the report says that a response was lost, and a handoff's recall has stopped the lane from retrying. The
@@ -42,7 +44,7 @@ extension KeyState {
     /// An event with several subscribers does not qualify, because a recall would delay those that APNs does accept.
     private func isPutOffForOnlySubscriber(_ event: StoredEvent) -> Bool {
         guard event.isFragile, event.tally.offered == 1, !event.wentToOthers, !event.isPassedOn,
-            event.isRecalled || unsettled.contains(where: { $0.isDeferred && $0.ticket == event.ticket })
+            event.isRecalled || unsettled.contains(where: { $0.isDeferred && $0.keyHandle == event.keyHandle })
         else { return false }
         let audience = audience(of: event)
         return audience.count == 1 && event.counts(audience[0]) && audience[0].isNew(to: event)

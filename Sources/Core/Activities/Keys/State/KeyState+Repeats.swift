@@ -64,8 +64,8 @@ extension KeyState {
     }
 
     /// Prepares a key that has ended for the first event of its next instance.
-    package func closeInstance(nextTicket: UInt64, now: Moment) {
-        tickets.renew(nextTicket)
+    package func closeInstance(nextKeyHandle: UInt64, now: Moment) {
+        keyHandles.renew(nextKeyHandle)
         formerRepeatsUntil = now.bootMilliseconds + repetitionLeft(now: now)
     }
 }

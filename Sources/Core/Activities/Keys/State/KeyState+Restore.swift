@@ -21,7 +21,7 @@ extension KeyState {
     package func restore(intent originalSequence: UInt64) { intended = originalSequence }
 
     private func restore(_ record: EventRecord, recent: RecentEvents) {
-        newest = StoredEvent(loaded: record, ticket: tickets.current)
+        newest = StoredEvent(loaded: record, keyHandle: keyHandles.current)
         self.recent = recent
         instance = record.instance
         lastSequence = record.version.sequence
@@ -35,7 +35,7 @@ extension KeyState {
         guard newest != nil else { return }
         lastSequence = max(lastSequence, record.version.sequence)
         timestamps.resume(after: record.timestampSeconds)
-        protected = StoredEvent(loaded: record, ticket: tickets.current)
+        protected = StoredEvent(loaded: record, keyHandle: keyHandles.current)
         protected?.isStored = true
     }
 
@@ -76,11 +76,11 @@ extension KeyState {
         if let protected { protected.stands = protected.record.event == .update }
     }
 
-    /// Gives the newest instance its own lane ticket (see `Tickets`). Call it if the loaded protected record belongs to
-    /// an earlier instance.
-    package func resumeInstance(ticket: UInt64) {
-        tickets.renew(ticket)
-        newest?.ticket = ticket
+    /// Gives the newest instance its own lane handle (see `KeyHandles`). Call it if the loaded protected record belongs
+    /// to an earlier instance.
+    package func resumeInstance(keyHandle: UInt64) {
+        keyHandles.renew(keyHandle)
+        newest?.keyHandle = keyHandle
     }
 
     /// Restarts the period in which event IDs of the previous instance count as repeats. The time of that instance's

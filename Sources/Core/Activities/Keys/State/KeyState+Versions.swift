@@ -53,7 +53,7 @@ extension KeyState {
             eventID: event.eventID, producer: event.producer, audience: event.audience?.packed ?? [],
             layout: event.layout,
             payload: event.payload, lifecycle: event.storedLifecycle)
-        return StoredEvent(EventRecord(fields), of: event, ticket: tickets.current, now: now)
+        return StoredEvent(EventRecord(fields), of: event, keyHandle: keyHandles.current, now: now)
     }
 
     /// Gives a record a fresh timestamp, which makes it a new version of the same event (rule S2).

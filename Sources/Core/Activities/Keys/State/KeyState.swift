@@ -41,7 +41,7 @@ package final class KeyState {
     /// The name of the producer that created the key or, after a load, that published its newest event. Empty if that
     /// producer is anonymous, or the key was loaded from token rows alone.
     package internal(set) var creator: [UInt8] = []
-    package internal(set) var tickets: Tickets
+    package internal(set) var keyHandles: KeyHandles
     private var rare: Rare?
 
     /// The most recent event; nil while only tokens are registered.
@@ -89,18 +89,18 @@ package final class KeyState {
     /// The number of the key's newest instance.
     package internal(set) var instance: UInt32 = 1
 
-    init(key: Key, shard: UInt16, account: Account, ticket: UInt64) {
+    init(key: Key, shard: UInt16, account: Account, keyHandle: UInt64) {
         self.shard = shard
         self.account = account
         stem = KeyStem(key)
-        tickets = Tickets(first: ticket)
+        keyHandles = KeyHandles(first: keyHandle)
     }
 
     /// The key of the first instance. It is made on demand, so scans of many keys use `stem`.
     package var key: Key { stem.key }
 
     /// The key's index in `KeyTable.slots`.
-    package var slot: Int { Tickets.slot(of: tickets.first) }
+    package var slot: Int { KeyHandles.slot(of: keyHandles.first) }
 
     /// Whether those invariants hold that can be checked without going through the subscribers.
     package var keepsInvariants: Bool {
@@ -146,8 +146,8 @@ package final class KeyState {
     /// Whether this is a channel key that has no live APNs channel to send to.
     package var lacksChannel: Bool { isChannel && subscribers.channels.isEmpty }
 
-    /// The tickets by which lanes may know the key.
-    package var ticketsInLanes: [UInt64] { newest == nil ? [] : tickets.all }
+    /// The key handles by which lanes may know the key.
+    package var keyHandlesInLanes: [UInt64] { newest == nil ? [] : keyHandles.all }
 
     /// Returns the write batch whose commit a new offer must wait for: `batch`, or that of the previous offer if it is
     /// later. On a slow disk an earlier offer may still wait for its intent row, and must not be overtaken.
@@ -244,6 +244,6 @@ package final class KeyState {
 extension KeyState: Hashable, Comparable {
     package static func == (left: KeyState, right: KeyState) -> Bool { left === right }
     /// Orders keys by when they were created in this node's memory.
-    package static func < (left: KeyState, right: KeyState) -> Bool { left.tickets.first < right.tickets.first }
-    package func hash(into hasher: inout Hasher) { hasher.combine(tickets.first) }
+    package static func < (left: KeyState, right: KeyState) -> Bool { left.keyHandles.first < right.keyHandles.first }
+    package func hash(into hasher: inout Hasher) { hasher.combine(keyHandles.first) }
 }

@@ -40,7 +40,7 @@ package struct ChannelWatch: Sendable {
         return suspected.keys.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
     }
 
-    mutating func note(_ key: Key, from former: ChannelEntry?, to entry: ChannelEntry?, now: Int64) {
+    mutating func record(_ key: Key, from former: ChannelEntry?, to entry: ChannelEntry?, now: Int64) {
         // Only a new revision, state or ID shows that the coordinator has checked the channel. A repeated `create` does
         // not.
         let isSame = entry?.revision == former?.revision && entry?.state == former?.state

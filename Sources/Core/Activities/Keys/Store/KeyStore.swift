@@ -73,12 +73,12 @@ package final class KeyStore {
             at: .producerKeys, of: producer, fixed: Fault(.producerLimit, detail, at: "names"))
     }
 
-    /// The trace ID of an event that is offered to the lanes under this ticket.
-    package func traceID(eventMark: UInt64, ticket: UInt64) -> TraceID? {
-        states[ticket: ticket].map { TraceID(event: eventMark, key: TraceID.hash($0.stem.bytes)) }
+    /// The trace ID of an event that is offered to the lanes under this key handle.
+    package func traceID(eventMark: UInt64, keyHandle: UInt64) -> TraceID? {
+        states[keyHandle: keyHandle].map { TraceID(event: eventMark, key: TraceID.hash($0.stem.bytes)) }
     }
 
-    package func key(ofTicket ticket: UInt64) -> Key? { states[ticket: ticket]?.key }
+    package func key(ofKeyHandle keyHandle: UInt64) -> Key? { states[keyHandle: keyHandle]?.key }
 
     package func isKnownChannel(_ keyState: KeyState) -> Bool {
         keyState.isChannel && channels[keyState.key] != nil
@@ -127,7 +127,7 @@ package final class KeyStore {
         return splits[activity]
     }
 
-    package func makeTicket(for keyState: KeyState) -> UInt64 { states.makeTicket(for: keyState) }
+    package func makeKeyHandle(for keyState: KeyState) -> UInt64 { states.makeKeyHandle(for: keyState) }
 
     /// Records the producer that created the key. Returns false if one is recorded already.
     package func setCreator(_ producer: [UInt8], of keyState: KeyState) -> Bool {

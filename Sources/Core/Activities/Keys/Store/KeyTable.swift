@@ -3,16 +3,16 @@ import CarillonPrimitives
 package import CarillonRows
 package import Wire
 
-/// The keys that this node serves, indexed by key and by ticket.
+/// The keys that this node serves, indexed by key and by handle.
 ///
 /// Invariants:
-/// - A key keeps its slot until it is removed, and all its tickets contain that slot.
+/// - A key keeps its slot until it is removed, and all its handles contain that slot.
 /// - A slot is either occupied and listed in `index`, or nil and listed in `freeSlots`.
-/// - Each ticket has a new serial number, so a late report on a removed key does not match the slot's next key.
+/// - Each handle has a new serial number, so a late report on a removed key does not match the slot's next key.
 ///
 /// It is a class, because a lookup in a struct would first copy all of its fields.
 package final class KeyTable {
-    /// The keys, indexed by slot (the low half of each of their tickets). A free slot is nil.
+    /// The keys, indexed by slot (the low half of each of their handles). A free slot is nil.
     package private(set) var slots: [KeyState?] = []
     /// How many keys each producer has created. After a restart a key counts against its last publisher.
     package private(set) var countsByCreator = Holdings()
@@ -29,17 +29,17 @@ package final class KeyTable {
         index.position(hash: Self.hash(key.nameBytes)) { slots[$0]?.stem.begins(key) == true }.flatMap { slots[$0] }
     }
 
-    /// The key that a ticket was issued for; nil if it is no longer served here.
-    package subscript(ticket ticket: UInt64) -> KeyState? {
-        let slot = Tickets.slot(of: ticket)
-        guard slot < slots.count, let keyState = slots[slot], keyState.tickets.covers(ticket) else { return nil }
+    /// The key that a handle was issued for; nil if it is no longer served here.
+    package subscript(keyHandle keyHandle: UInt64) -> KeyState? {
+        let slot = KeyHandles.slot(of: keyHandle)
+        guard slot < slots.count, let keyState = slots[slot], keyState.keyHandles.covers(keyHandle) else { return nil }
         return keyState
     }
 
     /// Adds a key that the table lacks.
     func make(_ key: Key, shard: UInt16, account: Account) -> KeyState {
         let slot = freeSlots.popLast() ?? slots.count
-        let keyState = KeyState(key: key, shard: shard, account: account, ticket: makeTicket(slot: slot))
+        let keyState = KeyState(key: key, shard: shard, account: account, keyHandle: makeKeyHandle(slot: slot))
         if slot == slots.count { slots.append(keyState) } else { slots[slot] = keyState }
         countsByApp.add(1, to: account.app)
         index.insert(hash: Self.hash(key.nameBytes), position: slot)
@@ -64,11 +64,11 @@ package final class KeyTable {
         return true
     }
 
-    /// Makes a new ticket, the number by which the lanes will know the key's next instance (see `Tickets`).
-    func makeTicket(for keyState: KeyState) -> UInt64 { makeTicket(slot: keyState.slot) }
+    /// Makes a new handle, the number by which the lanes will know the key's next instance (see `KeyHandles`).
+    func makeKeyHandle(for keyState: KeyState) -> UInt64 { makeKeyHandle(slot: keyState.slot) }
 
-    /// A ticket has a serial number in its high 32 bits and the key's slot in the low 32.
-    private func makeTicket(slot: Int) -> UInt64 {
+    /// A handle has a serial number in its high 32 bits and the key's slot in the low 32.
+    private func makeKeyHandle(slot: Int) -> UInt64 {
         lastSerial += 1
         return lastSerial << 32 | UInt64(slot)
     }

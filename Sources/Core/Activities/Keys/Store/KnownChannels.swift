@@ -19,7 +19,7 @@ package struct KnownChannels {
 
     /// Stores the catalogue's entry for a channel, or removes it with nil. `now` is in milliseconds since boot.
     mutating func set(_ key: Key, to entry: ChannelEntry?, now: Int64) {
-        watch.note(key, from: entries[key], to: entry, now: now)
+        watch.record(key, from: entries[key], to: entry, now: now)
         if entries[key] != nil { countsByApp[key.app, default: 0] -= 1 }
         if entry != nil { countsByApp[key.app, default: 0] += 1 }
         countsByProducer.remove(entries[key]?.producer ?? [])

@@ -9,14 +9,14 @@ package struct LargeActivities {
 
     package init() {}
 
-    package mutating func note(_ keyState: KeyState, count: Int, most: Int) {
+    package mutating func record(_ keyState: KeyState, count: Int, most: Int) {
         guard count > most / 2, !keyStates.contains(keyState) else { return }
         keyStates = keyStates.filter(\.isUsed).suffix(Self.countMax - 1) + [keyState]
     }
 
     /// That of the fullest running activity.
-    package func filling(_ capacity: Capacity, most: Int, count: (KeyState) -> Int) -> Filling {
+    package func usage(_ capacity: Capacity, most: Int, count: (KeyState) -> Int) -> CapacityUsage {
         let fullest: KeyState? = keyStates.filter { $0.isUsed && !$0.hasEnded }.max { count($0) < count($1) }
-        return Filling(capacity, of: fullest?.key.name ?? "", count: fullest.map(count) ?? 0, most: most)
+        return CapacityUsage(capacity, of: fullest?.key.name ?? "", count: fullest.map(count) ?? 0, most: most)
     }
 }

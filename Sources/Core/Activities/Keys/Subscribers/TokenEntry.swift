@@ -89,7 +89,7 @@ package final class TokenEntry: Subscriber {
     /// was dead at an earlier time then no longer apply.
     package func renew(now: Moment, environment: Destination.Environment? = nil) {
         var row = row
-        note { ($0.followsSinceMilliseconds, $0.disputedSequence) = (followsSinceMilliseconds, 0) }
+        updateNotes { ($0.followsSinceMilliseconds, $0.disputedSequence) = (followsSinceMilliseconds, 0) }
         row.registeredAtMilliseconds = max(row.registeredAtMilliseconds, now.wallMilliseconds)
         row.environment = environment ?? row.environment
         destination = destination.moved(into: row.stored(key: stored.key)).with(row.environment)
@@ -116,16 +116,16 @@ package final class TokenEntry: Subscriber {
     /// makes the report doubtful. 0 if there was no such report.
     package var disputedSequence: UInt64 {
         get { notes.fields.disputedSequence }
-        set { note { $0.disputedSequence = newValue } }
+        set { updateNotes { $0.disputedSequence = newValue } }
     }
 
     /// The token's earlier refusal, while it is on trial: taken out of quarantine to test whether APNs accepts it.
     package var rejection: RejectionRecord? {
         get { notes.fields.rejection }
-        set { note { $0.rejection = newValue } }
+        set { updateNotes { $0.rejection = newValue } }
     }
 
-    private func note(_ change: (inout Notes.Fields) -> Void) {
+    private func updateNotes(_ change: (inout Notes.Fields) -> Void) {
         var fields = notes.fields
         change(&fields)
         let shared = notes.original ?? notes

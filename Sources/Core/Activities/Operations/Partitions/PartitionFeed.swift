@@ -123,14 +123,14 @@ final class PartitionFeed {
         }
     }
 
-    func take(_ report: PartitionMessage.Report, from shard: UInt16?, isRelayed: Bool) {
+    func handleReport(_ report: PartitionMessage.Report, from shard: UInt16?, isRelayed: Bool) {
         guard let index = links.firstIndex(where: { $0.shard == shard }),
-            links[index].take(report, isRelayed: isRelayed, last: position, now: context.now.bootMilliseconds), !isOver
+            links[index].apply(report, isRelayed: isRelayed, last: position, now: context.now.bootMilliseconds), !isOver
         else { return }
         let confirmed: Version = confirmed
         log.remove { $0.position <= confirmed }
         releaseResponses()
-        events.take(report, ofPartition: index)
+        events.apply(report, ofPartition: index)
         guard report.position == position else { return }
         for question in events.questions where question.instance == keyState.instance {
             if report.results[question] == .lost { cards.markLost(question.mark, in: keyState) }

@@ -47,8 +47,8 @@ package final class PartitionLayer {
     package func readMessages() {
         guard !inbox.isEmpty else { return }
         for message in inbox {
-            if let feed = message.feed { partitions.take(feed, in: message) }
-            if let report = message.report { activities.take(report, in: message) }
+            if let feed = message.feed { partitions.handleFeed(feed, in: message) }
+            if let report = message.report { activities.handleReport(report, in: message) }
         }
         inbox = []
     }

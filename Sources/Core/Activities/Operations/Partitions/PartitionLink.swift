@@ -49,7 +49,7 @@ struct PartitionLink {
 
     /// Applies a report and schedules the next message. Returns false if the report is outdated. `last` is the position
     /// of the activity's latest change.
-    mutating func take(_ new: PartitionMessage.Report, isRelayed: Bool, last: Version, now: Int64) -> Bool {
+    mutating func apply(_ new: PartitionMessage.Report, isRelayed: Bool, last: Version, now: Int64) -> Bool {
         guard new.position ?? position >= position else { return false }
         if new == report {
             pause = pause < Self.quickPauseMax ? 4 * pause : pauseMax

@@ -63,7 +63,7 @@ final class PartitionReceiver {
 
     func unload(_ keyState: KeyState) { partitions.removeValue(forKey: keyState) }
 
-    func take(_ feed: PartitionMessage.Feed, in message: PartitionMessage) {
+    func handleFeed(_ feed: PartitionMessage.Feed, in message: PartitionMessage) {
         let shard: UInt16 = context.shards.shard(of: message.key)
         guard context.mayExchange(in: shard), context.appIndex[message.key.app] != nil else { return }
         if let known = keys.states[message.key], case let id = known.share?.split.id,

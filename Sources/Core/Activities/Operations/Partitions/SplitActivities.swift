@@ -109,7 +109,7 @@ package final class SplitActivities {
 
     // MARK: Turns
 
-    func take(_ report: PartitionMessage.Report, in message: PartitionMessage) {
+    func handleReport(_ report: PartitionMessage.Report, in message: PartitionMessage) {
         guard let keyState = keys.states[message.key.whole], context.mayExchange(in: keyState.shard) else { return }
         guard let feed = feeds[keyState], keyState.share?.split.id == message.splitID else {
             guard report.position != nil else { return }
@@ -120,7 +120,7 @@ package final class SplitActivities {
             return context.buffer.afterWrites(
                 keyState.shard, .partitionMessage(order.bytes, shard: shard, isRelayed: message.isRelayed))
         }
-        feed.take(report, from: message.key.partitionShard, isRelayed: message.isRelayed)
+        feed.handleReport(report, from: message.key.partitionShard, isRelayed: message.isRelayed)
         keys.splits.noteChange(of: keyState)
         deadline = min(deadline, feed.deadline)
     }

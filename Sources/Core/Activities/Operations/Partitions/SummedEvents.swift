@@ -76,7 +76,7 @@ final class SummedEvents {
         entries.last { $0.reference == reference }?.ifAbsent = EventResult(.active, .superseded)
     }
 
-    func take(_ report: PartitionMessage.Report, ofPartition index: Int) {
+    func apply(_ report: PartitionMessage.Report, ofPartition index: Int) {
         var laterKnown: Int = 0
         for entry in entries.reversed() where report.position ?? .zero >= entry.position {
             guard var result = report.results[entry.reference] else { continue }

@@ -276,7 +276,7 @@ package final class Publisher {
         if context.settings.traces {
             let id = TraceID(stored, of: keyState)
             response.keyHash = id.key
-            context.outbox.emit(.stage(id, .accepted(stored.record, ticket: keyState.tickets.first)))
+            context.outbox.emit(.stage(id, .accepted(stored.record, keyHandle: keyState.keyHandles.first)))
         }
         return response
     }

@@ -6,7 +6,7 @@ package import CarillonRows
 
 /// Sends the events, starts and fallback notifications that `Admission` lets through in each turn.
 package final class Releaser {
-    /// A reused buffer for the tickets that `Admission` releases.
+    /// A reused buffer for the key handles that `Admission` releases.
     private var released: [UInt64] = []
 
     private let context: OwnerContext
@@ -34,8 +34,12 @@ package final class Releaser {
         var due = released
         released = []
         events.scheduler.takeDue(into: &due)
-        for ticket in due {
-            if let keyState = events.keys.states[ticket: ticket] { takeTurn(keyState) } else { cards.release(ticket) }
+        for keyHandle in due {
+            if let keyState = events.keys.states[keyHandle: keyHandle] {
+                takeTurn(keyState)
+            } else {
+                cards.release(keyHandle)
+            }
         }
         due.removeAll(keepingCapacity: true)
         released = due

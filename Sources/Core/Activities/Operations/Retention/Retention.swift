@@ -24,8 +24,8 @@ package final class Retention {
     package let deleter: RowDeleter
     /// When each key is next checked for being old enough to forget, in milliseconds since boot.
     private var aging = TimeLine<KeyState>()
-    /// The tickets of keys that were forgotten in this turn, if lanes may have their offers.
-    private var forgottenTickets: [UInt64] = []
+    /// The handles of keys that were forgotten in this turn, if lanes may have their offers.
+    private var forgottenKeyHandles: [UInt64] = []
     private var unusedParts: [KeyState] = []
 
     private let context: OwnerContext
@@ -184,20 +184,20 @@ package final class Retention {
     }
 
     private func withdrawOffers(of keyState: KeyState) {
-        let tickets = keyState.ticketsInLanes
-        forgottenTickets += tickets
+        let keyHandles = keyState.keyHandlesInLanes
+        forgottenKeyHandles += keyHandles
         // An offer that still waits for its commit would reach the lanes after that withdrawal, so withdraw again then.
         if keyState.offeredBatch > context.shards[keyState.shard].committed, !context.shards.isCommitted(keyState.shard)
         {
-            context.buffer.afterWrites(keyState.shard, .withdraw(tickets: tickets))
+            context.buffer.afterWrites(keyState.shard, .withdraw(keyHandles: keyHandles))
         }
     }
 
     /// Withdraws the offers of all keys that were forgotten in this turn at once, because that scans every lane.
     package func withdrawForgotten() {
-        guard !forgottenTickets.isEmpty else { return }
-        context.outbox.emit(.withdraw(tickets: forgottenTickets))
-        forgottenTickets = []
+        guard !forgottenKeyHandles.isEmpty else { return }
+        context.outbox.emit(.withdraw(keyHandles: forgottenKeyHandles))
+        forgottenKeyHandles = []
         cards.dropWithdrawn()
     }
 

@@ -97,7 +97,7 @@ struct Gate: Sendable {
         let number = Int(shard)
         let last = queues[number].last
         let batch = last < 0 ? batch : max(batch, items[Int(last)].batch)
-        let index = take(Item(batch: batch, next: -1, effect: effect, second: second))
+        let index = allocate(Item(batch: batch, next: -1, effect: effect, second: second))
         if last < 0 {
             queues[number].first = index
             queues[number].position = waiting.count
@@ -109,7 +109,7 @@ struct Gate: Sendable {
         changeCount(number, by: 1)
     }
 
-    private mutating func take(_ item: consuming Item) -> Int32 {
+    private mutating func allocate(_ item: consuming Item) -> Int32 {
         guard unused >= 0 else {
             items.append(item)
             return Int32(truncatingIfNeeded: items.count - 1)
@@ -166,7 +166,7 @@ struct Gate: Sendable {
     }
 
     /// Removes and returns the effects that wait for `batch` or a later one and satisfy `isChosen`.
-    mutating func take(from batch: UInt64, where isChosen: (OwnerEffect) -> Bool) -> [OwnerEffect] {
+    mutating func removeEffects(from batch: UInt64, where isChosen: (OwnerEffect) -> Bool) -> [OwnerEffect] {
         var taken: [OwnerEffect] = []
         for shard in waiting {
             let number = Int(shard)

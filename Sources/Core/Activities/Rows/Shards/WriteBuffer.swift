@@ -157,7 +157,7 @@ package final class WriteBuffer {
         outbox.counters.storeFailures += 1
         storeIsFailing = true
         outbox.emit(.notice(.storeFailed(batch: batch)))
-        let refused = gate.take(from: batch) { effect in
+        let refused = gate.removeEffects(from: batch) { effect in
             switch effect {
             case .reply(_, .acknowledged), .reply(_, .acknowledgedBoth), .reply(_, .put): true
             default: false

@@ -35,12 +35,12 @@ package final class KeyInspector {
         self.registry = registry
         self.events = events
         self.cards = cards
-        waits = KeyWaits(monitor: events.monitor, pacedTickets: [])
+        waits = KeyWaits(monitor: events.monitor, pacedKeyHandles: [])
     }
 
-    /// Sets the keys (`PushItem.ticket`) that wait for an Android device's rate limit, which only the lanes know.
-    package func use(pacedTickets: Set<UInt64>) {
-        waits = KeyWaits(monitor: events.monitor, pacedTickets: pacedTickets)
+    /// Sets the keys (`PushItem.keyHandle`) that wait for an Android device's rate limit, which only the lanes know.
+    package func use(pacedKeyHandles: Set<UInt64>) {
+        waits = KeyWaits(monitor: events.monitor, pacedKeyHandles: pacedKeyHandles)
     }
 
     /// Summarizes, for each app that has any, the keys whose newest state has been unsent for longer than
@@ -219,14 +219,14 @@ package final class KeyInspector {
     package func view(of key: Key, now: Moment) -> KeyView? {
         guard let keyState = events.keys.states[key] else { return view(ofUnusedChannel: key) }
         return KeyView(
-            row: keyRow(keyState, now), record: keyState.newest?.record, ticket: keyState.tickets.current,
+            row: keyRow(keyState, now), record: keyState.newest?.record, keyHandle: keyState.keyHandles.current,
             events: zip(keyState.recent.items, keyState.recent.entries).map {
                 ($0.mark, $1.instance, $1.outcome)
             },
             activity: activity(keyState).adding(keyState.share?.others),
             channelID: events.keys.channels[key.base]?.channelID,
             allowance: events.scheduler.admission.allowance(
-                of: keyState.tickets.first, keyState.budgetAccount, now: now))
+                of: keyState.keyHandles.first, keyState.budgetAccount, now: now))
     }
 
     /// A channel has no state before its first event. Every node knows it, but only its shard's owner reports it.
@@ -235,7 +235,7 @@ package final class KeyInspector {
             context.shards.serves(context.shards.shard(of: key))
         else { return nil }
         return KeyView(
-            row: KeyRow(key: key, isTokenless: false, isPartial: false, deferral: ""), ticket: .max, events: [],
+            row: KeyRow(key: key, isTokenless: false, isPartial: false, deferral: ""), keyHandle: .max, events: [],
             activity: ActivityResponse(key: key, event: nil, tokenCount: 0, tokens: [], starts: [], funnel: nil),
             channelID: entry.channelID)
     }
@@ -387,11 +387,11 @@ package final class KeyInspector {
             }
     }
 
-    package func traceID(eventMark: UInt64, ticket: UInt64) -> TraceID? {
-        events.keys.traceID(eventMark: eventMark, ticket: ticket)
+    package func traceID(eventMark: UInt64, keyHandle: UInt64) -> TraceID? {
+        events.keys.traceID(eventMark: eventMark, keyHandle: keyHandle)
     }
 
-    package func key(ofTicket ticket: UInt64) -> Key? { events.keys.key(ofTicket: ticket) }
+    package func key(ofKeyHandle keyHandle: UInt64) -> Key? { events.keys.key(ofKeyHandle: keyHandle) }
 
     package func newestRecord(of key: Key) -> EventRecord? { events.keys.newestRecord(of: key) }
 

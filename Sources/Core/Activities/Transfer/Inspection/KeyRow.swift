@@ -58,8 +58,8 @@ package struct KeyRow: Hashable, Sendable {
 package struct KeyView: Sendable {
     package var row: KeyRow
     package var record: EventRecord?
-    /// The ticket that identifies the key to the lanes.
-    package var ticket: UInt64
+    /// The key handle that identifies the key to the lanes.
+    package var keyHandle: UInt64
     /// The key's recent events, oldest first. `mark` is the hash of the event ID (`EventID.mark`).
     package var events: [(mark: UInt64, instance: UInt32, outcome: EventOutcome)]
     /// The key's update tokens and starts.

@@ -13,8 +13,8 @@ struct KeyWaits {
     private static let ofSubscribers: [Delay?] = [.response, .apns, .turn, .budget(.key)]
 
     let monitor: DeliveryMonitor
-    /// The keys (`PushItem.ticket`) of which an Android device's rate limit holds a message back.
-    let pacedTickets: Set<UInt64>
+    /// The keys (`PushItem.keyHandle`) of which an Android device's rate limit holds a message back.
+    let pacedKeyHandles: Set<UInt64>
 
     /// Nil if the key waits for both services, or for something else.
     func awaited(by keyState: KeyState, delay: Delay?) -> AwaitedService? {
@@ -60,7 +60,7 @@ struct KeyWaits {
         return row
     }
 
-    private func isPaced(_ keyState: KeyState) -> Bool { pacedTickets.contains(keyState.tickets.current) }
+    private func isPaced(_ keyState: KeyState) -> Bool { pacedKeyHandles.contains(keyState.keyHandles.current) }
 }
 
 extension KeyRow {

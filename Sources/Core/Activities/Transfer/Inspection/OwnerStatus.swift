@@ -96,8 +96,8 @@ package final class OwnerStatus {
 
     // MARK: Limits and budgets
 
-    package var fillings: [Filling] {
-        FillingSurvey(context: context, registry: registry, events: events, cards: cards).all
+    package var usages: [CapacityUsage] {
+        UsageSurvey(context: context, registry: registry, events: events, cards: cards).all
     }
 
     package var waitingCount: Int { events.scheduler.waitingCount }

@@ -26,7 +26,7 @@ internal class Json private constructor(val text: String, private val value: Any
             val first = peek()
             val start = position
             val value = when (first) {
-                '{' -> items('}') { string().also { expect(take(':')) } to value(depth + 1) }.toMap()
+                '{' -> items('}') { string().also { expect(consume(':')) } to value(depth + 1) }.toMap()
                 '[' -> items(']') { value(depth + 1) }
                 '"' -> string()
                 else -> literal()
@@ -37,15 +37,15 @@ internal class Json private constructor(val text: String, private val value: Any
         private fun <T> items(close: Char, item: () -> T): List<T> {
             position++
             val items = mutableListOf<T>()
-            while (!take(close)) {
-                expect(items.isEmpty() || take(','))
+            while (!consume(close)) {
+                expect(items.isEmpty() || consume(','))
                 items += item()
             }
             return items
         }
 
         private fun string(): String = buildString {
-            expect(take('"'))
+            expect(consume('"'))
             while (true) {
                 when (val character = next()) {
                     '"' -> break
@@ -75,7 +75,7 @@ internal class Json private constructor(val text: String, private val value: Any
             return text.getOrNull(position)
         }
 
-        private fun take(character: Char): Boolean = (peek() == character).also { if (it) position++ }
+        private fun consume(character: Char): Boolean = (peek() == character).also { if (it) position++ }
 
         private fun next(): Char = text.getOrNull(position++) ?: fail()
 

@@ -1,0 +1,40 @@
+package import CarillonClient
+internal import CarillonTerminal
+internal import Codes
+internal import Loops
+internal import Wire
+
+/// Writes an export page by page.
+package enum ExportWriter {
+    /// Returns the number of records.
+    package static func export(
+        from client: CarillonProducer, to path: String, _ progress: TransferProgress
+    ) async throws(Refusal) -> Int {
+        defer { progress.clear() }
+        let output: PrivateOutput = try locally { () throws(Fault) in try PrivateOutput(path) }
+        var (header, trailer, cursor) = (TransferRecord.Header(), TransferRecord.Trailer(), ExportCursor())
+        header.exportedAt = Clock.wallMilliseconds()
+        var unwritten: [UInt8] = TransferRecord.header(header).line + [0x0A]
+        var leftovers: Set<String> = []
+        while cursor.phase != .finished {
+            let page: ExportPage = try await client.exportPage(at: cursor)
+            try locally { () throws(Fault) in try output.write(unwritten + page.lines) }
+            (cursor, unwritten) = (page.next, [])
+            trailer.records += page.count
+            leftovers.formUnion(page.skipped.apps)
+            progress.show(trailer.records)
+        }
+        try locally { () throws(Fault) in
+            try output.write(TransferRecord.trailer(trailer).line + [0x0A])
+            try output.finish()
+        }
+        for app in leftovers.sorted() {
+            progress.say("warning: the export leaves out stored data of the app \(app), which is no longer configured")
+        }
+        // A request with the finished cursor tells the cluster that the backup is stored.
+        do throws(Refusal) { _ = try await client.exportPage(at: cursor) } catch {
+            progress.say("The export is complete, but the cluster's metrics do not show it: \(error.fault.detail)")
+        }
+        return trailer.records
+    }
+}

@@ -1,0 +1,48 @@
+import CarillonActivityTypes
+import CarillonCoordination
+import CarillonMembership
+import CarillonOwner
+import CarillonPrimitives
+import Wire
+
+/// Carries the messages between split activities and their partitions to the owners of their shards.
+final class PartitionTransport {
+    private let me: NodeID
+    private let owner: OwnerCore
+    private let membership: Membership
+    private let log: ClusterLog
+    private let peers: PeerSender
+
+    init(_ me: NodeID, _ owner: OwnerCore, _ membership: Membership, _ log: ClusterLog, _ peers: PeerSender) {
+        (self.me, self.owner, self.membership, self.log, self.peers) = (me, owner, membership, log, peers)
+        owner.shardsByOwner = { [unowned log] in
+            let placed: [UInt16] = (0..<Shard.count).filter { log.state.placement.owner(of: $0) != nil }
+            return Dictionary(grouping: placed) { log.state.placement.owner(of: $0) ?? .none }
+                .sorted { $0.key < $1.key }.map(\.value)
+        }
+    }
+
+    func send(_ body: [UInt8], to shard: UInt16, isRelayed: Bool, now: Moment) {
+        guard let target = log.state.placement.owner(of: shard) else { return }
+        guard target != me else { return owner.handle(.partitionMessage(body), now: now) }
+        let relay: NodeID? = isRelayed ? third(besides: target, now: now) : nil
+        peers.replicate(
+            .partition(shard: shard, wantsRelay: relay != nil, body: body), to: relay ?? target, isAfterStored: false)
+    }
+
+    func receive(_ body: [UInt8], for shard: UInt16, wantsRelay: Bool, now: Moment) {
+        guard wantsRelay else { return owner.handle(.partitionMessage(body), now: now) }
+        send(body, to: shard, isRelayed: false, now: now)
+    }
+
+    /// Picks a living node other than this one and `target` to relay through; nil if there is none. The coordinator is
+    /// preferred, because it reaches every owner that has a lease.
+    private func third(besides target: NodeID, now: Moment) -> NodeID? {
+        let others: [NodeID] = log.state.present.map(\.member.id).filter {
+            $0 != me && $0 != target && membership.row($0)?.state == .alive
+        }
+        guard !others.isEmpty else { return nil }
+        return others.first { $0 == log.coordinatorID }
+            ?? others[Int(now.bootMilliseconds.magnitude / 1_000) % others.count]
+    }
+}

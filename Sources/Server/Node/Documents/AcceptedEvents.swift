@@ -1,0 +1,70 @@
+internal import CarillonActivityTypes
+internal import CarillonDelivery
+internal import Wire
+
+/// The events that this node accepted most recently, with their payloads. The console lists a key's recent events and
+/// the busiest keys from it.
+///
+/// Invariants:
+/// - The entries numbered `oldest..<next` are present, each at its number modulo `capacity`. All other slots are nil.
+/// - `bytes` is the total size of those entries. It exceeds `bytesMax` only if the newest entry alone does.
+/// - Every entry counts at least `overhead` bytes, so the size limit evicts an entry before its slot is reused.
+///
+/// Use it only on the core thread.
+struct AcceptedEvents {
+    private struct Entry {
+        let id: TraceID
+        let keyHandle: UInt64
+        let atMilliseconds: Int64
+        let bytes: Int
+        let record: EventRecord
+    }
+
+    /// The approximate bytes of memory that an entry takes in addition to its payload.
+    private static let overhead: Int = 320
+
+    private let bytesMax: Int
+    /// A ring buffer from `oldest` to `next`. Evicted entries are nil, which frees their payloads at once.
+    private var entries: [Entry?] = []
+    private let capacity: Int
+    private var oldest: Int = 0
+    private var next: Int = 0
+    private var bytes: Int = 0
+    /// When the most recently evicted event was accepted, in milliseconds since 1970. No later event is missing.
+    private var evictedAt: Int64 = 0
+
+    init(bytesMax: Int = 4 << 20) { (self.bytesMax, capacity) = (bytesMax, bytesMax / Self.overhead + 1) }
+
+    mutating func add(_ record: EventRecord, id: TraceID, keyHandle: UInt64, at milliseconds: Int64) {
+        let size = record.payload.count + Self.overhead
+        bytes += size
+        while bytes > bytesMax, oldest < next, let old = entries[oldest % capacity].take() {
+            bytes -= old.bytes
+            evictedAt = old.atMilliseconds
+            oldest += 1
+        }
+        let entry = Entry(id: id, keyHandle: keyHandle, atMilliseconds: milliseconds, bytes: size, record: record)
+        if entries.count < capacity { entries.append(entry) } else { entries[next % capacity] = entry }
+        next += 1
+    }
+
+    /// The most recent events of `key` that are still in this log, newest first and at most `count`.
+    func records(of key: Key, atMost count: Int) -> [EventRecord] {
+        let hash = TraceID.hash(key.nameBytes)
+        var found: [EventRecord] = []
+        for number in (oldest..<next).reversed() where found.count < count {
+            if let entry = entries[number % capacity], entry.id.key == hash { found.append(entry.record) }
+        }
+        return found
+    }
+
+    /// How many events each key had, by its handle (the number that stands for the key in the lanes) and highest count
+    /// first, with the length of the period counted. That is the last minute, or less if older events have been
+    /// evicted.
+    func busiest(now: Int64) -> (windowMilliseconds: Int64, counts: [(key: UInt64, value: Int)]) {
+        let since = max(evictedAt, now - 60_000)
+        var counts: [UInt64: Int] = [:]
+        for case let entry? in entries where entry.atMilliseconds >= since { counts[entry.keyHandle, default: 0] += 1 }
+        return (max(1, now - since), counts.sorted { ($0.value, $1.key) > ($1.value, $0.key) })
+    }
+}
