@@ -113,28 +113,60 @@ let singlePass: String = "-no-emit-module-separately-wmo"
 // MARK: Tests
 
 let decoders: [String] = ["APNs", "APNsSimulator", "Configuration", "Gateway", "Messaging", "Pages", "Storage"]
-var suites: [Target] =
-    [
-        "API", "APNsSimulator", "Cards", "CarillonClient", "CarillonKit", "Codes", "Configuration", "Delivery",
-        "Gateway", "LiveActivity", "Loops", "Messaging", "Pages", "Pipeline", "SimulatedAPNs", "SimulatedCluster",
-        "SimulatedFCM", "Storage", "Telemetry", "Terminal",
-    ].map { tests($0, [$0]) } + [
-        tests("Activities", ["CoreFixtures"]),
-        tests("APNs", ["APNs", "HTTP2Server"], copies: ["Golden"]),
-        tests("CardStory", ["API", "CarillonKit", "Pipeline", "SimulatedFCM"]),
-        tests("Cluster", ["Cluster", "CoreFixtures"], copies: ["Golden"]),
-        tests("Command", ["carillon"]),
+let testLayers: [[Target]] = [
+    testFolder(
+        "Formats",
+        tests("API", ["API"]),
+        tests("Codes", ["Codes"]),
         tests("Decoder", decoders, excludes: ["Fuzzer", "Inputs"]),
-        tests("EndToEnd", ["LocalCluster"]),
+        tests("LiveActivity", ["LiveActivity"]),
+        tests("Wire", ["Wire"], copies: ["Golden", "Regressions"])),
+    testFolder(
+        "Core",
+        tests("Activities", ["CoreFixtures"]),
+        tests("Cards", ["Cards"]),
+        tests("Cluster", ["Cluster", "CoreFixtures"], copies: ["Golden"]),
+        tests("Delivery", ["Delivery"]),
+        tests("Gateway", ["Gateway"]),
+        tests("Pipeline", ["Pipeline"])),
+    testFolder(
+        "IO",
+        tests("APNs", ["APNs", "HTTP2Server"], copies: ["Golden"]),
         tests("HTTP2", ["HTTP2Server"]),
+        tests("Loops", ["Loops"]),
+        tests("Messaging", ["Messaging"]),
+        tests("Storage", ["Storage"]),
+        tests("Web", ["Web", "HTTP2Server"])),
+    testFolder(
+        "Server",
+        tests("Configuration", ["Configuration"]),
         tests("Node", ["Node", "APNsSimulator", "CarillonClient"]),
-        tests("Tidy", []),
-        tests("Web", ["Web", "HTTP2Server"]),
-        tests("Wire", ["Wire"], copies: ["Golden", "Regressions"]),
-    ]
+        tests("Pages", ["Pages"]),
+        tests("Telemetry", ["Telemetry"])),
+    testFolder(
+        "Clients",
+        tests("CarillonClient", ["CarillonClient"]),
+        tests("CarillonKit", ["CarillonKit"])),
+    testFolder(
+        "Simulation",
+        tests("APNsSimulator", ["APNsSimulator"]),
+        tests("CardStory", ["API", "CarillonKit", "Pipeline", "SimulatedFCM"]),
+        tests("SimulatedAPNs", ["SimulatedAPNs"]),
+        tests("SimulatedCluster", ["SimulatedCluster"]),
+        tests("SimulatedFCM", ["SimulatedFCM"])),
+    testFolder(
+        "CLI",
+        tests("Command", ["carillon"]),
+        tests("Terminal", ["Terminal"])),
+    testFolder(
+        "System",
+        tests("EndToEnd", ["LocalCluster"])),
+]
+var suites: [Target] = testLayers.flatMap { $0 } + [tests("Tidy", [])]
 var tools: [Target] = [
     .target(
-        name: "CarillonCoreFixtures", dependencies: uses(["Owner"]), path: "Tests/CoreFixtures", swiftSettings: strict)
+        name: "CarillonCoreFixtures", dependencies: uses(["Owner"]), path: "Tests/Core/CoreFixtures",
+        swiftSettings: strict)
 ]
 
 // MARK: Switches for development (Docs/Contributing.md)
@@ -167,7 +199,7 @@ if let kind = Context.environment["CARILLON_SANITIZER"] {
 if Context.environment["CARILLON_FUZZER"] != nil {
     suites = [
         .executableTarget(
-            name: "carillon-fuzzer", dependencies: uses(decoders), path: "Tests/DecoderTests",
+            name: "carillon-fuzzer", dependencies: uses(decoders), path: "Tests/Formats/DecoderTests",
             exclude: ["Inputs", "KeptInputTests.swift"], swiftSettings: strict)
     ]
 }
@@ -227,6 +259,11 @@ func module(_ name: String, _ dependencies: [String] = [], embeds: [String] = []
 
 func folder(_ path: String, _ targets: Target...) -> [Target] {
     for target in targets { target.path = "Sources/\(path)/\(target.path ?? target.name)" }
+    return targets
+}
+
+func testFolder(_ layer: String, _ targets: Target...) -> [Target] {
+    for target in targets { target.path = "Tests/\(layer)/\(target.name)" }
     return targets
 }
 

@@ -227,9 +227,9 @@ if [ "$image_only" -eq 1 ]; then
 fi
 
 stage "a changed test leaves the image as it is"
-mkdir -p "$work/context/Tests/WireTests"
+mkdir -p "$work/context/Tests/Formats/WireTests"
 cp -a .dockerignore Package.swift Sources Deploy LICENSE "$work/context"
-echo changed >"$work/context/Tests/WireTests/Changed.swift"
+echo changed >"$work/context/Tests/Formats/WireTests/Changed.swift"
 build_image localhost/carillon:again Deploy/Dockerfile "$work/context"
 if [ "$(podman_here image inspect --format '{{.Id}}' localhost/carillon:{latest,again} | sort -u | wc -l)" -ne 1 ]; then
     echo "containers: the image was built again" >&2

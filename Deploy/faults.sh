@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Runs the scenarios of Tests/EndToEndTests/Faults: real nodes are killed, frozen, cut off, wiped, come and go while
-# events are published to 10,000 keys. Arguments are names of scenarios, like `killOwner`, or `sickness`: what is alive
-# and yet sick, connections to APNs, clocks, disks and the network between nodes. Without arguments those run that lose
-# a node, and with `short` some of both kinds under less load.
+# Runs the scenarios of Tests/System/EndToEndTests/Faults: real nodes are killed, frozen, cut off, wiped, come and go
+# while events are published to 10,000 keys. Arguments are names of scenarios, like `killOwner`, or `sickness`: what is
+# alive and yet sick, connections to APNs, clocks, disks and the network between nodes. Without arguments those run that
+# lose a node, and with `short` some of both kinds under less load.
 # Ends with a table: the fault, whether every promise was kept, after how
 # many seconds every destination had a new state, and what `carillon status` said meanwhile.
 # CARILLON_BINARY names the program, otherwise a release build is made. Cuts need root: network namespaces; where there

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Looks for bytes that a decoder, or what its values go into, does not bear (Tests/DecoderTests), with libFuzzer.
-# `fuzz.sh [--seconds N] [--skip-build] [NAME...]`: every decoder, or those named, for 600 or N seconds each.
+# Looks for bytes that a decoder, or what its values go into, does not bear (Tests/Formats/DecoderTests), with
+# libFuzzer. `fuzz.sh [--seconds N] [--skip-build] [NAME...]`: every decoder, or those named, for 600 or N seconds each.
 # These are seconds of a processor, so that a run on a busy machine takes longer and finds as much.
-# Each corpus is kept in Tests/DecoderTests/Inputs: whole in Corpora, for the next run, and a sample that the ordinary
-# tests read. An input that ends the program goes to Found, so that they fail until it is mended.
+# Each corpus is kept in Tests/Formats/DecoderTests/Inputs: whole in Corpora, for the next run, and a sample that the
+# ordinary tests read. An input that ends the program goes to Found, so that they fail until it is mended.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 seconds=600
@@ -27,7 +27,7 @@ if [ -n "$build" ]; then
         --product carillon-fuzzer -Xswiftc -enable-testing
 fi
 
-tests=Tests/DecoderTests
+tests=Tests/Formats/DecoderTests
 if [ $# -eq 0 ]; then
     for file in "$tests"/Inputs/*.base64; do set -- "$@" "$(basename "$file" .base64)"; done
 fi

@@ -22,7 +22,7 @@ class AffectedTests(unittest.TestCase):
             },
             "Sources/Core/Activities/Events/Any.swift": {"suite Activities", "suite Tidy"},
             "Sources/Formats/LiveActivity/Lint/Any.swift": {"suite LiveActivity", "suite Tidy"},
-            "Tests/WireTests/Golden/any.txt": {"suite Wire"},
+            "Tests/Formats/WireTests/Golden/any.txt": {"suite Wire"},
             "Sources/Clients/Python/carillon/events.py": {"script Tests/Scripts/libraries.sh"},
             "Tests/System/Apps/test_deleted.py": set(),
         }.items():

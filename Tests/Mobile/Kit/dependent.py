@@ -17,7 +17,7 @@ ROOT = Path(__file__).resolve().parents[3]
 KIT = ROOT / "Sources/Clients/CarillonKit"
 FOLDERS = {
     folder.name
-    for pattern in ["Sources/*/*", "Sources/Core/Activities/*", "Tests/*Tests"]
+    for pattern in ["Sources/*/*", "Sources/Core/Activities/*", "Tests/*Tests", "Tests/*/*Tests"]
     for folder in ROOT.glob(pattern)
 }
 # The modules without a prefix: the products, what their users can import, and CToml.

@@ -13,7 +13,7 @@ extension Check {
         bad: [
             SourceFile("Sources/Core/Cluster/A.swift", "    public func take(into batch: inout [Int]) {}"),
             SourceFile("Sources/IO/Loops/Mailbox.swift", "    private mutating func note<T>(_ value: T) {}"),
-            SourceFile("Tests/NodeTests/A.swift", "func tell() {}"),
+            SourceFile("Tests/Server/NodeTests/A.swift", "func tell() {}"),
         ],
         good: [
             SourceFile("Sources/Core/Cluster/A.swift", "func takeDue(note: Int) { due.take() }  // func take()"),

@@ -13,10 +13,10 @@ extension Check {
             }
         },
         bad: [" else { return }", "\n        else { return }", " else {\n            return\n        }"].map {
-            SourceFile("Tests/WireTests/KeyTests.swift", "        guard case .a = b" + $0)
+            SourceFile("Tests/Formats/WireTests/KeyTests.swift", "        guard case .a = b" + $0)
         },
         good: [
             "        guard case .a = b else {\n            Issue.record()\n            return\n        }",
             "            guard case .request = event else { return }",
-        ].map { SourceFile("Tests/WireTests/KeyTests.swift", $0) })
+        ].map { SourceFile("Tests/Formats/WireTests/KeyTests.swift", $0) })
 }

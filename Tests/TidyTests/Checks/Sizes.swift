@@ -14,7 +14,7 @@ extension Check {
         bad: [
             SourceFile("Sources/Formats/Wire/Key.swift", String(repeating: "\n", count: 501)),
             SourceFile("Sources/Core/Delivery/LaneTable.swift", String(repeating: "\n", count: 901)),
-            SourceFile("Tests/WireTests/KeyTests.swift", String(repeating: "\n", count: 501)),
+            SourceFile("Tests/Formats/WireTests/KeyTests.swift", String(repeating: "\n", count: 501)),
         ],
         good: [
             SourceFile("Sources/Formats/Wire/Key.swift", String(repeating: "\n", count: 500)),

@@ -85,7 +85,7 @@ extension Check {
         bad: [
             SourceFile("Sources/Formats/Wire/Utils/Key.swift", ""),
             SourceFile("Sources/Formats/Wire/StringHelpers.swift", ""),
-            SourceFile("Tests/WireTests/Misc.swift", ""),
+            SourceFile("Tests/Formats/WireTests/Misc.swift", ""),
         ],
         good: [SourceFile("Sources/Formats/Wire/Key/Key.swift", "")])
 

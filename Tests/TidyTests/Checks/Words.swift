@@ -32,7 +32,7 @@ extension Check {
                 "final class A: @unchecked Sendable {  // the value is behind a mutex\n}"),
             SourceFile("Sources/Formats/Wire/Key.swift", "// never fatalError( here\nlet text = \"try! it\""),
             SourceFile("Sources/Formats/Wire/Key.swift", "let canvas = x as Z; let entry = retry != 1"),
-            SourceFile("Tests/WireTests/KeyTests.swift", "let x = y as! Z"),
+            SourceFile("Tests/Formats/WireTests/KeyTests.swift", "let x = y as! Z"),
         ])
 
     /// The iOS kit is exempt: it is not linked into the server.
@@ -79,10 +79,11 @@ extension Check {
             }.map { Violation(file, line: $0 + 1, "wait for the condition with a bounded deadline") }
         },
         bad: [
-            SourceFile("Tests/NodeTests/A.swift", "try await Task.sleep(for: .seconds(1))"),
-            SourceFile("Tests/NodeTests/A.swift", "usleep(10)"), SourceFile("Tests/NodeTests/A.swift", "    sleep(1)"),
+            SourceFile("Tests/Server/NodeTests/A.swift", "try await Task.sleep(for: .seconds(1))"),
+            SourceFile("Tests/Server/NodeTests/A.swift", "usleep(10)"),
+            SourceFile("Tests/Server/NodeTests/A.swift", "    sleep(1)"),
         ],
-        good: [SourceFile("Tests/NodeTests/A.swift", "// sleep(1)\nlet asleep = oversleep(1)")])
+        good: [SourceFile("Tests/Server/NodeTests/A.swift", "// sleep(1)\nlet asleep = oversleep(1)")])
 
     static let leftovers = Check(
         "nothing is left to do",

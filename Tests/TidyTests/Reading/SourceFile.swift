@@ -14,12 +14,11 @@ struct SourceFile: Sendable {
         code = path.hasSuffix(".swift") ? Self.split(SwiftText.blanked(text)) : lines
     }
 
-    /// `Sources/Formats/Codes/Code.swift` → `Codes`; nil outside Sources and Tests.
+    /// `Sources/Formats/Codes/Code.swift` → `Codes`; nil outside Sources.
     var target: String? {
         let parts = path.split(separator: "/")
         if parts.count > 4, path.hasPrefix("Sources/Core/Activities/") { return String(parts[3]) }
-        if parts.count > 3, parts[0] == "Sources" { return String(parts[2]) }
-        return parts.count > 2 && parts[0] == "Tests" ? String(parts[1]) : nil
+        return parts.count > 3 && parts[0] == "Sources" ? String(parts[2]) : nil
     }
 
     var isSwift: Bool { path.hasSuffix(".swift") }

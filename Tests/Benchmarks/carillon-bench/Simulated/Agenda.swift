@@ -1,1 +1,1 @@
-../../../ClusterTests/Support/Agenda.swift
+../../../Core/ClusterTests/Support/Agenda.swift

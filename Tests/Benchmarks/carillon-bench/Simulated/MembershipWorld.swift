@@ -1,1 +1,1 @@
-../../../ClusterTests/Membership/MembershipWorld.swift
+../../../Core/ClusterTests/Membership/MembershipWorld.swift
