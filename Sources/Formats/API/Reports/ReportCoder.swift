@@ -1,4 +1,4 @@
-package import LiveActivity
+import LiveActivity
 
 /// Reads or writes the fields of a `TypedReport`.
 ///
