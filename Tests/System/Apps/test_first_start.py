@@ -93,6 +93,9 @@ class FirstStartTests(unittest.TestCase):
             script = f'carillon() {{ "{bench.binary}" "$@"; }}\n{commands}'
             subprocess.run(["bash", "-ec", script], cwd=bench.directory, capture_output=True, check=True)
             bench.expect(0, "state", [{"home": 1, "away": 0}])
+            update = commands[commands.index("TOKEN=") :].replace('"home":1', '"home":2')
+            subprocess.run(["bash", "-ec", update], cwd=bench.directory, capture_output=True, check=True)
+            bench.expect(0, "state", [{"home": 2, "away": 0}])
 
     def test_variables_set_up_a_node_and_again_change_nothing(self):
         with Volume() as volume:

@@ -153,10 +153,12 @@ struct NewCluster {
             and then start a card from another terminal:
 
                 \(phone)TOKEN=$(cat \(place)\(Self.tokenFile))
-                curl -H "Authorization: Bearer $TOKEN" -H "Idempotency-Key: hello-1" \\
-                     --json '{"aps":{"event":"start","attributes-type":"Match","attributes":{"title":"Reds v Blues"},
-                              "content-state":{"home":1,"away":0},"alert":{"title":"Hello"}}}' \\
-                     '\(Self.address)/v1/apps/\(app)/activities/hello/events?user=anna'
+                curl -X PUT -H "Authorization: Bearer $TOKEN" \\
+                     --json '{"users":["anna"],"attributes_type":"Match","attributes":{"title":"Reds v Blues"},
+                              "state":{"home":1,"away":0},"alert":{"title":"Hello"}}' \\
+                     '\(Self.address)/v1/apps/\(app)/activities/hello'
+
+            Repeat that call with another state to update the card.
 
             \(notes.joined(separator: "\n"))
             """
