@@ -1,20 +1,36 @@
 import LiveActivity
 
-/// Renders the bodies of FCM requests. Requests for the same item in the same second differ only in their target.
+/// Renders the bodies of FCM requests. Requests for the same message in the same second differ only in their target.
 struct FCMBodies {
-    private struct Rendered {
-        let item: PushItem
-        let seconds: Int64
-        let tail: [UInt8]?
+    /// An item without the fields that only route it. An audience's start comes in many offers, which differ in those.
+    private struct Message: Hashable {
+        private var item: PushItem
+
+        init(_ offered: PushItem) {
+            item = offered
+            (item.keyHandle, item.sequence, item.collapseID, item.traceMark, item.registrant) = (0, 0, 0, 0, 0)
+            (item.offer, item.isBulk) = (Offer(), false)
+            item.offer.subject = offered.offer.subject
+        }
+
+        /// Leaves out the payloads, which are too long to hash for every request.
+        func hash(into hasher: inout Hasher) {
+            hasher.combine(item.payload.count)
+            hasher.combine(item.envelope?.content.began ?? 0)
+            item.envelope?.content.activity.withUnsafeBytes { hasher.combine(bytes: $0) }
+        }
     }
 
-    /// How many rendered bodies `recent` holds. One is not enough, because pushes to several audiences are interleaved.
-    private static let keptMax: Int = 8
+    /// The most entries in `tails`. Pushes for several activities, their parts and their languages are interleaved.
+    static let keptMax: Int = 256
     private static let installationIDLength: Int = 22
     private static let tokenHead: [UInt8] = Array(#"{"message":{"token":""#.utf8)
     private static let installationHead: [UInt8] = Array(#"{"message":{"fid":""#.utf8)
 
-    private var recent: [Rendered] = []
+    /// The bodies that were rendered in the second `renderedAt`, from the target on; nil for one that is too large.
+    private var tails: [Message: [UInt8]?] = [:]
+    private var renderedAt: Int64 = 0
+    private(set) var renderingCount: Int = 0
 
     /// Returns the JSON body that sends the item to a device; nil if it is too large for FCM or has no `envelope`.
     mutating func body(of item: PushItem, to destination: Destination, nowSeconds: Int64) -> [UInt8]? {
@@ -31,12 +47,19 @@ struct FCMBodies {
     }
 
     private mutating func tail(of item: PushItem, _ seconds: Int64) -> [UInt8]? {
-        guard item.isBulk else { return FCMMessage(item, nowSeconds: seconds)?.bodyAfterTarget }
-        for known in recent where known.item.envelope === item.envelope {
-            if known.seconds == seconds, known.item == item { return known.tail }
-        }
-        let tail: [UInt8]? = FCMMessage(item, nowSeconds: seconds)?.bodyAfterTarget
-        recent = [Rendered(item: item, seconds: seconds, tail: tail)] + recent.prefix(Self.keptMax - 1)
+        // The starts of a large audience may leave in chunks that are too small to be marked as bulk.
+        guard item.isBulk || item.event == .start else { return render(item, seconds) }
+        if seconds != renderedAt { (tails, renderedAt) = ([:], seconds) }
+        let message: Message = Message(item)
+        if let known = tails[message] { return known }
+        if tails.count == Self.keptMax { tails = [:] }
+        let tail: [UInt8]? = render(item, seconds)
+        tails.updateValue(tail, forKey: message)
         return tail
+    }
+
+    private mutating func render(_ item: PushItem, _ seconds: Int64) -> [UInt8]? {
+        renderingCount += 1
+        return FCMMessage(item, nowSeconds: seconds)?.bodyAfterTarget
     }
 }
