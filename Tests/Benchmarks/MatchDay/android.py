@@ -1,6 +1,7 @@
 """Sends one activity to a large Android audience and compares the results with their targets (Docs/Performance.md).
 
-CARILLON_BINARY names the build to measure. Exits with status 1 if a target is missed.
+CARILLON_BINARY names the build to measure. Exits with status 1 if a target is missed. The target of `start` needs
+release 0.7 as --baseline.
 """
 
 import argparse
@@ -19,12 +20,14 @@ from nodes import Nodes
 from producer import Producer
 from report import Report, Usage, phase
 
-PHASES = ("update", "memory", "quota")
+PHASES = ("start", "update", "memory", "quota")
 ACTIVITY = "match-1"
 DEFAULT_QUOTA = 600_000
 QUOTA_SECONDS = 75
 # Longer than the interval between two updates of an activity, so that no measured update waits for it.
 PAUSE_SECONDS = 2
+# The last records of a start are written and replicated after its last response.
+SETTLING_SECONDS = 1
 
 
 class AndroidMatch:
@@ -45,7 +48,7 @@ class AndroidMatch:
         # The time for three messages to each device, and a minute for a failover.
         self._patience: float = 60 + 3 * 60 * self._devices / quota
         print(f"\n{self._devices:,} devices, {quota:,} messages a minute, in {self.nodes.directory}", flush=True)
-        self._start()
+        self.start_cpu_seconds: float = self._start()
 
     def phones(self) -> list[AndroidPhone]:
         return self._record.fcm.phones[: self._devices]
@@ -89,17 +92,22 @@ class AndroidMatch:
             wait_for("the last update", lambda: not behind(), pause=0.5, seconds=self._patience)
         return behind()
 
-    def _start(self) -> None:
+    def _start(self) -> float:
+        """Returns the CPU seconds of all nodes for the start, without the registrations."""
         batches = workload.batches(workload.android_device, range(self._devices))
         with self._phase("register"):
             self._producer.post_all("devices", batches)
-        with self._phase(f"start (owner {self.nodes.owner(ACTIVITY)})"):
+        with self._phase(f"start (owner {self.nodes.owner(ACTIVITY)})") as usage:
             self._producer.publish(ACTIVITY, workload.start(), workload.AUDIENCE)
+            # Polling the funnel all along would add a tenth to the nodes' CPU time.
+            wait_for("all messages", lambda: self._record.fcm.messages >= self._devices, seconds=self._patience)
+            time.sleep(SETTLING_SECONDS)
             wait_for(
                 "all starts", lambda: self._producer.funnel(ACTIVITY)["on_android"] == self._devices, pause=0.25,
                 seconds=self._patience,
             )
         self._producer.print_retries()
+        return usage.total(self.nodes.pids)
 
     def _phase(self, name: str) -> contextlib.AbstractContextManager[Usage]:
         return phase(name, self.nodes.pids | {"fcm": self._fcm.pid})
@@ -109,6 +117,10 @@ def measure_raised(arguments: argparse.Namespace, fcm: MockFCM, report: Report) 
     devices = arguments.devices
     with contextlib.ExitStack() as stack:
         match = AndroidMatch(stack, arguments, fcm, arguments.raised_quota)
+        if "start" in arguments.phases:
+            report.compare("Start: CPU per device, all nodes", match.start_cpu_seconds / devices * 1e6, 0.75, "µs")
+        if not arguments.phases & {"update", "memory"}:
+            return
         times = [match.update(goals) for goals in (1, 2, 3)]
         connections, body = match.connections(), fcm.record.fcm.sample
         if "memory" in arguments.phases:
@@ -143,7 +155,7 @@ def measure_quota(arguments: argparse.Namespace, fcm: MockFCM, report: Report) -
 def measure(arguments: argparse.Namespace, report: Report) -> None:
     with contextlib.ExitStack() as stack:
         fcm = MockFCM(stack)
-        if arguments.phases & {"update", "memory"}:
+        if arguments.phases & {"start", "update", "memory"}:
             measure_raised(arguments, fcm, report)
         if "quota" in arguments.phases:
             measure_quota(arguments, fcm, report)
@@ -156,7 +168,7 @@ def main() -> int:
     )
     parser.add_argument(
         "--raised-quota", type=int, default=60_000_000,
-        help="fcm_per_minute for `update` and `memory` (default: 60,000,000)",
+        help="fcm_per_minute for `start`, `update` and `memory` (default: 60,000,000)",
     )
     arguments = options.parse(parser, PHASES, devices=200_000, devices_max=2_000_000)
     if min(arguments.quota, arguments.raised_quota) < 60:

@@ -20,7 +20,8 @@ def parse(
     )
     parser.add_argument(
         "--baseline", type=Path, metavar="BINARY",
-        help="also measure this build, in turn; targets are relative to 0.6 for `growth` and `small`, else 0.5",
+        help="also measure this build, in turn; targets are relative to 0.7 for `android`, 0.6 for `growth` and"
+        " `small`, else 0.5",
     )
     parser.add_argument("--rounds", type=int, default=1, help="runs of each build; shows the medians (default: 1)")
     parser.add_argument("--save", type=Path, metavar="FILE", help="write all results so far as JSON after each run")
