@@ -75,6 +75,7 @@ struct StartLedger: RandomAccessCollection {
 
     var hasCards: Bool { !cards.isEmpty }
 
+    @inline(__always)
     func card(at ordinal: Int) -> Card? { storedCard(at: ordinal)?.card }
 
     @inline(__always)
@@ -98,8 +99,9 @@ struct StartLedger: RandomAccessCollection {
         if ordinal < cards.count { cards[ordinal] = card }
     }
 
+    @inline(__always)
     func device(at ordinal: Int) -> DeviceName {
-        withName(at: ordinal) { DeviceName(app: app, user: Array($0), device: Array($1)) }
+        withName(at: ordinal) { [app] in DeviceName(app: app, user: Array($0), device: Array($1)) }
     }
 
     func ordinal(of name: DeviceName) -> Int? {
@@ -111,6 +113,7 @@ struct StartLedger: RandomAccessCollection {
     }
 
     /// Calls `body` with the record's user ID and device ID, without copying them.
+    @inline(__always)
     func withName<Result>(at ordinal: Int, _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Result) -> Result
     {
         let entry = entries[ordinal]

@@ -214,8 +214,9 @@ package final class UpdateTokens {
     /// The update token that a device has registered for an activity that was started on it.
     package func reportedToken(of device: DeviceName, instance: UInt32, _ keyState: KeyState) -> Destination? {
         var owner = TokenOwner(keyState: keyState, instance: instance, user: device.user, device: device.device)
+        if let token = active[owner] { return token.destination }
         // An app may register its token without naming the user.
-        if active[owner] == nil { owner.user = [] }
+        owner.user = []
         return active[owner]?.destination
     }
 
