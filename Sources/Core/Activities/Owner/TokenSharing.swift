@@ -26,15 +26,9 @@ package final class TokenSharing {
     package func sharingBytes(of row: RowContent) -> RowContent {
         guard row.kind == StoredKind.token.rawValue || row.kind == StoredKind.behind.rawValue, hasLenders,
             row.withKey(CardAddress.mayEnd), let card = TokenRow.destination(key: row.key, apps: context.appIndex),
-            let lender = card.deviceToken.flatMap({ registry.table.token($0) })?.destination
+            let lender = card.deviceToken.flatMap(registry.table.storedCopy)
         else { return row }
-        let (bytes, start): ([UInt8], Int) = (lender.storage.array, row.keyCount - card.addressRange.count)
-        var shared: RowContent = row
-        if !row.storage.borrows(from: bytes),
-            let storage = row.storage.borrowing(lender.addressRange, of: bytes, at: start)
-        {
-            shared = RowContent(kind: row.kind, storage: storage, keyCount: row.keyCount, hasValue: row.hasValue)
-        }
+        let shared: RowContent = row.borrowingFCMToken(from: lender)
         tokens.active[card]?.move(intoEqual: shared)
         return shared
     }

@@ -7,6 +7,8 @@ import Wire
 /// this value in 24 hexadecimal digits. Addresses are stored, so the format must not change.
 package struct CardAddress: Hashable, Sendable {
     private static let digitCount: Int = 24
+    /// How many bytes follow the FCM token in the address of a subscriber.
+    package static var suffixCount: Int { 1 + digitCount }
 
     /// A hash of the activity, its instance and the start that has the card's attributes.
     package let start: UInt64

@@ -30,6 +30,15 @@ import Wire
         stadium.driver.disk.filter { $0.key.kind == StoredKind.token.rawValue }
     }
 
+    /// Every write of a subscriber's row so far, including deletions.
+    private var writes: [ShardWrite] {
+        stadium.effects.flatMap { effect -> [ShardWrite] in
+            if case .write(let writes, _) = effect { writes } else { [] }
+        }.filter { $0.kind == StoredKind.token.rawValue }
+    }
+
+    private var buffer: WriteBuffer { stadium.driver.core.context.buffer }
+
     private var messages: [Stadium.Push] { stadium.arrived.filter { $0.destination.provider == .fcm } }
 
     private mutating func register(_ name: String) {
@@ -51,6 +60,42 @@ import Wire
 
     private mutating func change(_ operation: CardInput.Operation, of name: String) {
         stadium.send(.cards(CardInput(origin: 1, operation, key: CoreDriver.activity(), name: DeviceName(name))))
+    }
+
+    @Test(arguments: [LaneReport.Outcome.accepted, .unknown])
+    mutating func aStartWritesItsRowOnce(outcome: LaneReport.Outcome) throws {
+        try sendStart(to: "ann/pixel")
+        #expect(rows.count == 1 && buffer.reservedCount == 1)
+        stadium.wait(50)
+        stadium.respond(outcome)
+        #expect(writes.count == 1 && buffer.reservedCount == 0 && stadium.driver.core.status.tokenCount == 1)
+        stadium.crash()
+        stadium.send(.signingOut("ann/pixel", ends: true))
+        stadium.run()
+        #expect(messages.last?.item.event == .end)
+    }
+
+    @Test mutating func aRefusedStartDeletesItsRow() throws {
+        try sendStart(to: "ann/pixel")
+        stadium.respond(.failed(status: 400, reason: "INVALID_ARGUMENT"))
+        #expect(writes.count == 2 && rows.isEmpty && buffer.reservedCount == 0)
+    }
+
+    @Test mutating func aRowThatIsDeletedDuringTheStartIsWrittenAgain() throws {
+        try sendStart(to: "ann/pixel")
+        let (reserved, write) = (rows, try #require(writes.first))
+        buffer.write(write.shard, write.content.tombstone)
+        stadium.respond()
+        #expect(writes.count == 3 && rows == reserved)
+    }
+
+    @Test mutating func aReservationLeavesWithItsShard() throws {
+        try sendStart(to: "ann/pixel")
+        let shard: UInt16 = try #require(writes.first).shard
+        buffer.dropWrites(of: [shard + 1])
+        #expect(buffer.reservedCount == 1)
+        buffer.dropWrites(of: [shard])
+        #expect(buffer.reservedCount == 0)
     }
 
     @Test mutating func forgettingAnActivityDeletesTheRowOfAStartInFlight() throws {

@@ -81,6 +81,14 @@ import Wire
         #expect(net.offers.last?.event == .update && net.lastDestinations.map(\.deviceToken) == [token])
     }
 
+    @Test func theSubscriberUsesTheRowThatWasWrittenBeforeItsStart() throws {
+        let owner = try #require(net.owner(of: key))
+        let core = net.nodes[owner]!.core
+        let stored: RowContent = core.owner.events.tokens.active.token(at: 0).stored
+        let rows: [RowContent] = core.shards!.rows(of: core.shard(of: key)!).map(\.content)
+        #expect(rows.contains { $0.storage.isShared(with: stored.storage) })
+    }
+
     @Test mutating func aRewrittenRowOfTheRegistryIsNotKeptAlive() throws {
         let owner = try #require(net.up.first { net.nodes[$0]!.core.owner.owns(Shard.registry) })
         net.nodes[owner]!.core.owner.registry.renew(token)

@@ -12,7 +12,7 @@ import Wire
 /// subscriber is handled like an update token from then on.
 ///
 /// Its row is stored before the start leaves. A sign-out deletes the FCM token from the registry, so after a crash only
-/// that row can say where to send the card's removal.
+/// that row can say where to send the card's removal. It is written again only if it has changed by the response.
 struct StartSubscriptions {
     let context: OwnerContext
     let registry: DeviceRegistry
@@ -36,7 +36,9 @@ struct StartSubscriptions {
         }
         let name: DeviceName = plan.ledger.device(at: attempt.ordinal)
         let row: TokenRow = row(of: name, in: plan, at: context.now.wallMilliseconds, isRegistered: true)
-        context.buffer.write(plan.keyState.shard, row.stored(key: key))
+        let stored: RowContent = row.stored(key: key)
+        // The shard's table keeps a row that borrows already, so the subscriber can share it without another write.
+        context.buffer.reserve(plan.keyState.shard, stored.borrowingFCMToken(from: device))
     }
 
     /// Undoes `reserve`, unless the start has subscribed the device.
@@ -84,10 +86,12 @@ struct StartSubscriptions {
         let plan: StartPlan = attempt.request.plan
         // A guest may have signed in while the start was in flight.
         let ordinal: Int = plan.holders.heir(of: attempt.ordinal) ?? attempt.ordinal
-        let wasSubscribed: Bool = editor.subscriber(at: ordinal, in: plan)?.destination.deviceToken == device
+        let hasUpdate: Bool = plan.keyState.newest?.isStart == false
+        let wasSubscribed: Bool =
+            hasUpdate && editor.subscriber(at: ordinal, in: plan)?.destination.deviceToken == device
         guard let address = attempt.card, let sentAt = plan.ledger.card(at: ordinal)?.sentAt,
             let token = add(address, of: device, at: ordinal, in: plan, start: attempt.request, decidedAt: sentAt),
-            let newest = plan.keyState.newest, !newest.isStart
+            hasUpdate, let newest = plan.keyState.newest
         else { return }
         // Only a first card whose start carried the newest state is up to date. A phone that had the card before may
         // have seen this timestamp with an older state, and would drop the start's state.
@@ -138,7 +142,7 @@ struct StartSubscriptions {
         row.isReplaced = !CardRules.keepsSubscriber(of: address.generation, plan.ledger.record(at: ordinal))
         let token: TokenEntry = events.tokens.addToken(destination, keyState, row)
         token.setServed(true)
-        context.buffer.write(keyState.shard, token.stored)
+        token.move(intoEqual: context.buffer.confirm(keyState.shard, token.stored))
         guard !row.isReplaced else { return nil }
         editor.apply(.subscribed, at: ordinal, in: plan)
         if !isCurrent { records.schedule.check(ordinal, in: plan, at: context.now.wallMilliseconds) }

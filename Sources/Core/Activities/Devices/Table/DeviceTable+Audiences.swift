@@ -5,6 +5,10 @@ package import CarillonPrimitives
 /// Iterates over a topic's devices, and finds each device's *home*: the hash that assigns it to a part of a split
 /// activity (`AudienceSplit`).
 extension DeviceTable {
+    package func formerNames(of name: DeviceName) -> [DeviceName] {
+        StartTargets(recipients: profileWithoutTopics(of: name)?.formerNames ?? []).names(app: name.app)
+    }
+
     /// When `devices(following:)` filters, it examines at most this many devices for each one that it was asked to
     /// return.
     private static let testsPerDevice: Int = 32

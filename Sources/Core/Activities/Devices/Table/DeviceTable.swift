@@ -94,6 +94,13 @@ package final class DeviceTable {
 
     package func token(_ destination: Destination) -> DeviceToken? { slot(of: destination).map { token(at: $0) } }
 
+    /// An equal destination that points into a registered token's row; nil if there is none. It is cheaper than
+    /// `token`, because it neither decodes the row nor reads its device.
+    package func storedCopy(of token: Destination) -> Destination? {
+        func stored(_ slot: Int) -> Destination { DeviceTokenRow(tokenEntries[slot].row).destination(app: token.app) }
+        return byToken.position(hash: Self.hash(token)) { stored($0) == token }.map(stored)
+    }
+
     func row(of destination: Destination) -> RowContent? {
         slot(of: destination).map { DeviceTokenRow(tokenEntries[$0].row).content }
     }
@@ -236,10 +243,6 @@ package final class DeviceTable {
             withoutTopics: entry.profile, topicsEnd: Int(entry.topicsEnd))
         topicsVisited += profile.map { $0.mutedTopics.count + $0.endedTopics.count + $0.cards.count } ?? 0
         return profile
-    }
-
-    package func formerNames(of name: DeviceName) -> [DeviceName] {
-        StartTargets(recipients: profileWithoutTopics(of: name)?.formerNames ?? []).names(app: name.app)
     }
 
     package func hasProfile(_ name: DeviceName) -> Bool { slot(of: name).map { !entries[$0].profile.isEmpty } ?? false }

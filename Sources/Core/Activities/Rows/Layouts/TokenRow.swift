@@ -110,6 +110,17 @@ package struct TokenRow: Hashable {
     }
 }
 
+extension RowContent {
+    /// For a row whose key ends with a card of `device`, an equal row that borrows the FCM token from `device.storage`.
+    package func borrowingFCMToken(from device: Destination) -> RowContent {
+        let (lender, token): ([UInt8], Range<Int>) = (device.storage.array, device.addressRange)
+        let start: Int = keyCount - CardAddress.suffixCount - token.count
+        guard start >= 0, !storage.borrows(from: lender), let shared = storage.borrowing(token, of: lender, at: start)
+        else { return self }
+        return RowContent(kind: kind, storage: shared, keyCount: keyCount, hasValue: hasValue)
+    }
+}
+
 extension Destination {
     /// An equal destination that reads the token's bytes from the end of `row`'s key, instead of holding its own copy.
     package func moved(into row: RowContent) -> Destination {

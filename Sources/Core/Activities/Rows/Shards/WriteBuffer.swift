@@ -17,6 +17,7 @@ package final class WriteBuffer {
     package private(set) var batchNumber: UInt64 = 1
     private var writes: [ShardWrite] = []
     private var gate = Gate()
+    private let reserved: ReservedRows = ReservedRows()
     /// True while disk writes fail. Events are refused meanwhile.
     package private(set) var storeIsFailing = false
 
@@ -69,6 +70,25 @@ package final class WriteBuffer {
     package func write(_ shard: UInt16, _ row: RowContent) {
         shards.noteWrite(to: shard, batch: batchNumber)
         writes.append(ShardWrite(shard: shard, row))
+        if row.kind == StoredKind.token.rawValue { reserved.remove(named: row, in: shard) }
+    }
+
+    /// The number of rows that were passed to `reserve`, and not confirmed or overwritten since.
+    package var reservedCount: Int { reserved.count }
+
+    /// Writes the row of a token that does not exist yet. The caller must later `confirm`, overwrite or delete it.
+    package func reserve(_ shard: UInt16, _ row: RowContent) {
+        assert(row.kind == StoredKind.token.rawValue, "only the writes of tokens end a reservation")
+        write(shard, row)
+        reserved.insert(row, in: shard)
+    }
+
+    /// Writes a token's row, unless the last write of its key has reserved an equal one. Returns the row that the shard
+    /// holds, so that the caller can share its bytes.
+    package func confirm(_ shard: UInt16, _ row: RowContent) -> RowContent {
+        if let written = reserved.remove(named: row, in: shard), written == row { return written }
+        write(shard, row)
+        return row
     }
 
     /// Emits an effect once all of the shard's writes so far are committed.
@@ -178,5 +198,8 @@ package final class WriteBuffer {
 
     package func takeHeldEffects(of shard: UInt16) -> [OwnerEffect] { gate.takeAll(shard) }
 
-    package func dropWrites(of relinquished: Set<UInt16>) { writes.removeAll { relinquished.contains($0.shard) } }
+    package func dropWrites(of relinquished: Set<UInt16>) {
+        writes.removeAll { relinquished.contains($0.shard) }
+        reserved.removeAll(in: relinquished)
+    }
 }
