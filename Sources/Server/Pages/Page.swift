@@ -34,6 +34,8 @@ public struct Page: Sendable {
 
     /// Whether a request target belongs to the console. Every HTTP request asks, so this is optimized with its caller.
     @inlinable public static func serves(_ target: String) -> Bool {
+        // Finding each `Character` is slow, so the API's paths are ruled out first.
+        if target.utf8.starts(with: "/v1/".utf8) { return false }
         let path = target.prefix { $0 != "?" }
         return path == home || path.hasPrefix(root) || path == root.dropLast()
     }

@@ -25,7 +25,7 @@ import Testing
 
     @Test(arguments: [
         ("Bearer crl_1", "crl_1"), ("bearer crl_1", "crl_1"), ("Basic crl_1", nil), ("Bearer", nil),
-        ("Bearer a b", nil),
+        ("Bearer a b", nil), (" BEARER  crl_1 ", "crl_1"), ("Bearer ", nil), ("Bearers a", nil), ("", nil),
     ])
     func itComesAsABearerToken(value: String, token: String?) {
         let request = HTTPRequest(method: "GET", target: "/", header: ["authorization": value])

@@ -19,10 +19,7 @@ extension APIRequest {
     }
 
     func put(_ command: String, body: [UInt8], activity: [UInt8]? = nil, sequence: Int64) -> Item {
-        var json: JSONWriter = JSONWriter()
-        json.beginObject()
-        json.member("command", command)
-        json.member("seq", sequence)
+        var json: JSONWriter = Self.beginHeader(command, sequence: sequence)
         for (name, value) in members { json.member(name, value) }
         if let activity {
             json.name("activity")

@@ -29,7 +29,7 @@ public struct APIRequest: Sendable {
         // HEAD is GET without the body, which the server leaves out.
         let method = sentMethod == "HEAD" ? "GET" : sentMethod
         var allowed: [String] = []
-        for route in Route.all {
+        for route in Route.candidates(for: target.path) {
             guard let members = route.members(of: target.path) else { continue }
             guard route.method.rawValue == method else {
                 allowed.append(route.method.rawValue)
@@ -177,10 +177,7 @@ public struct APIRequest: Sendable {
     private func message(
         _ command: String, _ fixed: [String: String], _ request: HTTPRequest, _ number: Int64
     ) -> Result<ProducerMessage, Refused> {
-        var json = JSONWriter()
-        json.beginObject()
-        json.member("command", command)
-        json.member("seq", number)
+        var json: JSONWriter = Self.beginHeader(command, sequence: number)
         for (name, value) in fixed { json.member(name, value) }
         for (name, value) in members { json.member(name, value) }
         var audience = AudienceQuery()
@@ -203,14 +200,28 @@ public struct APIRequest: Sendable {
                     throw Refused(HTTPResponse(refusing: .badField, text, field: "Idempotency-Key"))
                 }
                 json.member("id", id)
-                let isWrapped: Bool = EventBody.isWrapped(request.body)
-                payloads = isWrapped ? try EventBody.frames(of: request.body, [], into: &json) : [request.body]
+                guard EventBody.isWrapped(request.body) else {
+                    json.endObject()
+                    return read([ProducerProtocol.tag, json.bytes, request.body])
+                }
+                payloads = try EventBody.frames(of: request.body, [], into: &json)
             } catch { return .failure(error) }
         case .members(let known), .records(let known):
             if let refusal = ObjectBody.copy(request.body, known, into: &json) { return .failure(Refused(refusal)) }
         }
         json.endObject()
         return read([ProducerProtocol.tag, json.bytes] + payloads)
+    }
+
+    /// Opens the header of a producer-protocol request, with room for its usual fields.
+    static func beginHeader(_ command: String, sequence: Int64) -> JSONWriter {
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(224)
+        var json: JSONWriter = JSONWriter(appendingTo: consume bytes)
+        json.beginObject()
+        json.member("command", command)
+        json.member("seq", sequence)
+        return json
     }
 
     func eventID(_ request: HTTPRequest) throws(Refused) -> String? {
@@ -220,7 +231,7 @@ public struct APIRequest: Sendable {
             throw Refused(HTTPResponse(refusing: .badField, "The event ID is not UTF-8", field: "Idempotency-Key"))
         }
         // The IETF draft for this header requires quotes, but clients usually omit them.
-        return key.count > 2 && key.hasPrefix("\"") && key.hasSuffix("\"") ? String(key.dropFirst().dropLast()) : key
+        return key.hasPrefix("\"") && key.hasSuffix("\"") && key.count > 2 ? String(key.dropFirst().dropLast()) : key
     }
 
     func read(_ frames: [[UInt8]]) -> Result<ProducerMessage, Refused> {
@@ -248,10 +259,7 @@ public struct APIRequest: Sendable {
     /// Converts one event of a batch, such as `{"channel":"match/7","id":"goal-1","payload":{…}}`, to a publish request
     /// with the sequence number `number`. The payload's bytes are not changed.
     private func event(_ line: [UInt8], _ number: Int64) -> Item {
-        var json = JSONWriter()
-        json.beginObject()
-        json.member("command", "publish")
-        json.member("seq", number)
+        var json: JSONWriter = Self.beginHeader("publish", sequence: number)
         for (name, value) in members { json.member(name, value) }
         var command: String?
         let payloads: Result<[[UInt8]], Refused> = Result { () throws(Refused) in

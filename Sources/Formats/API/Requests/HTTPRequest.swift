@@ -11,7 +11,7 @@ public struct HTTPRequest: Sendable {
     /// Path and query, still escaped.
     public var target: String
     /// The request's headers, by lowercase name. Only those listed in `HTTPRequest.fields` are needed.
-    public var header: [String: String]
+    public var header: HTTPFields
     /// The whole body.
     public var body: [UInt8]
 
@@ -19,7 +19,7 @@ public struct HTTPRequest: Sendable {
     public init(method: String, target: String, header: [String: String] = [:], body: [UInt8] = []) {
         self.method = method
         self.target = target
-        self.header = header
+        self.header = HTTPFields(header)
         self.body = body
     }
 }
@@ -37,16 +37,12 @@ public struct HTTPTarget {
 
     /// Parses a request target; nil if it is not a path, has invalid escapes, or has too many query members.
     public init?(_ target: String) {
-        let halves = Self.withoutAuthority(target).split(at: "?", maxSplits: 1, keepsEmpty: true)
-        guard let path = halves.first, path.hasPrefix("/") else { return nil }
-        var parts: [String] = []
-        for part in path.dropFirst().split(at: "/", keepsEmpty: true) {
-            guard let text = Self.unescaped(part.utf8, plusIsSpace: false) else { return nil }
-            parts.append(text)
-        }
-        var query: [(String, String)] = []
-        if halves.count == 2 {
-            for pair in halves[1].split(separator: "&") {
+        var text: String = Self.withoutAuthority(target)
+        let pathBytes: Int = text.withUTF8 { $0.firstIndex(of: UInt8(ascii: "?")) ?? $0.count }
+        guard let parts = text.withUTF8({ Self.segments(of: $0[..<pathBytes]) }) else { return nil }
+        var query: [(name: String, value: String)] = []
+        if pathBytes < text.utf8.count {
+            for pair in Substring(text.utf8.dropFirst(pathBytes + 1)).split(separator: "&") {
                 let sides = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
                 guard query.count < Self.queryMax, let name = Self.unescaped(sides[0].utf8, plusIsSpace: true),
                     let value = Self.unescaped((sides.count == 2 ? sides[1] : "").utf8, plusIsSpace: true)
@@ -55,6 +51,22 @@ public struct HTTPTarget {
             }
         }
         (self.path, self.query) = (parts, query)
+    }
+
+    /// Splits a path at its slashes. It reads bytes, which is many times faster than finding each `Character`.
+    private static func segments(of path: Slice<UnsafeBufferPointer<UInt8>>) -> [String]? {
+        let slash: UInt8 = UInt8(ascii: "/")
+        guard path.first == slash else { return nil }
+        var segments: [String] = []
+        segments.reserveCapacity(path.count { $0 == slash })
+        var rest: Slice<UnsafeBufferPointer<UInt8>> = path
+        while rest.popFirst() != nil {
+            let segment: UnsafeBufferPointer<UInt8> = UnsafeBufferPointer(rebasing: rest.prefix { $0 != slash })
+            guard let text = unescaped(segment, plusIsSpace: false) else { return nil }
+            segments.append(text)
+            rest = rest.dropFirst(segment.count)
+        }
+        return segments
     }
 
     /// Returns the target's path for use in an error message: escaped to printable ASCII, shortened, and without the
@@ -75,17 +87,17 @@ public struct HTTPTarget {
     }
 
     /// Removes the scheme and host of an absolute-form target (RFC 9112 3.2.2).
-    private static func withoutAuthority(_ target: String) -> Substring {
+    private static func withoutAuthority(_ target: String) -> String {
         guard !target.hasPrefix("/"), let scheme = ["http://", "https://"].first(where: { target.hasPrefix($0) }) else {
-            return target[...]
+            return target
         }
-        return target.dropFirst(scheme.count).drop { $0 != "/" && $0 != "?" }
+        return String(target.dropFirst(scheme.count).drop { $0 != "/" && $0 != "?" })
     }
 
     /// Decodes percent escapes such as `%2F`; nil if one is malformed or the result is not UTF-8.
-    private static func unescaped(_ text: Substring.UTF8View, plusIsSpace: Bool) -> String? {
+    private static func unescaped(_ text: some Collection<UInt8>, plusIsSpace: Bool) -> String? {
         guard text.contains(where: { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "+") }) else {
-            return String(Substring(text))
+            return String(decoding: text, as: UTF8.self)
         }
         var bytes: [UInt8] = []
         var rest = text[...]

@@ -36,6 +36,13 @@ package struct HeldRequests {
     /// Starts with no requests held.
     package init() {}
 
+    package var isEmpty: Bool { entries.isEmpty }
+
+    /// Whether `hold` has to see this response. It has no use for a success while nothing is held.
+    package func isAffected(by response: GatewayMessage) -> Bool {
+        if case .nack = response { true } else { !isEmpty }
+    }
+
     /// Holds a new request if an earlier change to its key is held, and returns whether it did.
     package mutating func queue(_ request: ProducerMessage, now: Int64) -> Bool {
         guard !entries.isEmpty, Self.subjects(of: request).contains(where: { applied[$0] != nil }) else { return false }
@@ -45,8 +52,8 @@ package struct HeldRequests {
     }
 
     /// Holds a request for resubmission if `response` shows that its shard is temporarily unavailable, and returns
-    /// whether it did. Call this with every response, so that it notices when a later request has changed a held
-    /// request's key. A request whose `arrivedAt` is nil is never held.
+    /// whether it did. Call this with every response for which `isAffected` holds, so that it notices when a later
+    /// request has changed a held request's key. A request whose `arrivedAt` is nil is never held.
     package mutating func hold(
         _ request: ProducerMessage, after response: GatewayMessage, arrivedAt: Int64?, now: Int64
     ) -> Bool {

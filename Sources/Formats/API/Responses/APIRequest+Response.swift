@@ -61,22 +61,26 @@ extension APIRequest {
 
     /// The message's JSON header as sent over ZeroMQ, without `command` and `seq`, and with `payload` if given.
     static func body(_ message: GatewayMessage, payload: [UInt8]? = nil) -> [UInt8] {
-        var body = members(of: message.header())
+        var body = members(of: message)
         guard let payload else { return body }
         body.removeLast()
         return body + Array(#","payload":"#.utf8) + payload + [UInt8(ascii: "}")]
     }
 
-    /// Returns a JSON header without its leading `command` and `seq` fields.
-    private static func members(of header: [UInt8]) -> [UInt8] {
-        var rest = header[...]
-        rest = rest.dropFirst(#"{"command":""#.utf8.count).drop { $0 != UInt8(ascii: "\"") }.dropFirst()
-        let sequence = Array(#","seq":"#.utf8)
-        if rest.starts(with: sequence) {
-            rest = rest.dropFirst(sequence.count).drop { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
+    /// Returns a message's JSON header without its leading `command` and `seq` fields.
+    private static func members(of message: GatewayMessage) -> [UInt8] {
+        var header: [UInt8] = message.header()
+        let start: Int = header.withUnsafeBufferPointer { bytes in
+            var rest: Slice<UnsafeBufferPointer<UInt8>> = bytes.dropFirst(#"{"command":""#.utf8.count)
+            rest = rest.drop { $0 != UInt8(ascii: "\"") }.dropFirst()
+            let sequence: String.UTF8View = #","seq":"#.utf8
+            if rest.starts(with: sequence) {
+                rest = rest.dropFirst(sequence.count).drop { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
+            }
+            return rest.startIndex + (rest.first == UInt8(ascii: ",") ? 1 : 0)
         }
-        if rest.first == UInt8(ascii: ",") { rest = rest.dropFirst() }
-        return [UInt8(ascii: "{")] + rest
+        header.removeSubrange(1..<start)
+        return header
     }
 
     /// Returns the JSON of the response's first channel alone, without the `channels` list around it.

@@ -79,6 +79,8 @@ final class Route: Sendable {
     let success: Int
     /// The route's tag and operation ID in the backend's OpenAPI document. Nil if a backend does not need the route.
     let backend: BackendOperation?
+    /// Whether the route publishes a single event, whose ID is in the `Idempotency-Key` header.
+    let takesEventID: Bool
 
     @inline(never)
     init(
@@ -97,6 +99,7 @@ final class Route: Sendable {
         self.work = work
         self.success = success
         self.backend = backend
+        takesEventID = if case .command("publish", _) = work { true } else { false }
     }
 
     /// Whether the route needs no token.
@@ -105,12 +108,6 @@ final class Route: Sendable {
         case .description, .backendDescription, .code: true
         case .command, .put, .events, .lint, .schema, .receipts, .changes, .budget, .log, .envelope: false
         }
-    }
-
-    /// Whether the route publishes a single event, whose ID is in the `Idempotency-Key` header.
-    var takesEventID: Bool {
-        if case .command("publish", _) = work { return true }
-        return false
     }
 
     var takesPut: Bool { if case .put = body { true } else { false } }
@@ -139,6 +136,11 @@ final class Route: Sendable {
         }
     }
 
+    private static let bySegmentCount: [Int: [Route]] = Dictionary(grouping: all, by: \.parts.count)
+
+    /// The routes that have as many segments as `path`, in the order of `all`.
+    static func candidates(for path: [String]) -> [Route] { bySegmentCount[path.count] ?? [] }
+
     /// Extracts the path parameters; nil if `path` does not match this route.
     func members(of path: [String]) -> [(name: String, value: String)]? {
         guard path.count == parts.count else { return nil }
@@ -146,8 +148,11 @@ final class Route: Sendable {
         for index in parts.indices.reversed() {
             if case .word(let word) = parts[index], word != path[index] { return nil }
         }
-        var members: [(String, String)] = []
-        for case (.member(let name), let text) in zip(parts, path) { members.append((name, text)) }
+        var members: [(name: String, value: String)] = []
+        members.reserveCapacity(parts.count / 2)
+        for index in parts.indices {
+            if case .member(let name) = parts[index] { members.append((name, path[index])) }
+        }
         return members
     }
 }

@@ -23,24 +23,31 @@ public struct AccessTokens: Sendable {
         public let atMilliseconds: Int64
     }
 
+    /// A token's hash as a dictionary key. An array would feed the hasher byte by byte.
+    private struct Digest: Hashable {
+        let bytes: [UInt8]
+
+        func hash(into hasher: inout Hasher) { bytes.withUnsafeBytes { hasher.combine(bytes: $0) } }
+    }
+
     /// The maximum number of callers that `ending` returns.
     private static let endsMax = 100
 
-    private var owners: [[UInt8]: (owner: Owner, expiresAtMilliseconds: Int64)] = [:]
+    private var owners: [Digest: (owner: Owner, expiresAtMilliseconds: Int64)] = [:]
 
     /// Creates an empty table.
     public init() {}
 
     /// Adds a token. If its hash is already known, the first owner keeps it.
     public mutating func add(_ file: TokenFile, name: String, role: String) {
-        guard owners[file.hash] == nil else { return }
+        guard owners[Digest(bytes: file.hash)] == nil else { return }
         let owner = Owner(name: name, role: role, mark: String(file.digits.prefix(8)))
-        owners[file.hash] = (owner, file.expiresAtMilliseconds)
+        owners[Digest(bytes: file.hash)] = (owner, file.expiresAtMilliseconds)
     }
 
     /// Returns the owner of the token with this hash, or a fault if it is unknown or expired.
     public func owner(hash: [UInt8], nowMilliseconds: Int64) -> Result<Owner, Fault> {
-        guard let found = owners[hash] else { return .failure(Fault(.tokenUnknown)) }
+        guard let found = owners[Digest(bytes: hash)] else { return .failure(Fault(.tokenUnknown)) }
         guard nowMilliseconds < found.expiresAtMilliseconds else {
             return .failure(Fault(.tokenExpired, "a token of \(found.owner.name) has expired"))
         }
@@ -61,10 +68,18 @@ public struct AccessTokens: Sendable {
 
     /// Returns the token from the request's `Authorization: Bearer` header, or nil if there is none.
     public static func token(in request: HTTPRequest) -> String? {
-        guard let value = request.header["authorization"] else { return nil }
-        let parts: [Substring] = value[...].split(at: " ")
-        guard parts.count == 2, parts[0].lowercased() == "bearer" else { return nil }
-        return String(parts[1])
+        guard var value = request.header["authorization"] else { return nil }
+        return value.withUTF8 { bytes in
+            var rest: Slice<UnsafeBufferPointer<UInt8>> = bytes[...]
+            func nextWord() -> UnsafeBufferPointer<UInt8> {
+                let word: Slice<UnsafeBufferPointer<UInt8>> = rest.drop { $0 == 0x20 }.prefix { $0 != 0x20 }
+                rest = bytes[word.endIndex...]
+                return UnsafeBufferPointer(rebasing: word)
+            }
+            let isBearer: Bool = nextWord().elementsEqual("bearer".utf8) { $0 | 0x20 == $1 }
+            let token: UnsafeBufferPointer<UInt8> = nextWord()
+            return isBearer && !token.isEmpty && nextWord().isEmpty ? String(decoding: token, as: UTF8.self) : nil
+        }
     }
 
     /// The token from a Basic password (as browsers send it; the user name is ignored) or a Bearer header. Use this

@@ -39,7 +39,19 @@ public struct JSONWriter: Sendable {
     }
 
     /// Writes an integer.
-    public mutating func integer(_ value: Int64) { raw(value.description.utf8) }
+    public mutating func integer(_ value: Int64) {
+        separate()
+        if value < 0 { bytes.append(0x2D) }
+        withUnsafeTemporaryAllocation(byteCount: 20, alignment: 1) { digits in
+            var (rest, start): (UInt64, Int) = (value.magnitude, digits.count)
+            repeat {
+                start -= 1
+                digits[start] = 0x30 + UInt8(rest % 10)
+                rest /= 10
+            } while rest > 0
+            bytes.append(contentsOf: UnsafeRawBufferPointer(rebasing: digits[start...]))
+        }
+    }
 
     /// Writes a number. Infinity and NaN, which JSON cannot represent, become null.
     public mutating func decimal(_ value: Double) {
@@ -116,11 +128,12 @@ public struct JSONWriter: Sendable {
 
     private mutating func quote(_ text: String) {
         bytes.append(0x22)
-        for byte in text.utf8 {
-            if byte >= 0x20, byte != 0x22, byte != 0x5C {
-                bytes.append(byte)
-            } else {
-                escape(byte)
+        func isPlain(_ byte: UInt8) -> Bool { byte >= 0x20 && byte != 0x22 && byte != 0x5C }
+        var text: String = text
+        text.withUTF8 { utf8 in
+            guard !utf8.allSatisfy(isPlain) else { return bytes.append(contentsOf: utf8) }
+            for byte in utf8 {
+                if isPlain(byte) { bytes.append(byte) } else { escape(byte) }
             }
         }
         bytes.append(0x22)

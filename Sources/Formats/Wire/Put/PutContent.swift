@@ -24,7 +24,11 @@ struct PutContent {
     }
 
     /// The APNs payload of an update or end.
-    func payload(of event: EventKind) -> [UInt8] { fields(of: event) + "}}".utf8 }
+    func payload(of event: EventKind) -> [UInt8] {
+        var payload: [UInt8] = fields(of: event)
+        payload += "}}".utf8
+        return payload
+    }
 
     /// The APNs payload of a start, which is silent if there is no alert.
     func startPayload(type: String, attributes: [UInt8]) -> [UInt8] {
