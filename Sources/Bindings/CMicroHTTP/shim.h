@@ -165,27 +165,11 @@ static inline struct MHD_Daemon *crl_http_start(const struct crl_http_settings *
         MHD_OPTION_ARRAY, settings->certificate ? tls : tls + 3, MHD_OPTION_END);
 }
 
-// Answers a request with bytes that are copied; 0 when that cannot be.
-static inline int crl_http_answer(struct MHD_Connection *connection, unsigned int status, const void *bytes,
-                                  size_t count, const char *const *fields) {
-    struct MHD_Response *response =
-        MHD_create_response_from_buffer(count, (void *)bytes, MHD_RESPMEM_MUST_COPY);
-    if (!response) return 0;
-    for (; fields[0]; fields += 2) MHD_add_response_header(response, fields[0], fields[1]);
-    enum MHD_Result result = MHD_queue_response(connection, status, response);
-    MHD_destroy_response(response);
-    return result == MHD_YES;
+// A response with a copy of these bytes.
+static inline struct MHD_Response *crl_http_response(const void *bytes, size_t count) {
+    return MHD_create_response_from_buffer(count, (void *)bytes, MHD_RESPMEM_MUST_COPY);
 }
-
-// Answers with a stream. `read` writes at most so many bytes and returns how many; 0: nothing now, and it has suspended
-// the connection; -1: the end.
-static inline int crl_http_stream(struct MHD_Connection *connection, ssize_t (*read)(void *, uint64_t, char *, size_t),
-                                  void *context, void (*release)(void *), const char *const *fields) {
-    struct MHD_Response *response =
-        MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, 4096, read, context, release);
-    if (!response) return 0;
-    for (; fields[0]; fields += 2) MHD_add_response_header(response, fields[0], fields[1]);
-    enum MHD_Result result = MHD_queue_response(connection, 200, response);
-    MHD_destroy_response(response);
-    return result == MHD_YES;
+static inline int crl_http_queue(struct MHD_Connection *connection, unsigned int status,
+                                 struct MHD_Response *response) {
+    return MHD_queue_response(connection, status, response) == MHD_YES;
 }

@@ -50,6 +50,8 @@ public struct HTTPCaller: Sendable, Hashable {
 public enum ListenerResponse: Sendable {
     /// The frames of a message for a caller: a response, or an unsolicited message such as a receipt.
     case frames([[UInt8]], to: String)
+    /// An ack that this node has made. Most responses are such acks, so they are spared the encoding and decoding.
+    case ack(Ack, to: String)
     /// The reply to `ListenerRequest.pulse`, which proves that the core loop runs. `isReady` answers the readiness
     /// probe, and `isLive` says whether the APNs loops are running too.
     case pulse(number: Int64, isReady: Bool, isLive: Bool)

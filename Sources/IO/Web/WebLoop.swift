@@ -211,13 +211,18 @@ actor WebLoop {
             case .frames(let frames, let name):
                 // An undecodable response from another node is dropped, and the request times out.
                 guard case .success(let message) = GatewayMessage.decode(frames) else { continue }
-                api?.handle(message, for: name)
-                phones?.handle(response: message)
+                deliver(message, to: name)
+            case .ack(let ack, let name): deliver(.ack(ack), to: name)
             case .pulse(let number, let isReady, let isLive): probes.handle(number, isReady: isReady, isLive: isLive)
             case .status(let number, let document): probes.handle(number, document)
             }
         }
         batch.removeAll(keepingCapacity: batch.count < 4096)
+    }
+
+    private func deliver(_ message: GatewayMessage, to name: String) {
+        api?.handle(message, for: name)
+        phones?.handle(response: message)
     }
 
     private func look(now: Int64) {

@@ -53,15 +53,23 @@ import Testing
         let path = directory + "/link"
         try #require(symlink(directory, path) == 0)
         let token = try AccessToken.make(name: "scores", directory: path, expiresAtMilliseconds: .max).text
-        var tokens = TokenDirectory([("producer", path)])
+        let tokens = TokenDirectory([("producer", path)])
         _ = tokens.reload()
         // A link to itself cannot be opened even by root.
         try #require(unlink(path) == 0 && symlink(path, path) == 0)
         let faults = tokens.reload() + tokens.reload()
-        #expect(faults.map(\.code) == [.allowListUnreadable] && (try? tokens.owner(of: token).get()) != nil)
+        #expect(
+            faults.map(\.code) == [.allowListUnreadable]
+                && (try? tokens.owner(of: .init(presented: token)).get()) != nil)
         try #require(unlink(path) == 0)
         _ = tokens.reload()
-        #expect((try? tokens.owner(of: token).get()) == nil, "a directory that is gone has no tokens")
+        #expect((try? tokens.owner(of: .init(presented: token)).get()) == nil, "a directory that is gone has no tokens")
+    }
+
+    @Test func aPresentedTokenLosesOnlyWhatIsNotPrintable() {
+        #expect(CredentialDigest(presented: "abc").bytes.starts(with: [0xBA, 0x78, 0x16, 0xBF]))
+        #expect(CredentialDigest(presented: "\u{FEFF}abc\r\n") == CredentialDigest(of: "abc"))
+        #expect(CredentialDigest(presented: "abc~") != CredentialDigest(of: "abc"))
     }
 
     @Test func aVolumeThatVanishesWithdrawsNoToken() throws {
@@ -70,10 +78,12 @@ import Testing
         let path = volume + "/producer"
         try #require(mkdir(path, 0o700) == 0)
         let token = try AccessToken.make(name: "scores", directory: path, expiresAtMilliseconds: .max)
-        var tokens = TokenDirectory([("producer", path)])
+        let tokens = TokenDirectory([("producer", path)])
         _ = tokens.reload()
         try #require(unlink(token.path) == 0 && rmdir(path) == 0)
         let faults = tokens.reload()
-        #expect(faults.map(\.code) == [.allowListUnreadable] && (try? tokens.owner(of: token.text).get()) != nil)
+        #expect(
+            faults.map(\.code) == [.allowListUnreadable]
+                && (try? tokens.owner(of: .init(presented: token.text)).get()) != nil)
     }
 }

@@ -7,8 +7,8 @@ final class HTTPConnection {
     /// When the connection is closed unless the client makes progress, in milliseconds since boot. It is `.max` while
     /// the client is waiting for the server.
     var deadline: Int64
-    /// The request in progress.
-    weak var exchange: HTTPExchange? { didSet { reportState() } }
+    /// The request in progress. It refers to this connection too, until `HTTPExchange.finish` ends the cycle.
+    var exchange: HTTPExchange? { didSet { reportState() } }
     /// Whether the latest authentication on this connection succeeded.
     var isKnown = false { didSet { if isKnown != oldValue { reportState() } } }
     /// Whether the peer is a trusted reverse proxy.

@@ -64,11 +64,19 @@ public final class HTTPExchange {
         set { connection?.isKnown = newValue }
     }
 
+    /// The hash of the bearer token. It is computed once, although the token is checked more often.
+    private(set) lazy var bearerToken: CredentialDigest? = AccessTokens.token(in: request)
+        .map(CredentialDigest.init(presented:))
+
+    /// The hash of a console visitor's token (`AccessTokens.password`).
+    var password: CredentialDigest? { AccessTokens.password(in: request).map(CredentialDigest.init(presented:)) }
+
     func field(_ name: String) -> String? {
-        guard var value = crl_http_field(pointer, name).map({ String(cString: $0) }) else { return nil }
+        guard let start = name.withCString({ crl_http_field(pointer, $0) }) else { return nil }
+        var count: Int = strlen(start)
         // libmicrohttpd before 1.0 keeps trailing whitespace, which is not part of the value.
-        while value.last == " " || value.last == "\t" { value.removeLast() }
-        return value
+        while count > 0, start[count - 1] == 0x20 || start[count - 1] == 0x09 { count -= 1 }
+        return String(decoding: UnsafeRawBufferPointer(start: start, count: count), as: UTF8.self)
     }
 
     // MARK: From libmicrohttpd
@@ -166,13 +174,11 @@ public final class HTTPExchange {
         server.handler.willSend(response, for: self)
         server.shared.counts.withLock { $0.responses[response.status, default: 0] += 1 }
         connection?.wait(HTTPServer.transferMilliseconds)
-        var fields = [("Content-Type", response.contentType)] + response.header.map { ($0.name, $0.value) }
-        if !isKnown || !server.keepsAlive { fields.append(("Connection", "close")) }
-        return response.body.withUnsafeBytes { body in
-            withFields(fields) { fields in
-                crl_http_answer(pointer, UInt32(response.status), body.baseAddress, body.count, fields) != 0
-            }
-        }
+        guard let outgoing = OutgoingResponse(copying: response.body) else { return false }
+        outgoing.add("Content-Type", response.contentType)
+        for field in response.header { outgoing.add(field.name, field.value) }
+        if !isKnown || !server.keepsAlive { outgoing.add("Connection", "close") }
+        return outgoing.queue(status: response.status, on: pointer)
     }
 
     func finish() {
@@ -227,12 +233,11 @@ public final class HTTPExchange {
     private func open(_ stream: HTTPStream, _ contentType: String) {
         phase = .answered
         server.shared.counts.withLock { $0.responses[200, default: 0] += 1 }
-        let fields = [("Content-Type", contentType), ("Cache-Control", "no-store"), ("X-Accel-Buffering", "no")]
-        withFields(fields) { fields in
-            _ = crl_http_stream(
-                pointer, httpStreamRead, Unmanaged.passRetained(stream).toOpaque(),
-                { $0.map { Unmanaged<HTTPStream>.fromOpaque($0).release() } }, fields)
-        }
+        guard let outgoing = OutgoingResponse(reading: stream) else { return }
+        outgoing.add("Content-Type", contentType)
+        outgoing.add("Cache-Control", "no-store")
+        outgoing.add("X-Accel-Buffering", "no")
+        _ = outgoing.queue(status: 200, on: pointer)
     }
 
     /// Answers a waiting request with `draining`, or ends its stream. libmicrohttpd must not be stopped while a
@@ -240,24 +245,6 @@ public final class HTTPExchange {
     func abandon() {
         if case .waiting = phase { respond(HTTPResponse(refusing: .draining)) }
         stream?.end()
-    }
-}
-
-/// Calls `body` with a null-terminated array of alternating names and values.
-private func withFields<Result>(
-    _ fields: [(String, String)], _ body: (UnsafePointer<UnsafePointer<CChar>?>) -> Result
-) -> Result {
-    var pointers: [UnsafePointer<CChar>?] = []
-    for (name, value) in fields {
-        pointers.append(strdup(name).map { UnsafePointer($0) })
-        pointers.append(strdup(value).map { UnsafePointer($0) })
-    }
-    pointers.append(nil)
-    defer { for pointer in pointers { free(UnsafeMutablePointer(mutating: pointer)) } }
-    return pointers.withUnsafeBufferPointer { buffer in
-        // The array is never empty: it ends with the null.
-        guard let base = buffer.baseAddress else { preconditionFailure("empty header") }
-        return body(base)
     }
 }
 

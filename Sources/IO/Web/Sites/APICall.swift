@@ -56,10 +56,9 @@ final class APICall {
     /// The combined response. Items without a response are reported as timed out.
     var response: HTTPResponse {
         if let upload { return upload.response }
-        let responses = responses.map { $0 ?? HTTPResponse(refusing: .noAnswer) }
-        if call.hasLines {
-            return call.response(Array(zip(items, responses)).map { (item: $0, response: $1) }, isWrapped: isWrapped)
-        }
-        return responses.first ?? HTTPResponse(refusing: .noAnswer)
+        guard call.hasLines else { return responses.first.flatMap { $0 } ?? HTTPResponse(refusing: .noAnswer) }
+        return call.response(
+            zip(items, responses).map { (item: $0, response: $1 ?? HTTPResponse(refusing: .noAnswer)) },
+            isWrapped: isWrapped)
     }
 }

@@ -24,7 +24,7 @@ extension APISite {
         guard let nack = response.refusal, !Page.serves(request.target) else { return }
         let subject: RequestSubject? = try? APIRequest.find(method: request.method, target: request.target).get()
             .subject
-        let name: String? = try? owner(of: exchange, AccessTokens.token(in: request)).get().name
+        let name: String? = try? owner(of: exchange, exchange.bearerToken).get().name
         // Browsers and scanners ask for paths that do not exist.
         guard subject != nil || name?.isEmpty == false else { return }
         let anonymous: RequestSubject = RequestSubject(command: subject?.command ?? "")

@@ -48,7 +48,7 @@ final class APISite: HTTPHandler {
     let outcomes: OutcomeSite
     var arrivals = ArrivalClock()
     /// The accepted bearer tokens. Nil without authentication, in which case every caller is an admin.
-    private var tokens: TokenDirectory?
+    private let tokens: TokenDirectory?
     /// The earliest time at which an unknown token may trigger another reload, in milliseconds since boot.
     private var lookAgainAt = Int64.min
     private static let lookAgainMilliseconds: Int64 = 100
@@ -89,7 +89,7 @@ final class APISite: HTTPHandler {
 
     func begin(_ exchange: HTTPExchange) -> HTTPOpening {
         if Page.serves(exchange.request.target) {
-            return console.begin(exchange) { owner(of: exchange, AccessTokens.password(in: exchange.request)) }
+            return console.begin(exchange) { owner(of: exchange, exchange.password) }
         }
         let call: APIRequest
         switch APIRequest.find(method: exchange.request.method, target: exchange.request.target) {
@@ -100,7 +100,7 @@ final class APISite: HTTPHandler {
             exchange.note = APICall(call, nil, bytes: 0)
             return .read(bytesMax: 0)
         }
-        switch owner(of: exchange, AccessTokens.token(in: exchange.request)) {
+        switch owner(of: exchange, exchange.bearerToken) {
         case .failure(let fault):
             exchange.isKnown = false
             node.refused(fault, exchange.address)
@@ -111,7 +111,7 @@ final class APISite: HTTPHandler {
         }
     }
 
-    func owner(of exchange: HTTPExchange, _ token: String?) -> Result<AccessTokens.Owner, Fault> {
+    func owner(of exchange: HTTPExchange, _ token: CredentialDigest?) -> Result<AccessTokens.Owner, Fault> {
         guard let tokens else {
             // Refuse requests from web pages: without tokens, any page open in a browser on this machine could publish.
             if exchange.request.header["origin"] != nil {
@@ -131,7 +131,7 @@ final class APISite: HTTPHandler {
         // Reload so that a new token works at once. The rate is limited so that bad tokens cannot keep the disk busy.
         lookAgainAt = now + Self.lookAgainMilliseconds
         reloadTokens()
-        return self.tokens?.owner(of: token) ?? owner
+        return tokens.owner(of: token)
     }
 
     /// Whether `Host` could be a public domain name: it contains a dot and is not an IP address.
@@ -202,13 +202,13 @@ final class APISite: HTTPHandler {
 
     func handle(_ exchange: HTTPExchange) -> HTTPResponse? {
         if let visit = exchange.note as? ConsoleSite.Visit {
-            let fault = recheck(AccessTokens.password(in: exchange.request), of: visit.owner, exchange)
+            let fault = recheck(exchange.password, of: visit.owner, exchange)
             if let refusal = fault.map({ HTTPResponse(page: $0) }) ?? overspent(visit.owner.name) { return refusal }
             budget.chargePage(to: visit.owner.name, now: arrivals.turnBegan)
             return console.handle(exchange, visit)
         }
         guard let work = exchange.note as? APICall else { return HTTPResponse(refusing: .internalTrouble) }
-        if let owner = work.owner, let fault = recheck(AccessTokens.token(in: exchange.request), of: owner, exchange) {
+        if let owner = work.owner, let fault = recheck(exchange.bearerToken, of: owner, exchange) {
             return HTTPResponse(unauthorised: fault)
         }
         // Check the `WorkBudget` again, because many requests may have begun while it still had room.
@@ -276,7 +276,8 @@ final class APISite: HTTPHandler {
             budget.chargeFailedUpload(bytes: exchange.request.body.count, to: name, now: arrivals.turnBegan)
             return refusal
         }
-        let growth = max(0, exchange.request.body.count - work.bytes)
+        let growth = exchange.request.body.count - work.bytes
+        guard growth > 0 else { return nil }
         work.bytes += growth
         bytes += growth
         accounts[name]?.bytes += growth
@@ -285,10 +286,11 @@ final class APISite: HTTPHandler {
 
     /// Checks a token again when its request is complete: it may have expired, been revoked or been given another role
     /// while the body was arriving. Reports and returns the fault, if there is one.
-    private func recheck(_ token: String?, of former: AccessTokens.Owner, _ exchange: HTTPExchange) -> Fault? {
+    private func recheck(_ token: CredentialDigest?, of former: AccessTokens.Owner, _ exchange: HTTPExchange) -> Fault?
+    {
         guard let tokens else { return nil }
         let fault: Fault
-        switch tokens.owner(of: token ?? "") {
+        switch token.map({ tokens.owner(of: $0) }) ?? .failure(Fault(.tokenUnknown)) {
         case .success(let current):
             if current == former { return nil }
             fault = Fault(.tokenUnknown, "The token's name or role changed during the request")
@@ -314,7 +316,7 @@ final class APISite: HTTPHandler {
         for item in items {
             switch item {
             case .success(let message):
-                let isQueued = mayHold(owner.name) && held.queue(message, now: work.askedAt)
+                let isQueued = !held.isEmpty && mayHold(owner.name) && held.queue(message, now: work.askedAt)
                 if !isQueued { requests.append(.message(message, caller)) }
                 work.left += 1
                 work.responses.append(nil)
@@ -361,16 +363,19 @@ final class APISite: HTTPHandler {
         guard let name = work.owner?.name else { return }
         if work.call.hasLines { batches.end(lines: work.items.count, of: name) }
         bytes -= work.bytes
-        accounts[name]?.connections -= 1
-        accounts[name]?.bytes -= work.bytes
-        if accounts[name]?.connections == 0 { accounts[name] = nil }
+        if let index = accounts.index(forKey: name) {
+            accounts.values[index].connections -= 1
+            accounts.values[index].bytes -= work.bytes
+            if accounts.values[index].connections == 0 { accounts.remove(at: index) }
+        }
+        guard exchange.stream != nil else { return }
         watchers[name]?.removeAll { $0.exchange === exchange }
         if watchers[name]?.isEmpty == true { watchers[name] = nil }
     }
 
     private func forget(_ work: APICall) {
         for number in work.upload?.awaited ?? [] { waiting[number] = nil }
-        for index in work.responses.indices where work.responses[index] == nil {
+        for index in work.responses.indices where work.left > 0 && work.responses[index] == nil {
             waiting[work.first + Int64(index)] = nil
         }
     }
@@ -393,8 +398,8 @@ final class APISite: HTTPHandler {
             if let response = advanceUpload(exchange, work) { exchange.respond(response) }
             return
         }
-        let arrivedAt: Int64? = !isFinal && mayHold(name) ? work.askedAt : nil
-        if let request = work.request(number),
+        var arrivedAt: Int64? { !isFinal && mayHold(name) ? work.askedAt : nil }
+        if held.isAffected(by: message), let request = work.request(number),
             held.hold(request, after: message, arrivedAt: arrivedAt, now: arrivals.turnBegan)
         {
             waiting[number] = exchange
@@ -485,6 +490,6 @@ final class APISite: HTTPHandler {
     /// Whether a stream may continue: its token must still be valid, with the same name and role.
     private func isStill(_ owner: AccessTokens.Owner?, _ exchange: HTTPExchange) -> Bool {
         guard let tokens else { return true }
-        return (try? tokens.owner(of: AccessTokens.token(in: exchange.request) ?? "").get()) == owner
+        return exchange.bearerToken.flatMap { try? tokens.owner(of: $0).get() } == owner
     }
 }

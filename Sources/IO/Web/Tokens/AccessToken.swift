@@ -75,15 +75,18 @@ public struct AccessToken: Sendable {
 
     /// The faults of the token files in a role's directory that `list` leaves out, or of the directory itself.
     public static func faults(directory: String) -> [Fault] {
-        var tokens = TokenDirectory([("", directory)])
-        return tokens.reload()
+        TokenDirectory([("", directory)]).reload()
     }
+
+    /// Looking the algorithm up takes longer than hashing a token.
+    nonisolated(unsafe) private static let sha256: OpaquePointer? =  // OpenSSL lets threads share it
+        EVP_MD_fetch(nil, "SHA256", nil) ?? EVP_sha256()
 
     /// The SHA-256 hash of a token's text, as its file stores it. Empty if OpenSSL fails.
     static func hash(_ token: String) -> [UInt8] {
         var hash = [UInt8](repeating: 0, count: 32)
-        let bytes = Array(token.utf8)
-        guard EVP_Digest(bytes, bytes.count, &hash, nil, EVP_sha256(), nil) == 1 else { return [] }
-        return hash
+        var token: String = token
+        let status: Int32 = token.withUTF8 { EVP_Digest($0.baseAddress, $0.count, &hash, nil, sha256, nil) }
+        return status == 1 ? hash : []
     }
 }

@@ -19,6 +19,15 @@ package struct CredentialDigest: Sendable, Hashable {
 
     package init(of text: String) { bytes = AccessToken.hash(text) }
     init(bytes: [UInt8]) { self.bytes = bytes }
+
+    /// Hashes a token that a caller has sent. Tokens are printable ASCII, but one that was read from a file may carry a
+    /// byte order mark or a line ending.
+    init(presented token: String) {
+        func isPrintable(_ byte: UInt8) -> Bool { byte > 0x20 && byte < 0x7F }
+        var token: String = token
+        let isClean: Bool = token.withUTF8 { $0.allSatisfy(isPrintable) }
+        self.init(of: isClean ? token : String(decoding: token.utf8.filter(isPrintable), as: UTF8.self))
+    }
 }
 
 /// Where a node departs from its key files: it accepts the second values of a rotation, and holds back credentials

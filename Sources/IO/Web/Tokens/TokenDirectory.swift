@@ -7,7 +7,7 @@ internal import Loops
 /// change.
 ///
 /// Threads: the web loop's.
-struct TokenDirectory {
+final class TokenDirectory {
     struct File: Hashable {
         let path: String
         let name: String
@@ -40,7 +40,7 @@ struct TokenDirectory {
     }
 
     /// Reloads all tokens if a file has changed. Returns the faults of unusable files.
-    mutating func reload() -> [Fault] {
+    func reload() -> [Fault] {
         var faults: [Fault] = []
         let found = places.flatMap { list($0, &faults) }
         guard found != files || isIncomplete else { return faults }
@@ -74,7 +74,7 @@ struct TokenDirectory {
 
     /// Lists the token files of one role's directory. If that fails, for example for lack of descriptors, it returns
     /// the previous list, and adds a fault to `faults` the first time.
-    private mutating func list(_ place: (role: String, path: String), _ faults: inout [Fault]) -> [File] {
+    private func list(_ place: (role: String, path: String), _ faults: inout [Fault]) -> [File] {
         do throws(Fault) {
             let found = try Self.list(place.path, role: place.role)
             unreadable.remove(place.path)
@@ -87,7 +87,7 @@ struct TokenDirectory {
 
     /// Reads a token file. If it cannot be opened for the moment, for example for lack of descriptors, the token is not
     /// treated as revoked: its previous content is used unless the file has changed, and the next reload tries again.
-    private mutating func read(_ file: File) throws(Fault) -> TokenFile {
+    private func read(_ file: File) throws(Fault) -> TokenFile {
         let bytes: [UInt8]
         do throws(Fault) {
             bytes = try SmallFile.read(file.path, bytesMax: TokenFile.bytesMax, .tokenMalformed)
@@ -112,11 +112,8 @@ struct TokenDirectory {
     }
 
     /// Returns the token's owner, or why the token is not accepted.
-    func owner(of token: String) -> Result<AccessTokens.Owner, Fault> {
-        // A token read from a file may carry a byte order mark or a line ending. Tokens are printable ASCII.
-        let token = String(decoding: token.utf8.filter { $0 > 0x20 && $0 < 0x7F }, as: UTF8.self)
-        let digest: CredentialDigest = CredentialDigest(of: token)
-        return table.owner(hash: digest.bytes, nowMilliseconds: Clock.wallMilliseconds()).flatMap { owner in
+    func owner(of digest: CredentialDigest) -> Result<AccessTokens.Owner, Fault> {
+        table.owner(hash: digest.bytes, nowMilliseconds: Clock.wallMilliseconds()).flatMap { owner in
             gate[digest].map { .failure(Fault($0.code(unknown: .tokenUnknown))) } ?? .success(owner)
         }
     }

@@ -247,7 +247,7 @@ final class NodeIO: PipelineIO {
 
     func perform(_ effect: GatewayEffect, now: Moment) {
         switch effect {
-        case .response(let response, let connection): producers.send(response.frames, to: connection.route)
+        case .response(let response, let connection): producers.send(response, to: connection.route)
         case .receipt(let response, let connection): producers.sendReceipt(response.frames, to: connection.route)
         case .served(let taken): history.noteServed(since: taken)
         case .step(let eventID, let key, let step): history.record(eventID, key, step, now: now)
@@ -259,7 +259,7 @@ final class NodeIO: PipelineIO {
             refusals.report(limit, of: user, now: now)
         case .document(let query, let connection):
             let document = documents.document(query, pipeline.gateway, asker: connection.number, now: now)
-            producers.send(ReportThrottle.response(query, with: document).frames(), to: connection.route)
+            producers.send(.message(ReportThrottle.response(query, with: document)), to: connection.route)
         case .look(let query, let origin, let payloadApps):
             if let log = query.log { return eventLog.ask(log, origin: origin, now: now) }
             let document: [UInt8]? = documents.document(

@@ -134,13 +134,13 @@ final class ProducerListener {
 
     /// Sends a message to the caller with this identity, over HTTP or ZeroMQ.
     @discardableResult
-    func send(_ frames: [[UInt8]], to identity: [UInt8]) -> Socket.SendResult {
-        guard let isSent = web?.send(frames, to: identity) else { return port.send(frames, to: identity) }
+    func send(_ response: Response, to identity: [UInt8]) -> Socket.SendResult {
+        guard let isSent = web?.send(response, to: identity) else { return port.send(response.frames, to: identity) }
         return isSent ? .sent : .full
     }
 
     func sendReceipt(_ frames: [[UInt8]], to identity: [UInt8]) {
-        if send(frames, to: identity) == .sent { receipts += 1 } else { receiptsDropped += 1 }
+        if send(.frames(frames), to: identity) == .sent { receipts += 1 } else { receiptsDropped += 1 }
     }
 
     func noteOverLimit(_ user: String, _ limit: CallerLimit) { quotaTracker.withLock { $0.refused(user, limit) } }

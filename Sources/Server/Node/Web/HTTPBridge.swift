@@ -89,11 +89,13 @@ final class HTTPBridge {
 
     /// Sends a response to the HTTP caller whose route is `identity`, and returns whether its thread's mailbox had
     /// room. Returns nil, and sends nothing, if `identity` is a ZeroMQ caller's.
-    func send(_ frames: [[UInt8]], to identity: [UInt8]) -> Bool? {
+    func send(_ response: Response, to identity: [UInt8]) -> Bool? {
         guard identity.count > mark.count, identity.starts(with: mark) else { return nil }
         let thread: UInt8 = identity[mark.count]
         let name = String(decoding: identity[(mark.count + 1)...], as: UTF8.self)
-        return service.responses(phoneThread: thread == .max ? nil : Int(thread)).post(.frames(frames, to: name))
+        let mailbox: Mailbox<ListenerResponse> = service.responses(phoneThread: thread == .max ? nil : Int(thread))
+        if case .message(.ack(let ack)) = response { return mailbox.post(.ack(ack, to: name)) }
+        return mailbox.post(.frames(response.frames, to: name))
     }
 
     var phoneRefusals: PhoneRefusals? { service.phoneRefusals?.withLock { $0 } }
