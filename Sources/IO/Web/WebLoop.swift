@@ -162,11 +162,13 @@ actor WebLoop {
         api?.outcomes.poll(now: now)
         followStage(now: now)
         var isBusyStill = false
-        for (servers, tag) in [(apiServers, Tag.api), (probeServers, Tag.probes)] {
+        func run(_ servers: [HTTPServer], _ tag: Tag) {
             for server in servers where isBusy || server.isDue || ready.contains(tag.rawValue) {
                 if server.run() { isBusyStill = true }
             }
         }
+        run(apiServers, .api)
+        run(probeServers, .probes)
         thread.runJobs()
         return isBusyStill
     }

@@ -19,6 +19,7 @@ extension APIRequest {
     }
 
     func put(_ command: String, body: [UInt8], activity: [UInt8]? = nil, sequence: Int64) -> Item {
+        if let plain = plainPut(command, body: body, sequence: sequence) { return plain }
         var json: JSONWriter = Self.beginHeader(command, sequence: sequence)
         for (name, value) in members { json.member(name, value) }
         if let activity {

@@ -200,11 +200,8 @@ public struct APIRequest: Sendable {
                     throw Refused(HTTPResponse(refusing: .badField, text, field: "Idempotency-Key"))
                 }
                 json.member("id", id)
-                guard EventBody.isWrapped(request.body) else {
-                    json.endObject()
-                    return read([ProducerProtocol.tag, json.bytes, request.body])
-                }
-                payloads = try EventBody.frames(of: request.body, [], into: &json)
+                let isWrapped: Bool = EventBody.isWrapped(request.body)
+                payloads = isWrapped ? try EventBody.frames(of: request.body, [], into: &json) : [request.body]
             } catch { return .failure(error) }
         case .members(let known), .records(let known):
             if let refusal = ObjectBody.copy(request.body, known, into: &json) { return .failure(Refused(refusal)) }
@@ -235,18 +232,23 @@ public struct APIRequest: Sendable {
     }
 
     func read(_ frames: [[UInt8]]) -> Result<ProducerMessage, Refused> {
-        ProducerMessage.decode(frames).mapError { fault in
-            let field = route.takesEventID && fault.field == "id" ? "Idempotency-Key" : fault.field
-            let detail = field.isEmpty ? fault.detail : "`\(field)`: \(fault.detail)"
-            return Refused(HTTPResponse(refusing: fault.code, detail, field: field))
-        }
+        ProducerMessage.decode(frames).mapError(refusal(of:))
+    }
+
+    func refusal(of fault: WireFault) -> Refused {
+        let field = route.takesEventID && fault.field == "id" ? "Idempotency-Key" : fault.field
+        let detail = field.isEmpty ? fault.detail : "`\(field)`: \(fault.detail)"
+        return Refused(HTTPResponse(refusing: fault.code, detail, field: field))
     }
 
     // MARK: Events
 
     private func events(_ request: HTTPRequest, first: Int64) throws(Refused) -> [Item] {
         let headers = try APNsHeaders(request)
-        guard hasLines else { return [.success(headers.apply(to: try message("publish", [:], request, first).get()))] }
+        guard hasLines else {
+            if let plain = plainEvent(request, sequence: first) { return [.success(headers.apply(to: plain))] }
+            return [.success(headers.apply(to: try message("publish", [:], request, first).get()))]
+        }
         let lines = try BatchBody.events(in: request.body)
         guard !lines.isEmpty else { throw Refused(HTTPResponse(refusing: .malformed, "The batch has no events")) }
         guard lines.count <= Self.linesMax else {

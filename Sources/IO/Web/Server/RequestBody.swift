@@ -20,12 +20,14 @@ enum RequestBody {
     private static func decompress(_ request: HTTPRequest, bytesMax: Int) throws(Fault) -> [UInt8] {
         guard !request.body.isEmpty else { return [] }
         let encoding = request.header["content-encoding"]?.lowercased() ?? ""
+        let isGzip: Bool = request.body.starts(with: [0x1F, 0x8B])
+        guard isGzip || !encoding.isEmpty else { return request.body }
         guard !unsupported.contains(encoding) else {
             throw Fault(.unsupportedEncoding, "Content-Encoding \(encoding) is not supported")
         }
         // A body that begins like JSON counts as uncompressed, because a proxy may decompress it and leave the header.
         let isJSON = request.body.first == UInt8(ascii: "{") || request.body.first == UInt8(ascii: "[")
-        let isCompressed = supported.contains(encoding) && !isJSON || request.body.starts(with: [0x1F, 0x8B])
+        let isCompressed = supported.contains(encoding) && !isJSON || isGzip
         guard isCompressed else { return request.body }
         return try request.body.withUnsafeBufferPointer { expand($0, bytesMax: bytesMax) }.get()
     }
