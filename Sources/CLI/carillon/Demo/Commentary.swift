@@ -7,7 +7,7 @@ internal import Wire
 
 /// Publishes the match to its activity, and tracks the outcome of each event.
 ///
-/// `say` runs on the demo's thread; results and receipts arrive on other threads.
+/// `say` runs on the demo's thread; results arrive on another.
 final class Commentary: Sendable {
     /// What is known of the events so far.
     struct Ledger {
@@ -16,13 +16,16 @@ final class Commentary: Sendable {
         var refused: [String] = []
         /// Refused only because a newer event of the same key was accepted.
         var overtaken = 0
-        var outcomes: [Outcome: Int] = [:]
         var ackNanoseconds = LatencyHistogram()
-        var apnsNanoseconds = LatencyHistogram()
+        /// The highest epoch of any ack, and when the first such ack came, in milliseconds since boot.
+        var epoch: (number: Int64, since: Int64)?
         /// The last acknowledged ball.
         var lastAcknowledged: Int = 0
         fileprivate var endTag: UInt64 = 0
         fileprivate var sentAt: [UInt64: Int64] = [:]
+
+        /// Whether every event has its result, so that the client retries none.
+        var isAnswered: Bool { acknowledged + overtaken + refused.count >= published }
     }
 
     private let ledger: Lock<Ledger>
@@ -45,41 +48,46 @@ final class Commentary: Sendable {
         let ledger = Lock(Ledger())
         self.ledger = ledger
         var settings = try cluster.producer()
-        // Long enough to outlast a take-over: the client resends an event until a node accepts it.
-        settings.answerMilliseconds = 30_000
+        // Long enough to outlast several failovers on a busy machine: the client retries each request until then.
+        settings.answerMilliseconds = 120_000
         settings.connectMilliseconds = 1000
         client = try CarillonProducer(settings) { results in
             let now = Clock.monotonicNanoseconds()
             ledger.withLock { for result in results { $0.record(result, now) } }
-        }
-        let receipts = client.receipts
-        Task.detached {
-            for await batch in receipts {
-                let now = Clock.monotonicNanoseconds()
-                ledger.withLock { for report in batch { $0.record(report, now) } }
-            }
         }
     }
 
     /// What is known so far.
     var state: Ledger { ledger.withLock { $0 } }
 
+    /// How long ago a ball was published; 0 if it has not been.
+    func ageMilliseconds(ofBall ball: Int) -> Int64 {
+        guard let sent = ledger.withLock({ $0.sentAt[UInt64(ball)] }) else { return 0 }
+        return (Clock.monotonicNanoseconds() - sent) / 1_000_000
+    }
+
     // MARK: The control plane
 
     /// Registers devices with their topics and push-to-start tokens.
     func register(_ devices: [DeviceRegistration]) throws(Fault) {
-        let result = try Waiting.value { [self] () async throws(Refusal) in
-            try await client.register(devices: devices, app: app)
+        try RegistrationBatches.send(devices, clock: Clock.bootMilliseconds) {
+            (batch: [DeviceRegistration]) throws(Fault) in
+            let result = try Waiting.value { [self] () async throws(Refusal) in
+                try await client.register(devices: batch, app: app)
+            }
+            if let failure = result.errors.first { throw failure.fault }
         }
-        if let failure = result.errors.first { throw failure.fault }
     }
 
     /// Registers update tokens of the activity.
     func register(_ tokens: [TokenRegistration]) throws(Fault) {
-        let result = try Waiting.value { [self] () async throws(Refusal) in
-            try await client.register(tokens: tokens, activity: activity)
+        try RegistrationBatches.send(tokens, clock: Clock.bootMilliseconds) {
+            (batch: [TokenRegistration]) throws(Fault) in
+            let result = try Waiting.value { [self] () async throws(Refusal) in
+                try await client.register(tokens: batch, activity: activity)
+            }
+            if let failure = result.errors.first { throw failure.fault }
         }
-        if let failure = result.errors.first { throw failure.fault }
     }
 
     /// Starts the match for the followers of both teams.
@@ -119,7 +127,7 @@ final class Commentary: Sendable {
         guard let id = EventID("ball-\(ball)") else { return false }
         let now = Clock.monotonicNanoseconds()
         let event = Publish(
-            target: activity, id: id, payload: payload, important: important, revision: Int64(ball), receipts: true)
+            target: activity, id: id, payload: payload, important: important, revision: Int64(ball))
         ledger.withLock { ledger in
             ledger.sentAt[UInt64(ball)] = now
             ledger.published += 1
@@ -131,7 +139,8 @@ final class Commentary: Sendable {
 extension Commentary.Ledger {
     fileprivate mutating func record(_ result: PublishResult, _ now: Int64) {
         switch result.result {
-        case .success:
+        case .success(let ack):
+            if ack.epoch > epoch?.number ?? .min { epoch = (ack.epoch, Clock.bootMilliseconds()) }
             acknowledged += 1
             if let sent = sentAt[result.tag] { ackNanoseconds.record(now - sent) }
             lastAcknowledged = max(lastAcknowledged, Int(result.tag))
@@ -140,11 +149,5 @@ extension Commentary.Ledger {
         case .failure(let refusal) where refusal.fault.code == .ended && result.tag < endTag: overtaken += 1
         case .failure(let refusal): refused.append(refusal.description)
         }
-    }
-
-    fileprivate mutating func record(_ report: EventReport, _ now: Int64) {
-        outcomes[report.outcome, default: 0] += 1
-        guard report.outcome == .apnsAccepted, let ball = Int(report.id.description.dropFirst(5)) else { return }
-        if let sent = sentAt[UInt64(ball)] { apnsNanoseconds.record(now - sent) }
     }
 }

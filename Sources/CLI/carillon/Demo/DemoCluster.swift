@@ -75,6 +75,9 @@ final class DemoCluster {
         }
     }
 
+    /// Whether a node is dead when `kill` returns. An order takes effect later.
+    var killsAtOnce: Bool { if case .own = home { true } else { false } }
+
     /// The directory with keys, data and logs; nil for an existing cluster.
     var directory: String? {
         guard case .own(let cluster) = home else { return nil }
@@ -82,7 +85,7 @@ final class DemoCluster {
     }
 
     /// Where the match can be watched in a browser; nil: nowhere.
-    func console() throws(Fault) -> String? {
+    func console() throws(Fault) -> DemoScene.ConsoleLink? {
         switch home {
         case .own(let cluster):
             let directory = cluster.directory + "/data/keys/reader"
@@ -90,9 +93,9 @@ final class DemoCluster {
             let token = try AccessToken.make(
                 name: Self.reader, directory: directory,
                 expiresAtMilliseconds: Clock.wallMilliseconds() + Self.tokenLifetimeMilliseconds)
-            return "\(Self.page(cluster.nodes[0].http)) (any name, password \(token.text))"
+            return DemoScene.ConsoleLink(url: Self.page(cluster.nodes[0].http), password: token.text)
         case .existing(_, let settings, _):
-            return settings.nodes.first { !$0.http.isEmpty }.map { Self.page(of: $0) }
+            return settings.nodes.first { !$0.http.isEmpty }.map { DemoScene.ConsoleLink(url: Self.page(of: $0)) }
         }
     }
 
@@ -119,10 +122,10 @@ final class DemoCluster {
     }
 
     /// Ends what was started; removes the directory of an own cluster unless it is to be kept.
-    func close(keep: Bool, _ screen: Screen) {
+    func close(keep: Bool, _ output: DemoOutput) {
         guard case .own(let cluster) = home else { return }
         cluster.stop()
-        if keep { screen.printLine("Kept the demo's files in \(cluster.directory)") } else { cluster.remove() }
+        if keep { output.printLine("Kept the demo's files in \(cluster.directory)") } else { cluster.remove() }
     }
 
     // MARK: Clients
@@ -136,22 +139,21 @@ final class DemoCluster {
         }
     }
 
-    /// An admin's connection to each node.
-    func connections() throws(Fault) -> NodeConnections {
+    /// An admin's connection to each node. The default timeout is short, so that a dead node delays the others little.
+    func connections(timeoutMilliseconds: Int64 = 1000) throws(Fault) -> NodeConnections {
         var members: [NodeConnections.Member] = []
-        for name in nodes { members.append((name, try admin(name))) }
+        for name in nodes { members.append((name, try admin(name, timeoutMilliseconds))) }
         return NodeConnections(members)
     }
 
-    /// An admin's connection to one node, with a short timeout so that a dead node does not delay the others' answers.
-    private func admin(_ name: String) throws(Fault) -> CarillonClient.ProducerSettings {
+    private func admin(_ name: String, _ timeoutMilliseconds: Int64) throws(Fault) -> CarillonClient.ProducerSettings {
         var connection: CarillonClient.ProducerSettings
         switch home {
         case .own(let cluster): connection = try cluster.clientSettings(admin: true, nodes: [name])
         case .existing(let program, let settings, _):
             connection = try program.connection(settings, NodeReach(), settings.nodes.filter { $0.name == name })
         }
-        connection.answerMilliseconds = 1000
+        connection.answerMilliseconds = timeoutMilliseconds
         return connection
     }
 

@@ -56,9 +56,12 @@ enum DemoCommand {
             ? try DemoCluster(program, orders: invocation.text("orders"))
             : try DemoCluster(program: try ownPath(), nodes: invocation.integer("nodes") ?? 3)
         InterruptedDemo.watch(signals, removing: invocation.flag("keep") ? nil : cluster.directory)
-        let demo = Demo(plan, cluster, screen: screen)
-        defer { demo.close(keep: invocation.flag("keep")) }
-        let hasPassed: Bool = try demo.run()
+        let output: DemoOutput = DemoOutput(screen, painter: program.console.painter)
+        let hasPassed: Bool = try Demo(plan, cluster, output).run(keepsFiles: invocation.flag("keep"))
+        let calledAs: String = CommandLine.arguments.first ?? "carillon"
+        output.printNextStep(
+            program: calledAs.contains("/") ? try ownPath() : calledAs, wentAsPlanned: hasPassed || plan.sabotage != nil
+        )
         if invocation.asksForJSON { program.console.write("{\"passed\":\(hasPassed)}\n") }
         return hasPassed ? .success : .failed
     }

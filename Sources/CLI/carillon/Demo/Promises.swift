@@ -20,7 +20,7 @@ struct Promises {
     }
 
     /// Judges every promise and says so, a line each.
-    func check(_ screen: Screen, _ failover: DemoFailover) throws(Fault) -> Bool {
+    func check(_ output: DemoOutput, _ failover: DemoFailover) throws(Fault) -> Bool {
         let final = try reached(.field(name: "ball", value: .integer(Int64(board.ball))))
         let ended = try reached(.ended)
         let androidProblem: String? = try crowd.android?.problem(finalBall: board.ball)
@@ -29,56 +29,56 @@ struct Promises {
         let lost = try lostEvent(ledger)
         let startProblem: String? = try crowd.startProblem()
         let devices = "\(state.devicesOnline) of \(state.devices) devices are online"
-        screen.printLine("")
-        screen.printLine("\(board.line). \(board.result).")
-        screen.printLine(
+        output.printLine("")
+        output.printLine("\(board.line). \(board.result).")
+        output.printLine(
             "\(ledger.published) events published, \(ledger.acknowledged) acknowledged, "
                 + "\(state.counter("accepted")) requests accepted by APNs, \(state.counter("delivered")) deliveries, "
                 + "\(state.counter("rings")) alerts for the start, \(wickets) wickets and the result.")
         let verdicts =
             [
                 verdict(
-                    screen, startProblem == nil, "there was one start per device, including late followers",
+                    output, startProblem == nil, "there was one start per device, including late followers",
                     startProblem ?? ""),
                 verdict(
-                    screen, final == nil && ended == nil,
+                    output, final == nil && ended == nil,
                     "every online device shows the final score and has ended (\(devices))",
                     [final.map { "the score on " + $0 }, ended.map { "ended on " + $0 }].compactMap { $0 }
                         .joined(separator: ", ")),
                 verdict(
-                    screen, state.counter("went_back") == 0, "no device reverted to an older state",
+                    output, state.counter("went_back") == 0, "no device reverted to an older state",
                     state.counter("went_back")),
-                verdict(screen, lost == nil, "no acknowledged event was lost", lost ?? ""),
+                verdict(output, lost == nil, "no acknowledged event was lost", lost ?? ""),
                 verdict(
-                    screen, state.counter("rang_twice") == 0, "no alert was duplicated", state.counter("rang_twice")),
+                    output, state.counter("rang_twice") == 0, "no alert was duplicated", state.counter("rang_twice")),
                 verdict(
-                    screen, ledger.refused.isEmpty,
+                    output, ledger.refused.isEmpty,
                     "no event was rejected" + (ledger.overtaken > 0 ? ", \(ledger.overtaken) were superseded" : ""),
                     ledger.refused.first ?? ""),
                 verdict(
-                    screen, state.counter("decode_failures") == 0, "every device decoded every state",
+                    output, state.counter("decode_failures") == 0, "every device decoded every state",
                     state.counter("decode_failures")),
-            ] + android(screen, problem: androidProblem) + losses(screen, failover)
+            ] + android(output, problem: androidProblem) + losses(output, failover)
         return !verdicts.contains(false)
     }
 
-    private func android(_ screen: Screen, problem: String?) -> [Bool] {
+    private func android(_ output: DemoOutput, problem: String?) -> [Bool] {
         guard let count = crowd.android?.count else { return [] }
         let promise: String = "all \(count) Android phones show the final score, have ended and had no alert twice"
-        return [verdict(screen, problem == nil, promise, problem ?? "")]
+        return [verdict(output, problem == nil, promise, problem ?? "")]
     }
 
     /// What must be true when a node was killed on the way.
-    private func losses(_ screen: Screen, _ failover: DemoFailover) -> [Bool] {
-        guard failover.hasKilled else { return [] }
-        let gap = failover.gapMilliseconds.map { Humanised.duration(milliseconds: $0) } ?? "never"
+    private func losses(_ output: DemoOutput, _ failover: DemoFailover) -> [Bool] {
+        guard let outage = failover.outage else { return [] }
+        let gap = outage.gapMilliseconds.map { Humanised.duration(milliseconds: $0) } ?? "never"
         let reasons = failover.waitForHealth(withinMilliseconds: 60_000)
         return [
             verdict(
-                screen, failover.didFailOver,
-                "the match failed over to \(failover.successor) (time to the next update: \(gap))"),
+                output, outage.isOver,
+                "the match failed over to \(outage.successor?.name ?? "") (time to the next update: \(gap))"),
             verdict(
-                screen, reasons.isEmpty, "the killed node rejoined and the cluster is healthy",
+                output, reasons.isEmpty, "the killed node rejoined and the cluster is healthy",
                 reasons.joined(separator: "; ")),
         ]
     }
@@ -102,13 +102,12 @@ struct Promises {
         return "ball \(last) of \(board.ball), \(outcome.rawValue)"
     }
 
-    private func verdict(_ screen: Screen, _ holds: Bool, _ promise: String, _ count: Int) -> Bool {
-        verdict(screen, holds, promise, "\(count)")
+    private func verdict(_ output: DemoOutput, _ holds: Bool, _ promise: String, _ count: Int) -> Bool {
+        verdict(output, holds, promise, "\(count)")
     }
 
-    private func verdict(_ screen: Screen, _ holds: Bool, _ promise: String, _ condition: String = "") -> Bool {
-        screen.printLine(
-            holds ? "  PASS  \(promise)" : "  FAIL  \(promise)\(condition.isEmpty ? "" : ": " + condition)")
+    private func verdict(_ output: DemoOutput, _ holds: Bool, _ promise: String, _ condition: String = "") -> Bool {
+        output.printCheck(holds || condition.isEmpty ? promise : "\(promise): \(condition)", holds: holds)
         return holds
     }
 }
