@@ -2,11 +2,12 @@
 # Installs what is missing, builds Carillon and its benchmarks and runs them. Arguments go to
 # `carillon-bench`, for example `goals`, `goals memory --scale 10` or `delivery -o json`. Without arguments all
 # benchmarks run, which takes more than half an hour, and the table of goals comes last.
-# `match-day`, `busy-day`, `growth`, `scale-out`, `transfer`, `android`, `timelines`, `polling`, `incident`, `apps`
-# and `count` run only when named; see their --help. They use CARILLON_BINARY if it is set.
+# `match-day`, `busy-day`, `growth`, `scale-out`, `transfer`, `android`, `timelines`, `polling`, `incident`, `apps`,
+# `single-requests` and `count` run only when named; see their --help. They use CARILLON_BINARY if it is set.
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
 
-if [[ ${1:-} =~ ^(match-day|busy-day|growth|scale-out|transfer|android|timelines|polling|incident|apps|count)$ ]]; then
+scripts='match-day|busy-day|growth|scale-out|transfer|android|timelines|polling|incident|apps|single-requests|count'
+if [[ ${1:-} =~ ^($scripts)$ ]]; then
     need_packages "${build_packages[@]}" gcc nghttp2-client openssl python3 time
     if [[ $1 == match-day ]]; then need_nginx; fi
     if [[ $1 =~ growth|scale-out ]]; then

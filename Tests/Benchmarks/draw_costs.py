@@ -4,9 +4,12 @@ import json
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-ROWS = {"push-alone": "One node, 1,000/s", "push": "Three nodes, 1,000/s", "push-busy": "Three nodes, 5,000/s"}
+ROWS = {
+    "push-alone": "One node, 1,000/s", "push": "Three nodes, 1,000/s", "push-busy": "Three nodes, 5,000/s",
+    "push-one-owner": "Three, one owner, 1,000/s",
+}
 COLORS = {"Carillon": "#1f6feb", "Redis, batching": "#6e7781", "Redis, unbatched": "#afb8c1"}
-LEFT, LONGEST, BAR = 170, 380, 20
+LEFT, LONGEST, BAR = 200, 380, 20
 
 
 def costs(row):
@@ -16,9 +19,10 @@ def costs(row):
 
 
 def draw():
-    groups = {title: costs(row) for row, title in ROWS.items()}
+    groups = {title: costs(row) for row, title in ROWS.items() if (HERE / f"Results/{row}.json").exists()}
     scale = LONGEST / max(map(max, groups.values()))
-    yield '<svg xmlns="http://www.w3.org/2000/svg" width="740" height="285" font-family="sans-serif" font-size="13">'
+    size = f'width="770" height="{45 + 4 * BAR * len(groups)}"'
+    yield f'<svg xmlns="http://www.w3.org/2000/svg" {size} font-family="sans-serif" font-size="13">'
     yield '<rect width="100%" height="100%" fill="white"/>'
     yield '<text x="16" y="28" font-weight="bold">CPU time per push in µs, of all servers (lower is better)</text>'
     for group, (title, values) in enumerate(groups.items()):

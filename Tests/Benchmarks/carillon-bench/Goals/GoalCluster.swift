@@ -14,7 +14,8 @@ final class GoalCluster {
     let settings: ProducerSettings
 
     init(
-        nodes: Int = 1, delayMilliseconds: Int = 0, keyIntervalMilliseconds: Int = 1000, gatherMilliseconds: Int? = nil
+        nodes: Int = 1, weights: [Int]? = nil, delayMilliseconds: Int = 0, keyIntervalMilliseconds: Int = 1000,
+        gatherMilliseconds: Int? = nil
     ) throws(Fault) {
         let server = try NeutralServer(cpu: -1, delayMilliseconds: delayMilliseconds)
         var variables = [
@@ -25,7 +26,8 @@ final class GoalCluster {
         variables["CARILLON_DELIVERY_GATHER_MS"] = gatherMilliseconds.map { "\($0)" }
         self.server = server
         if nodes > 1 {
-            let bench = try ClusterBench(nodes: nodes, insecure: false, keysMax: 0, variables: variables)
+            let bench = try ClusterBench(
+                nodes: nodes, insecure: false, keysMax: 0, weights: weights, variables: variables)
             cluster = bench.cluster
         } else {
             cluster = try NodeBench.cluster(variables)

@@ -32,7 +32,8 @@ extension GoalsBenchmark {
 
     /// `lateness` is the goal for the milliseconds by which p99 exceeds the time that APNs takes to answer.
     func push(
-        nodes: Int, rate: Int, cpuRatio: Double, lateness: GoalReport.Goal?, _ report: inout GoalReport
+        nodes: Int, weights: [Int]? = nil, rate: Int, cpuRatio: Double, lateness: GoalReport.Goal?,
+        _ report: inout GoalReport
     ) throws(Fault) {
         let delay = 50.0
         let redis = try RedisBaseline()
@@ -42,7 +43,9 @@ extension GoalsBenchmark {
                 + "no encryption, order or look-up; to the worker's answer",
         ]
         report.record(missing: redis.missing)
-        let bench = try GoalCluster(nodes: nodes, delayMilliseconds: Int(delay), gatherMilliseconds: gather)
+        let bench = try GoalCluster(
+            nodes: nodes, weights: weights, delayMilliseconds: Int(delay), gatherMilliseconds: gather)
+        if let weights { report.notes.append("weights \(weights); the producer talks to the first node") }
         if let gather { report.notes.append("gather_ms = \(gather)") }
         defer { bench.end() }
         let targets = TokenLoad.activities(10_000)

@@ -11,6 +11,7 @@ struct GoalsBenchmark {
         case pushAlone = "push-alone"
         case pushBusy = "push-busy"
         case names, debt, memory, start, audience
+        case pushOneOwner = "push-one-owner"
     }
 
     let rounds: Int
@@ -79,6 +80,9 @@ struct GoalsBenchmark {
         case .push: try push(nodes: 3, rate: 1000, cpuRatio: 0.5, lateness: .atMost(5), &report)
         case .pushAlone: try push(nodes: 1, rate: 1000, cpuRatio: 0.45, lateness: nil, &report)
         case .pushBusy: try push(nodes: 3, rate: 5000, cpuRatio: 0.7, lateness: nil, &report)
+        case .pushOneOwner:
+            // Like a Redis primary, one node owns 99% of the shards. With weight 0 the others would hold no replicas.
+            try push(nodes: 3, weights: [1000, 5, 5], rate: 1000, cpuRatio: 0.5, lateness: nil, &report)
         case .names: try names(&report)
         case .debt: try debt(&report)
         case .memory:

@@ -10,13 +10,17 @@ final class ClusterBench {
     let cluster: LocalCluster
     private(set) var map: ClusterMap
     private var admins: [String: CarillonProducer] = [:]
+    private let weights: [Int]
 
     /// Starts the nodes, lets them make a cluster, reads where keys lie, and waits until every shard has its copies.
-    /// `places`: where nodes run, by name.
+    /// `places`: where nodes run, by name. `weights`: their shares of the shards, which are equal by default.
     init(
         nodes: Int = 3, insecure: Bool, keysMax: Int, places: [String: LocalCluster.Place] = [:],
-        variables: [String: String] = [:]
+        weights: [Int]? = nil, variables: [String: String] = [:]
     ) throws(Fault) {
+        self.weights = weights ?? Array(repeating: 1, count: nodes)
+        var variables: [String: String] = variables
+        for (number, weight) in zip(1..., weights ?? []) { variables["CARILLON_NODE_N\(number)_WEIGHT"] = "\(weight)" }
         cluster = try NodeBench.cluster(
             nodes: nodes, insecure: insecure, places: places,
             variables.merging(["CARILLON_LIMITS_KEYS": "\(max(keysMax, 200_000))"]) { own, _ in own })
@@ -70,9 +74,11 @@ final class ClusterBench {
     private func isHealthy(_ responses: [ShardsResponse]) -> Bool {
         let all = responses[0].owners.count
         let replicas = min(3, responses.count) * all
+        let shares: [Int] = weights.map { all * $0 / weights.reduce(0, +) }
+        let slack: Int = (shares.min() ?? 0) / 10 + 1
         return responses.reduce(0) { $0 + $1.active } == all
             && responses.reduce(0) { $0 + $1.active + $1.replicas } >= replicas
-            && responses.allSatisfy { $0.active >= all / responses.count * 9 / 10 }
+            && zip(responses, shares).allSatisfy { $0.active >= $1 - slack }
     }
 
     /// What a node says of the shards.
