@@ -28,6 +28,29 @@ import Testing
         #expect(sizes.dropLast().last == 25)
     }
 
+    @Test func lateFollowersStartWithNoBallUnderWayAndBeforeTheKill() throws {
+        // The machine stalls past the time of the kill.
+        let rows: [(share: Double, isCurrent: Bool, haveStarted: Bool, step: DrinksBreak.Step)] = [
+            (0.4, false, true, .play), (0.9, false, true, .wait), (0.9, false, true, .wait), (0.9, true, true, .join),
+            (1.2, true, false, .wait), (1.3, true, true, .play), (1.3, false, false, .play),
+        ]
+        var drinks: DrinksBreak = DrinksBreak()
+        for row in rows {
+            let step: DrinksBreak.Step = try drinks.step(
+                at: row.share, now: 0, isChannelCurrent: { row.isCurrent }, haveAllStarted: { row.haveStarted })
+            #expect(step == row.step)
+        }
+    }
+
+    @Test func theBreakEndsEvenIfNothingArrives() throws {
+        var drinks: DrinksBreak = DrinksBreak()
+        let times: [Int64] = [0, 59_999, 60_000, 119_999, 120_000]
+        let steps: [DrinksBreak.Step] = try times.map {
+            try drinks.step(at: 0.5, now: $0, isChannelCurrent: { false }, haveAllStarted: { false })
+        }
+        #expect(steps == [.wait, .wait, .join, .wait, .play])
+    }
+
     @Test func anUnknownOwnerDelaysTheKillAndThenFailsTheDemo() throws {
         #expect(try KillPolicy.victim(isHealthy: true, waitedMilliseconds: 5000) { nil } == nil)
         #expect(try KillPolicy.victim(isHealthy: true, waitedMilliseconds: 6000) { "n2" } == "n2")

@@ -35,16 +35,11 @@ final class Crowd {
         try android?.join(plan.androidDevices - plan.lateAndroidDevices)
     }
 
-    /// Takes devices offline, adds late ones or brings them back, according to the match's progress (0 to 1).
+    /// Takes devices offline or brings them back, according to the match's progress (0 to 1).
     func change(at share: Double) throws(Fault) {
         if share >= DemoPlan.goOffline, done.insert("offline").inserted {
             try control.setOnline(false, devices: resting)
             try control.setOnline(false, devices: sleeping)
-        }
-        if share >= DemoPlan.joinLate, done.insert("late").inserted {
-            try join(plan.lateChannelDevices, hasChannels: true)
-            try join(plan.lateTokenDevices, hasChannels: false)
-            try android?.join(plan.lateAndroidDevices)
         }
         if share >= DemoPlan.comeBack, done.insert("back").inserted {
             try control.setOnline(true, devices: resting)
@@ -52,10 +47,18 @@ final class Crowd {
         try reportTokens()
     }
 
+    func addLateFollowers() throws(Fault) {
+        try join(plan.lateChannelDevices, hasChannels: true)
+        try join(plan.lateTokenDevices, hasChannels: false)
+        try android?.join(plan.lateAndroidDevices)
+    }
+
+    func haveAllStarted() throws(Fault) -> Bool { try starts() >= phones }
+
     /// Waits up to 30 seconds until every phone shows the match. The final checks report those that do not.
     func awaitStarts() throws(Fault) {
         let deadline: Int64 = Clock.bootMilliseconds() + 30_000
-        while try starts() < phones, Clock.bootMilliseconds() < deadline { Waiting.pause(milliseconds: 50) }
+        while try !haveAllStarted(), Clock.bootMilliseconds() < deadline { Waiting.pause(milliseconds: 50) }
         try reportTokens()
     }
 

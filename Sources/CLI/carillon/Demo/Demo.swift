@@ -13,6 +13,7 @@ final class Demo {
     private let cluster: DemoCluster
     private var board = Scoreboard()
     private var wickets = 0
+    private var drinks: DrinksBreak = DrinksBreak()
     /// What the screen shows until the first ball.
     private var opening: DemoScene
 
@@ -110,27 +111,40 @@ final class Demo {
         var next = 0
         while next < balls.count {
             let elapsed = Clock.bootMilliseconds() - began
-            try crowd.change(at: Double(elapsed) / Double(span))
-            while next < balls.count, elapsed >= span * Int64(next) / Int64(balls.count) {
+            let share: Double = Double(elapsed) / Double(span)
+            let isOnBreak: Bool = try holdsForLateFollowers(at: share, crowd, view)
+            try crowd.change(at: share)
+            while !isOnBreak, next < balls.count, elapsed >= span * Int64(next) / Int64(balls.count) {
                 try publish(balls[next], commentary)
                 next += 1
                 guard next == turn, opening.killShare != nil else { continue }
-                try kill(commentary, crowd, view, failover, watch)
+                try kill(commentary, view, failover, watch)
                 // However late the kill was, the rest of the match follows it at the usual pace.
                 began = Clock.bootMilliseconds() - span * Int64(next - 1) / Int64(balls.count)
                 break
             }
-            try view.advance(to: elapsed)
+            try view.advance(to: elapsed, isOnBreak: isOnBreak)
             try tick(view, failover)
         }
     }
 
+    private func holdsForLateFollowers(at share: Double, _ crowd: Crowd, _ view: DemoView) throws(Fault) -> Bool {
+        func isChannelCurrent() throws(Fault) -> Bool {
+            // A sabotaged channel may never show the ball.
+            guard plan.sabotage == nil else { return true }
+            return try view.ballOnChannel() >= board.ball
+        }
+        let step: DrinksBreak.Step = try drinks.step(
+            at: share, now: Clock.bootMilliseconds(), isChannelCurrent: isChannelCurrent,
+            haveAllStarted: crowd.haveAllStarted)
+        if step == .join { try crowd.addLateFollowers() }
+        return step != .play
+    }
+
     /// Holds the match until its owner is killed.
-    private func kill(
-        _ commentary: Commentary, _ crowd: Crowd, _ view: DemoView, _ failover: DemoFailover, _ watch: NodeWatch
-    ) throws(Fault) {
-        // A start that a crash interrupts is not sent again until its phone reports, and these phones never do.
-        try crowd.awaitStarts()
+    private func kill(_ commentary: Commentary, _ view: DemoView, _ failover: DemoFailover, _ watch: NodeWatch)
+        throws(Fault)
+    {
         while !commentary.state.isAnswered { try tick(view, failover) }
         let began: Int64 = Clock.bootMilliseconds()
         while try !failover.strike(

@@ -78,7 +78,10 @@ struct DemoFrame {
     }
 
     private var outlook: [String] {
-        let routine: String = "The backend sends each ball once. Carillon gets the newest to every phone."
+        let routine: String =
+            scene.isOnBreak
+            ? "Drinks break. More fans follow a team, and get a card with the current score."
+            : "The backend sends each ball once. Carillon gets the newest to every phone."
         guard let share = scene.killShare else { return [routine] }
         let left: Int = Int(((share - scene.progress) * Double(scene.seconds)).rounded(.up))
         let time: String = left > 0 ? "in \(left) s" : "in a moment"

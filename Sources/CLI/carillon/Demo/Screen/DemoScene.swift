@@ -43,6 +43,7 @@ struct DemoScene {
     var board: Scoreboard = Scoreboard()
     /// From 0 to 1.
     var progress: Double = 0
+    var isOnBreak: Bool = false
     /// Nil before the first ball.
     var fans: Fans?
     var outage: Outage?

@@ -30,11 +30,17 @@ final class DemoView {
     }
 
     /// Moves the match's clock, and prints the plain line when it is time again.
-    func advance(to elapsed: Int64) throws(Fault) {
+    func advance(to elapsed: Int64, isOnBreak: Bool) throws(Fault) {
+        if isOnBreak != scene.isOnBreak { (scene.isOnBreak, drawnAt) = (isOnBreak, 0) }
         scene.progress = Double(elapsed) / Double(scene.seconds * 1000)
         guard !output.isLive, elapsed - loggedAt >= 5000 else { return }
         loggedAt = elapsed
         output.log(line(try control.channel(channelID), elapsed))
+    }
+
+    /// The newest ball that a phone on the channel shows.
+    func ballOnChannel() throws(Fault) -> Int {
+        try control.channel(channelID).shown.newestState.map { DemoScene.Card(state: $0).ball } ?? 0
     }
 
     /// Draws when it is time again.
