@@ -8,7 +8,8 @@
 #   --first N     the first seed, to repeat a run; else it is new each time
 #   --stories N   instead, so many generated stories of phones and their cards; in a quarter, the backend polls
 #   --scenarios   instead, the long tests: more seeds, kills, a year of reused names, faults, sabotage, load,
-#                 retention, earlier releases' guides, generated requests and clients, Kubernetes, chores, packaging
+#                 retention, earlier releases' guides, generated requests and clients, Kubernetes, chores, packaging,
+#                 the demo on a busy machine
 # CARILLON_BINARY names the program, otherwise one with assertions is built.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
@@ -19,6 +20,7 @@ if [ "$*" = --scenarios ]; then
     Deploy/faults.sh
     Deploy/faults.sh sickness
     Tests/Scripts/sabotage.sh drop-last reorder double-ring
+    Tests/Scripts/busy-demo.sh
     need_python
     CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} python3 -m unittest discover -s Tests/System/Load
     source Tests/System/Clients/tools.sh
