@@ -36,7 +36,7 @@ if [ "${1:-}" = short ]; then
     cuts=(partition)
 elif [ "${1:-}" = sickness ]; then
     set -- errorsOnFirst refusalsOnFirst silenceOnFirst crawlOnFirst outage refusedKey refusedTopic errorsOnManagement \
-        lostAnswers cutConnections unknownRefusals lostChannel clockAhead clockBehind freezeOwner fullDisk \
+        lostResponses cutConnections unknownRefusals lostChannel clockAhead clockBehind freezeOwner fullDisk \
         readOnlyDisk hangingDisk slowDisks keptLog restoredBackup replace endlessExpiry
     cuts=(networkGap missingLink)
 elif [ $# -eq 0 ]; then
