@@ -27,6 +27,10 @@ echo "format: $(git ls-files '*.swift' | wc -l) Swift files"
 stage "shell and Python lint"
 Tests/Scripts/lint.sh
 
+stage "links"
+Deploy/site.sh --check
+PYTHONPATH=Deploy/site .build/python-site/bin/python Tests/System/Site/test_links.py
+
 stage "alerts"
 promtool test rules Deploy/monitoring/alerts-test.yaml
 

@@ -27,7 +27,7 @@ struct Check: Sendable, CustomTestStringConvertible {
 
     static let all: [Check] = [
         .fileLength, .lineLength, .functionLength, .bannedCalls, .foundation, .printing, .sleeping, .leftovers,
-        .pureCores, .importRules, .documentation, .links, .machinePlaces, .planningPapers, .names, .lastLine,
+        .pureCores, .importRules, .documentation, .machinePlaces, .planningPapers, .names, .lastLine,
         .silentGuards, .vagueFunctions, .uniqueTypes,
     ]
 }

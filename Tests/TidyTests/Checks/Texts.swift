@@ -11,27 +11,6 @@ extension Check {
             SourceFile("Sources/Formats/Wire/Key.swift", "extension Key {\n    /// A thing.\n    var x: Int { 1 }\n}\n")
         ])
 
-    static let links = Check(
-        "links of the documentation lead somewhere",
-        applies: { $0.path.hasSuffix(".md") && !$0.isFixture },
-        find: { file in
-            let folder = file.path.split(separator: "/").dropLast().map(String.init)
-            return MarkdownLinks.targets(file.lines).compactMap { line, target in
-                let path = MarkdownLinks.resolved(target, from: folder)
-                return known.contains(path) ? nil : Violation(file, line: line, "\(target) leads nowhere")
-            }
-        },
-        bad: [
-            SourceFile("Docs/A.md", "See [this](Missing.md)."), SourceFile("Docs/A.md", "[up](../Missing/)"),
-            SourceFile("README.md", "![picture](Docs/none.svg#part)"),
-        ],
-        good: [
-            SourceFile("Docs/A.md", "[a](../README.md#words) [b](https://example.org/x) [c](#here)"),
-            SourceFile("Docs/A.md", "`[code](Missing.md)`\n```\n[code](Missing.md)\n```\n"),
-        ])
-
-    private static let known = Set(Repository.paths).union([""])
-
     /// Where this was built is nobody's business, and would be wrong elsewhere.
     static let machinePlaces = Check(
         "no path or host of one machine",
@@ -98,42 +77,4 @@ extension Check {
         },
         bad: [SourceFile("Tests/Benchmarks/a.c", "x"), SourceFile("Docs/A.md", "x"), SourceFile("Docs/A.md", "x\n\n")],
         good: [SourceFile("Docs/A.md", "x\n")])
-}
-
-/// Links of Markdown, as far as this repository uses them.
-enum MarkdownLinks {
-    /// Relative targets with their line; code and addresses with a scheme aside.
-    static func targets(_ lines: [String]) -> [(line: Int, target: String)] {
-        var found: [(Int, String)] = []
-        var inCode = false
-        for (index, line) in lines.enumerated() {
-            if line.drop(while: { $0 == " " }).hasPrefix("```") {
-                inCode.toggle()
-                continue
-            }
-            guard !inCode else { continue }
-            var rest = withoutCode(line)[...]
-            while let open = rest.firstRange(of: "]("), let close = rest[open.upperBound...].firstIndex(of: ")") {
-                let target = rest[open.upperBound..<close].prefix { $0 != " " && $0 != "#" }
-                let isAddress = target.contains("://") || target.hasPrefix("mailto:")
-                if !target.isEmpty && !isAddress { found.append((index + 1, String(target))) }
-                rest = rest[rest.index(after: close)...]
-            }
-        }
-        return found
-    }
-
-    /// The target as a path from the root.
-    static func resolved(_ target: String, from folder: [String]) -> String {
-        var parts = target.hasPrefix("/") ? [] : folder
-        for part in target.split(separator: "/") {
-            if part == ".." { _ = parts.popLast() } else if part != "." { parts.append(String(part)) }
-        }
-        return parts.joined(separator: "/")
-    }
-
-    private static func withoutCode(_ line: String) -> String {
-        line.split(separator: "`", omittingEmptySubsequences: false).enumerated()
-            .map { $0.offset % 2 == 0 ? String($0.element) : "" }.joined()
-    }
 }
