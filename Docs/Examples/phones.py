@@ -36,7 +36,7 @@ def post(path: str, variable: str, body: dict[str, Any]) -> Any:
 
 
 def control(command: str, **fields: Any) -> Any:
-    """Sends one of the commands in Docs/Simulator.md."""
+    """Sends one of the commands in Docs/Reference/SimulatorControl.md."""
     return post("/console/phones", "CONSOLE_PASSWORD", {"command": command, **fields})
 
 

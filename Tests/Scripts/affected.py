@@ -28,7 +28,10 @@ RULES: dict[str, tuple[str, ...]] = {
     "script Tests/Scripts/android.sh": ("Sources/Clients/Kotlin/*", "Tests/Mobile/Kotlin/*", "Docs/Examples/Android/*"),
     "script Tests/Scripts/console.sh": ("*/Pages/Assets/*", "*/Pages/Simulator/*", "Tests/Browser/*"),
     "script Tests/Scripts/released-guides.sh": ("Tests/System/Compatibility/follow_guide.py",),
-    "script Tests/Scripts/guides.sh {}": ("Docs/Guides/[!CP]*.md", "Docs/Guides/Pa*.md", "Docs/Recipes.md"),
+    "script Tests/Scripts/guides.sh {}": (
+        "Docs/Guides/[!CDP]*.md", "Docs/Guides/Delivery.md", "Docs/Guides/P[ao]*.md", "Docs/Events.md",
+        "Docs/Recipes.md",
+    ),
     "script Tests/Scripts/guides.sh": ("Docs/Libraries.md", "Docs/Examples/phones.py", "Tests/System/Guides/*"),
     "script python3 Tests/Mobile/Kit/check.py": (
         "Sources/Clients/CarillonKit/*", "Tests/Mobile/Kit/*", "Docs/Examples/iOS/*",

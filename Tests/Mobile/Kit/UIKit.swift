@@ -5,6 +5,7 @@
 
 @MainActor public class UIApplication {
     public struct LaunchOptionsKey: Hashable {}
+    public func registerForRemoteNotifications() {}
 }
 
 @MainActor public class UIDevice {

@@ -15,7 +15,11 @@ HERE: Path = Path(__file__).resolve().parent
 ROOT: Path = HERE.parents[2]
 OUTPUT: Path = ROOT / ".build/kit"
 GUIDES: list[str] = ["Guides/Sports.md"]
-OTHER_PAGES: list[str] = ["Kit.md", "Guides/Delivery.md", "Guides/Flight.md", "Guides/Home.md", "Guides/Plugins.md"]
+OTHER_PAGES: list[str] = [
+    "Kit.md", "Guides/DeliveryApp.md", "Guides/Flight.md", "Guides/Poller.md", "Guides/Plugins.md",
+]
+# A page that uses the types of an earlier one.
+CONTINUES: dict[str, list[str]] = {"Guides/DeliveryApp.md": ["Guides/Delivery.md"]}
 SAMPLE: Path = ROOT / "Docs/Examples/iOS"
 APP_LINES_MAX: int = 15
 # The second is the default of new projects in Xcode 26.
@@ -42,7 +46,7 @@ def count_app_lines(block: str) -> int:
 
 
 def check_page(page: str) -> None:
-    text = (ROOT / "Docs" / page).read_text()
+    text = "".join((ROOT / "Docs" / name).read_text() for name in [*CONTINUES.get(page, []), page])
     blocks = re.findall(r"^(?:```swift|cat >\w+\.swift <<'END')\n(.*?)^(?:```|END)\n", text, re.MULTILINE | re.DOTALL)
     source = OUTPUT / f"{Path(page).stem}App.swift"
     source.write_text("\n".join(blocks))
@@ -55,8 +59,6 @@ def check_page(page: str) -> None:
 
 
 def check_sample() -> None:
-    for framework in ["SwiftUI", "AppIntents", "WidgetKit"]:
-        compile_module(framework, [HERE / f"{framework}.swift"], [])
     for target in ["App", "Widget"]:
         files = [*SAMPLE.glob(f"{target}/*.swift"), *SAMPLE.glob("Shared/*.swift")]
         # On iOS, URLSession is part of Foundation.
@@ -100,6 +102,8 @@ def main() -> None:
     files = [file for file in [*kit.glob("*.swift"), *kit.glob("[A-Z]*/**/*.swift")] if file.name != "Package.swift"]
     features = [word for feature in FEATURES for word in ("-enable-upcoming-feature", feature)]
     compile_module("CarillonKit", sorted(files), features)
+    for framework in ["SwiftUI", "AppIntents", "WidgetKit"]:
+        compile_module(framework, [HERE / f"{framework}.swift"], [])
     for page in OTHER_PAGES + GUIDES:
         check_page(page)
     check_sample()

@@ -26,7 +26,8 @@ import Testing
     }
 
     @Test func everyNameIsThere() throws {
-        let bytes = try ["Docs/Simulator.md", Self.page].flatMap { try TestFile.contents(Page.root + "/" + $0) }
+        let pages: [String] = ["Docs/Simulator.md", "Docs/Reference/SimulatorControl.md", Self.page]
+        let bytes = try pages.flatMap { try TestFile.contents(Page.root + "/" + $0) }
         let text = String(decoding: bytes, as: UTF8.self)
         let names =
             SimulatedReason.allCases.map(\.rawValue) + Faults.Sabotage.allCases.map(\.rawValue)

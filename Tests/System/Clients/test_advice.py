@@ -111,7 +111,7 @@ class Advice(Case):
 
     @each()
     def test_a_replacing_start_always_begins_a_new_run(self, variant):
-        """The recipe of "Reusing a name" in Docs/Libraries.md."""
+        """The recipe of "Reusing a name" in Docs/Events.md."""
         client, name = variant.connect(), f"reuse/{variant.name}"
         phone, start = self.rider(client, name)
         friend, _ = self.rider(client, f"{name}/friend")

@@ -25,7 +25,10 @@ ROOT = Path(__file__).resolve().parents[3]
 # released-guides.sh names the pages of an earlier release.
 PAGES = Path(os.environ.get("CARILLON_PAGES", ROOT)).resolve()
 SETUP, README, LIBRARIES = (PAGES / name for name in ["Docs/Guides/Setup.md", "README.md", "Docs/Libraries.md"])
-DELIVERY, *OTHERS = (PAGES / f"Docs/Guides/{name}.md" for name in ["Delivery", "Sports", "Parking", "Home", "Flight"])
+DELIVERY = PAGES / "Docs/Guides/Delivery.md"
+# Releases up to 0.7 have Home in place of Poller and Events.
+LATER = ["Guides/Poller", "Guides/Sports", "Guides/Parking", "Guides/Home", "Events", "Guides/Flight"]
+OTHERS = [page for name in LATER if (page := PAGES / f"Docs/{name}.md").exists()]
 CLUSTER = PAGES / "Docs/Guides/Cluster.md"
 SECRETS = {"PRODUCER_TOKEN": "token", "PHONE_SECRET": "phone-secret", "CONSOLE_PASSWORD": "console-password"}
 CARDS_ARE_CURRENT = """
