@@ -43,12 +43,14 @@ class Producer:
         with ThreadPoolExecutor(BATCHES_IN_FLIGHT) as pool:
             list(pool.map(lambda batch: self.request(path, batch), batches))
 
-    def request(self, path: str, body: bytes | None = None, event_id: str = "", seconds: float = 60) -> bytes:
+    def request(
+        self, path: str, body: bytes | None = None, event_id: str = "", seconds: float = 60, method: str = "POST"
+    ) -> bytes:
         """Returns once the request, and every line of a batch, has succeeded."""
         deadline = time.monotonic() + seconds
         while True:
             try:
-                status, response = self._send(path, body, event_id)
+                status, response = self._send(method if body else "GET", path, body, event_id)
                 problems = _problems(status, response)
             except (OSError, http.client.HTTPException) as error:
                 problems = [{"type": type(error).__name__, "retry_ms": 0}]
@@ -67,7 +69,7 @@ class Producer:
             print(f"  retried {count} times: {reason}")
         self.retries.clear()
 
-    def _send(self, path: str, body: bytes | None, event_id: str) -> tuple[int, bytes]:
+    def _send(self, method: str, path: str, body: bytes | None, event_id: str) -> tuple[int, bytes]:
         names = [name for name in self._nodes.pids if name in self._nodes.http_ports]
         name = names[next(self._turns) % len(names)]
         key = (threading.get_ident(), name)
@@ -81,7 +83,7 @@ class Producer:
         if body:
             headers["Content-Type"] = "application/x-ndjson" if body.endswith(b"\n") else "application/json"
         try:
-            connection.request("POST" if body else "GET", f"/v1/apps/football/{path}", body, headers)
+            connection.request(method, f"/v1/apps/football/{path}", body, headers)
             response = connection.getresponse()
             return response.status, response.read()
         except (OSError, http.client.HTTPException):

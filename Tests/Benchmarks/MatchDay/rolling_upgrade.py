@@ -1,4 +1,4 @@
-"""Upgrades three nodes of 0.5 or 0.6 during a match for iPhones and Android. Run it with Tests/Scripts/upgrade.sh."""
+"""Upgrades three nodes of 0.7 during a match for iPhones and Android. Run it with Tests/Scripts/upgrade.sh."""
 
 import contextlib
 import itertools
@@ -61,11 +61,15 @@ class Match:
         self._producer.publish(phones.ACTIVITY, workload.update(self._goals + 1))
         self._await_goal()
 
-    def score_by_timeline(self, retry_seconds: float, id_bytes: int = 64) -> None:
+    def score_by_timeline(self) -> None:
         entry = {"at_ms": int((time.time() + TIMELINE_SECONDS) * 1000), "payload": workload.update(self._goals + 1)}
         body = workload.encode({"payload": workload.update(self._goals), "timeline": [entry]})
-        event_id = f"timeline-{self._goals}".ljust(id_bytes, "x")
-        self._producer.request(f"activities/{phones.ACTIVITY}/events", body, event_id, retry_seconds)
+        self._producer.request(f"activities/{phones.ACTIVITY}/events", body, f"timeline-{self._goals}", seconds=30)
+        self._await_goal()
+
+    def score_by_put(self, retry_seconds: float) -> None:
+        body = workload.encode({"state": workload.update(self._goals + 1)["aps"]["content-state"]})
+        self._producer.request(f"activities/{phones.ACTIVITY}", body, seconds=retry_seconds, method="PUT")
         self._await_goal()
 
     def _await_funnel(self, field: str, count: int) -> None:
@@ -78,11 +82,11 @@ class Match:
         print(f"ok: goal {goals} reached {fans} fans", flush=True)
 
 
-def accepted_long_ids(match: Match) -> int:
+def accepted_puts(match: Match) -> int:
     accepted = 0
     for _ in NAMES:
         with contextlib.suppress(Refused):
-            match.score_by_timeline(retry_seconds=0, id_bytes=255)
+            match.score_by_put(retry_seconds=0)
             accepted += 1
     return accepted
 
@@ -104,19 +108,18 @@ def replace(nodes: Nodes, name: str, binary: Path) -> None:
     nodes.start_node(name)
 
 
-def upgrade(nodes: Nodes, match: Match, old: Path, new: Path, raises_level: bool) -> None:
+def upgrade(nodes: Nodes, match: Match, old: Path, new: Path) -> None:
     """The first node is rolled back once, with its data."""
     for name, binary in [("n1", new), ("n1", old), *((name, new) for name in NAMES)]:
-        if raises_level:
-            check(accepted_long_ids(match) == 0, "IDs of 255 bytes are refused while a node runs 0.5")
+        check(accepted_puts(match) == 0, "put is refused while a node runs 0.7")
         replace(nodes, name, binary)
         print(f"{name} runs {binary}", flush=True)
         match.score()
         nodes.wait_until_healthy()
         check(served_reports(nodes), "phones' lists and checks are served")
-        match.score_by_timeline(retry_seconds=30)
-    match.score_by_timeline(retry_seconds=30, id_bytes=255)
-    print("ok: IDs of 255 bytes work after the upgrade")
+        match.score_by_timeline()
+    match.score_by_put(retry_seconds=30)
+    print("ok: put works after the upgrade")
 
 
 def main(old: Path, new: Path) -> None:
@@ -124,14 +127,13 @@ def main(old: Path, new: Path) -> None:
         providers = MockFCM(stack)
         android = {"CARILLON_APP_FOOTBALL_FCM_KEY_FILE": str(providers.key_file)}
         nodes = Nodes(stack, old, providers, android, phones="plain")
-        raises_level = " 0.5." in nodes.run("version")
         record, stop = providers.record, threading.Event()
         producer = Producer(stack, nodes)
         match = Match(producer, record)
         with Singles(producer, record).running() as latencies, ThreadPoolExecutor(1) as thread:
             starts = thread.submit(start_riders, producer, stop)
             try:
-                upgrade(nodes, match, old, new, raises_level)
+                upgrade(nodes, match, old, new)
             finally:
                 stop.set()
         print(f"ok: {len(latencies)} updates delivered, the slowest in {max(latencies):.1f} s")
@@ -141,13 +143,9 @@ def main(old: Path, new: Path) -> None:
         check(set(started) == {1}, f"each of {len(started)} iPhones was started once")
 
         replace(nodes, "n3", old)
-        if not raises_level:
-            nodes.wait_until_healthy()
-            match.score()
-            return
-        wait_for("0.5 to exit", lambda: "n3" not in nodes.pids)
+        wait_for("0.7 to exit", lambda: "n3" not in nodes.pids)
         match.score()
-        print("ok: 0.5 refuses to start on the upgraded node, and the cluster still delivers")
+        print("ok: 0.7 refuses to start on the upgraded node, and the cluster still delivers")
 
 
 if __name__ == "__main__":
