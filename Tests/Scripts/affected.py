@@ -20,6 +20,8 @@ RULES: dict[str, tuple[str, ...]] = {
     "python Tests/System/Compatibility/test_releases.py": ("Tests/System/Compatibility/*", "Tests/Fixtures/releases/*"),
     "python Tests/System/Apps/test_backends.py": ("Tests/harness/*",),
     "python Tests/System/Apps/test_app_phones.py": ("*/APNsSimulator/Apps/*", "*/SimulatorAppPhones.swift"),
+    "script Deploy/site.sh --check": ("*.md",),
+    "script Deploy/site.sh": ("Deploy/site*",),
     "script Tests/Scripts/libraries.sh": (
         "*/Python/*", "*/TypeScript/*", "Tests/System/Clients/*", ".github/workflows/*", "Docs/Testing.md",
     ),
