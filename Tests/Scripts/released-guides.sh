@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Follows the unchanged guides of earlier releases with today's server and clients. They mostly wait, so they run side
-# by side, each in a network namespace of its own. Arguments are pages, all without any. CARILLON_BINARY names a program
-# that is built already.
+# by side, each in a network namespace of its own. Arguments are pages or one release's `tutorials` folder, all without
+# any. CARILLON_BINARY names a program that is built already.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 source Tests/System/Clients/tools.sh
 
@@ -10,13 +10,18 @@ carillon=${CARILLON_BINARY:-}
 if [ -z "$carillon" ]; then build_release; fi
 PATH="$(dirname "$(realpath "$carillon")"):$PATH"
 use_clients_from_source
-if [ $# -eq 0 ]; then
+
+play_tutorials() { # FOLDER
+    for page in tutorials "$1/Docs/Recipes.md"; do CARILLON_PAGES=$1 python3 Tests/System/Guides/play.py "$page"; done
+}
+if [ $# -eq 1 ] && [ -d "$1" ]; then
+    play_tutorials "$1"
+    exit
+elif [ $# -eq 0 ]; then
     # From 0.6 on, the tutorials share a node. While they equal today's, guides.sh plays them already.
     for pages in Tests/Fixtures/releases/*/tutorials; do
         if (cd "$pages" && find . -type f -exec sha256sum {} +) | sha256sum --check --status; then continue; fi
-        for page in tutorials "$pages/Docs/Recipes.md"; do
-            CARILLON_PAGES=$pages python3 Tests/System/Guides/play.py "$page"
-        done
+        play_tutorials "$pages"
     done
     set -- Tests/Fixtures/releases/*/guides/*.md
 fi
