@@ -24,7 +24,7 @@ def prompt(text: str, keys: list[str]) -> str:
     return key
 
 
-def tell(instruction: str) -> None:
+def instruct(instruction: str) -> None:
     prompt(instruction, [""])
 
 
@@ -56,14 +56,14 @@ class Steps:
 
     def backups(self) -> None:
         """The kit's file stays out of backups"""
-        tell('Open the app, tap "Remove all cards", and let no match run.')
+        instruct('Open the app, tap "Remove all cards", and let no match run.')
         expect(ask('Does the app say "Excluded from backups: yes"?'), "The directory is not excluded.")
 
     def silence(self) -> str:
         """A phone whose only card arrives promptly sends its token and no list"""
         if not self._phone.sees_lists:
             raise Untested("CONSOLE_PASSWORD is not set.")
-        tell(f"Go to the Home Screen, lock the phone and leave it alone. A card starts in {self._idle_s:.0f} s.")
+        instruct(f"Go to the Home Screen, lock the phone and leave it alone. A card starts in {self._idle_s:.0f} s.")
         time.sleep(self._idle_s)
         began = time.monotonic()
         self._phone.start(1)
@@ -79,7 +79,7 @@ class Steps:
 
     def locked(self) -> str:
         """A start wakes the app on a locked phone, and it runs until its token is registered"""
-        tell("Go to the Home Screen, lock the phone and wait half a minute.")
+        instruct("Go to the Home Screen, lock the phone and wait half a minute.")
         return self._wake(2)
 
     def environment(self) -> str:
@@ -93,7 +93,7 @@ class Steps:
 
     def force_quit(self) -> str:
         """A start wakes the app after a force quit"""
-        tell("Tap Allow if a card asks. Force-quit the app in the app switcher, and lock the phone.")
+        instruct("Tap Allow if a card asks. Force-quit the app in the app switcher, and lock the phone.")
         return self._wake(3)
 
     def channel(self) -> str:
@@ -103,7 +103,7 @@ class Steps:
         # The kit does not report a card on a channel that runs alone.
         if all(self._phone.record(card)["state"] == "none" for card in (1, 2, 3)):
             self._phone.start(1)
-        tell("Open the app for five seconds. Then force-quit it again, and lock the phone.")
+        instruct("Open the app for five seconds. Then force-quit it again, and lock the phone.")
         began = time.monotonic()
         self._phone.start(CHANNEL_CARD, on_channel=True)
         if self._phone.record(CHANNEL_CARD)["state"] != "channel":
@@ -118,7 +118,7 @@ class Steps:
 
     def sixth_card(self) -> None:
         """iOS shows five cards and drops the sixth"""
-        tell("Open the app, and leave it open while more cards start.")
+        instruct("Open the app, and leave it open while more cards start.")
         for card in range(1, 5):
             if self._phone.record(card)["state"] == "none":
                 self._phone.start(card)
@@ -131,7 +131,7 @@ class Steps:
             # Together, because Carillon sends no start to a phone that has reported five cards. Either may win.
             self._phone.start(5, 6)
             self._phone.reports(lambda: self._phone.is_shown(5) or self._phone.is_shown(6))
-            tell("Lock the phone and wait ten seconds.")
+            instruct("Lock the phone and wait ten seconds.")
             shown = [card for card in (5, 6) if ask(f"Is card {card} there?") or self._phone.is_shown(card)]
         finally:
             self._fifth = min(shown, default=5)
@@ -144,7 +144,7 @@ class Steps:
     def priority_5(self) -> None:
         """Priority-5 updates to three cards all arrive"""
         self._need([1, 2, 3])
-        tell("Lock the phone, and leave it dark for a minute.")
+        instruct("Lock the phone, and leave it dark for a minute.")
         score = self._phone.update([1, 2, 3], priority=5)
         expect(ask(f"Wait a minute, then look. Do cards 1, 2 and 3 all show {score}?"), "An update was lost or late.")
 
@@ -160,9 +160,9 @@ class Steps:
     def order(self) -> None:
         """Cards catch up after being offline, and a newer push wins over the kit's check"""
         self._need([1, 2])
-        tell("Turn on Airplane Mode, with Wi-Fi off.")
+        instruct("Turn on Airplane Mode, with Wi-Fi off.")
         score = self._phone.update([1, 2], priority=10)
-        tell("Turn off Airplane Mode, and keep the app open for ten seconds once the phone is online.")
+        instruct("Turn off Airplane Mode, and keep the app open for ten seconds once the phone is online.")
         expect(ask(f"Do cards 1 and 2 both show {score}?"), "A card did not catch up.")
         score = self._phone.update([1, 2], priority=10)
         expect(ask(f"Do cards 1 and 2 both show {score}?"), "A push after the kit's check was ignored.")
@@ -170,7 +170,7 @@ class Steps:
     def swipe(self) -> None:
         """A swipe is reported as a dismissal"""
         self._need([self._fifth])
-        tell(f"Swipe card {self._fifth} off the Lock Screen, then open the app.")
+        instruct(f"Swipe card {self._fifth} off the Lock Screen, then open the app.")
         self._expect_reason(self._fifth, "dismissed")
 
     def end_by_push(self) -> None:
@@ -192,7 +192,7 @@ class Steps:
     def end_by_app(self) -> None:
         """A card that the app ends is not taken for a swipe"""
         self._need([2])
-        tell('Open the app and tap "Remove all cards".')
+        instruct('Open the app and tap "Remove all cards".')
         self._expect_reason(2, "ended-by-app")
 
     def switches(self) -> None:
@@ -202,10 +202,10 @@ class Steps:
 
     def time_limit(self) -> None:
         """The eight-hour limit is not taken for a swipe"""
-        tell("Open the app, and leave it open while a card starts.")
+        instruct("Open the app, and leave it open while a card starts.")
         self._phone.start(1)
         self._need([1])
-        tell("Leave card 1 alone for a little over eight hours, then open the app.")
+        instruct("Leave card 1 alone for a little over eight hours, then open the app.")
         self._expect_reason(1, "time-limit", state="ended")
 
     def _wake(self, card: int) -> str:
@@ -237,19 +237,19 @@ class Steps:
         if any(self._phone.record(card)["state"] == "none" for card in cards):
             raise Untested("Its cards were not started.")
         if not self._phone.reports(are_shown):
-            tell("A card is not registered yet. Tap Allow if it asks, and open the app.")
+            instruct("A card is not registered yet. Tap Allow if it asks, and open the app.")
             if not self._phone.reports(are_shown):
                 raise Untested("The app has not reported its cards.")
 
     def _renew(self, card: int) -> None:
         self._need([card])
-        tell("Turn the ringer on, go to the Home Screen and lock the phone. Watch it, and your watch if you wear one.")
+        instruct("Turn the ringer on, go to the Home Screen and lock the phone. Watch it, and your watch if you wear one.")
         old = self._phone.token_time(card)
         self._phone.restart(card)
         problems = ["It was noticeable."] if ask("Wait ten seconds. Was there a sound or a vibration?") else []
         self._phone.check_limit(card)
         if card == CHANNEL_CARD:  # Its start need not wake the app.
-            tell("Open the app for five seconds.")
+            instruct("Open the app for five seconds.")
 
         def is_replaced() -> bool:
             return self._phone.is_shown(card) if card == CHANNEL_CARD else self._phone.token_time(card) > old
@@ -272,7 +272,7 @@ class Steps:
         was_on = bool(self._phone.settings()[field])
         for is_on in (not was_on, was_on):
             position = "on" if is_on else "off"
-            tell(f"In the app's page in Settings, turn {label} {position}. Then return to the app.")
+            instruct(f"In the app's page in Settings, turn {label} {position}. Then return to the app.")
             self._expect_setting(field, is_on, f"{label} was not reported as {position}.")
 
     def _expect_setting(self, field: str, value: bool, otherwise: str) -> None:
