@@ -5,6 +5,7 @@
 #   --serve   then serves the site at http://127.0.0.1:8000
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
 source Deploy/project.sh
+if [ -n "${GITHUB_REPOSITORY:-}" ]; then repository_url=https://github.com/$GITHUB_REPOSITORY; fi
 
 if [[ ! $* =~ ^(--check|--serve)?$ ]]; then
     echo "usage: Deploy/site.sh [--check | --serve]" >&2
