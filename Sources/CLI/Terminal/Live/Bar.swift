@@ -13,21 +13,6 @@ public enum Bar {
     }
 }
 
-/// A line of small columns.
-public enum Sparkline {
-    private static let levels = ["▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"]
-
-    /// The last `columns` values, scaled to the largest of them, filled up with spaces on the left.
-    public static func text(_ values: [Double], columns: Int) -> String {
-        let shown = values.suffix(max(columns, 0)).map { $0.isFinite ? max($0, 0) : 0 }
-        let top = shown.max() ?? 0
-        let marks = shown.map { value in
-            top == 0 ? levels[0] : levels[min(Int(value / top * 8), 7)]
-        }
-        return String(repeating: " ", count: max(columns - shown.count, 0)) + marks.joined()
-    }
-}
-
 /// Blocks of lines for live views.
 public enum Block {
     /// The lines in a frame with round corners, `columns` wide in all, longer lines cut.

@@ -16,15 +16,6 @@ import Testing
         #expect(Bar.text(0.5, columns: 0) == "")
     }
 
-    @Test func sparklines() {
-        #expect(Sparkline.text([0, 1, 2, 4, 8], columns: 5) == "▁▂▃▅█")
-        #expect(Sparkline.text([9, 1, 1], columns: 2) == "██")
-        #expect(Sparkline.text([1], columns: 3) == "  █")
-        #expect(Sparkline.text([0, 0], columns: 2) == "▁▁")
-        #expect(Sparkline.text([.nan, -1, .infinity, 2], columns: 4) == "▁▁▁█")
-        #expect(Sparkline.text([], columns: 0) == "")
-    }
-
     @Test func blocks() {
         let block = Block.framed(["KKR 113/8", "a line that is far too long"], title: "Final", columns: 16)
         #expect(block == ["╭─ Final ──────╮", "│ KKR 113/8    │", "│ a line that… │", "╰──────────────╯"])

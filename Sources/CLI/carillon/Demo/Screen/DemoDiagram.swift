@@ -82,7 +82,7 @@ struct DemoDiagram {
     private func wire(_ row: Int, from start: Int?, to end: Int?) -> String {
         let blank: String = "     "
         guard let start, let end else {
-            return row == Self.middle && scene.outage != nil ? paint("─ × ─", .red) : blank
+            return row == start && scene.outage != nil ? paint("──×  ", .red) : blank
         }
         guard (min(start, end)...max(start, end)).contains(row) else { return blank }
         if start == end { return paint("────▶", .green) }

@@ -48,7 +48,7 @@ struct DemoFrame {
         let isLate: Bool = missed > 0 && (isInterrupted || fans.behindMilliseconds >= Self.lateMilliseconds)
         let count: Int = isLate ? 0 : fans.withCard
         let share: Double = Double(count) / Double(max(fans.online, 1))
-        let phones: String = "\(Humanised.count(count)) of \(Humanised.count(fans.online)) online on iOS 18 keep up"
+        let phones: String = "\(Humanised.count(count)) of \(Humanised.count(fans.online)) keep up (iOS 18, online)"
         let delay: String =
             missed > 0
             ? "phones are \(missed) update\(missed == 1 ? "" : "s") behind (\(Self.seconds(fans.behindMilliseconds)))"
