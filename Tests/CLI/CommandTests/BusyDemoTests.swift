@@ -51,6 +51,11 @@ import Testing
         #expect(steps == [.wait, .wait, .join, .wait, .play])
     }
 
+    @Test func theMatchCatchesUpAtMostThreeSecondsAfterTheBreak() {
+        #expect(DrinksBreak.overrun(elapsed: 17_000, span: 30_000) == 0)
+        #expect(DrinksBreak.overrun(elapsed: 26_000, span: 30_000) == 8000)
+    }
+
     @Test func anUnknownOwnerDelaysTheKillAndThenFailsTheDemo() throws {
         #expect(try KillPolicy.victim(isHealthy: true, waitedMilliseconds: 5000) { nil } == nil)
         #expect(try KillPolicy.victim(isHealthy: true, waitedMilliseconds: 6000) { "n2" } == "n2")

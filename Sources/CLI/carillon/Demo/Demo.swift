@@ -114,6 +114,7 @@ final class Demo {
             let share: Double = Double(elapsed) / Double(span)
             let isOnBreak: Bool = try holdsForLateFollowers(at: share, crowd, view)
             try crowd.change(at: share)
+            if isOnBreak { began += DrinksBreak.overrun(elapsed: Clock.bootMilliseconds() - began, span: span) }
             while !isOnBreak, next < balls.count, elapsed >= span * Int64(next) / Int64(balls.count) {
                 try publish(balls[next], commentary)
                 next += 1

@@ -42,6 +42,7 @@ final class DemoFailover {
         outage = Outage(victim: victim, epoch: commentary.state.epoch?.number ?? 0, killedAt: Clock.bootMilliseconds())
         owners.avoid(victim)
         try cluster.kill(victim)
+        if !cluster.killsAtOnce { awaitSilence(of: victim) }
         // Read after the kill, so that the victim's last update does not count as its successor's first.
         acceptedBefore = try control.channel(channelID).accepted
         output.log("Killed \(victim), the owner of \(commentary.activity.name), with SIGKILL.")
@@ -81,6 +82,15 @@ final class DemoFailover {
     func close() {
         owners.stop()
         connections.close()
+    }
+
+    /// Waits until an order to kill has taken effect, so that the victim does not finish the match.
+    private func awaitSilence(of victim: String) {
+        let deadline: Int64 = Clock.bootMilliseconds() + 20_000
+        let others: [String] = cluster.nodes.filter { $0 != victim }
+        while Clock.bootMilliseconds() < deadline, connections.ask(.status, except: others).first?.document != nil {
+            Waiting.pause(milliseconds: 100)
+        }
     }
 
     private func logIfOver(_ outage: Outage) {

@@ -16,8 +16,14 @@ struct DrinksBreak {
 
     /// After this long a wait ends anyway, and the closing checks judge the result.
     private static let waitMilliseconds: Int64 = 60_000
+    private static let catchUpMilliseconds: Int64 = 3000
 
     private var phase: Phase = .ahead
+
+    /// By how many milliseconds to put the match's clock back, so that a long break ends without a flood of balls.
+    static func overrun(elapsed: Int64, span: Int64) -> Int64 {
+        max(elapsed - Int64(Double(span) * DemoPlan.joinLate) - catchUpMilliseconds, 0)
+    }
 
     /// What to do at this share of the match. The two questions are asked only during the break.
     mutating func step(
