@@ -243,7 +243,7 @@ class Steps:
 
     def _renew(self, card: int) -> None:
         self._need([card])
-        instruct("Turn the ringer on, go to the Home Screen and lock the phone. Watch it, and your watch if you wear one.")
+        instruct("Turn the ringer on, go to the Home Screen and lock the phone. Watch it, and any watch you wear.")
         old = self._phone.token_time(card)
         self._phone.restart(card)
         problems = ["It was noticeable."] if ask("Wait ten seconds. Was there a sound or a vibration?") else []
