@@ -236,7 +236,8 @@ import Wire
     @Test func aRefusedStateIsNotOnThePhones() throws {
         let now = try page("/", [Question(.waiting, of: "n1"): ["missed": [Self.refused], "missed_count": 3]])
         #expect(now.contains("<h1>Some updates failed</h1>") && now.contains("2 other keys"))
-        let one: JSONValue = ["name": Self.refused, "shows_payloads": true, "newest": ["payload": ["aps": 1]]]
+        let newest: JSONValue = ["id": "goal-1", "payload": ["aps": 1]]
+        let one: JSONValue = ["name": Self.refused, "shows_payloads": true, "newest": newest]
         let text = try page("/console/name?app=shop&channel=a", [Question(.name(try name("a"))): one])
         #expect(text.contains("Not delivered") && text.contains("BadTopic"))
     }
