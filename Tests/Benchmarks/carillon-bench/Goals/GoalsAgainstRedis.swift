@@ -48,12 +48,7 @@ extension GoalsBenchmark {
         if let weights { report.notes.append("weights \(weights); the producer talks to the first node") }
         if let gather { report.notes.append("gather_ms = \(gather)") }
         defer { bench.end() }
-        let targets = TokenLoad.activities(10_000)
-        try TokenLoad.register(targets.indices, for: targets, bench.settings)
-        let load = try DeliveryLoad(bench.settings, targets: targets)
-        // A token's second push takes another connection than its first, so the warm-up goes beyond one for each.
-        _ = try load.run(perSecond: targets.count / 2, seconds: 3)
-        try bench.rest()
+        let load = try warmLoad(on: bench)
         let arguments = [
             "-servers", "\(nodes)", "-rate", "\(rate)", "-apns", "127.0.0.1:\(bench.server.port)",
             "-authority", bench.server.authorityFile, "push",
@@ -93,5 +88,15 @@ extension GoalsBenchmark {
                 against: "the same, gathering", gathering.map { $0[keyPath: time] - delay }, goal: nil)
         }
         if undelivered > 0 { report.add("events not seen delivered", [Double(undelivered)], goal: .atMost(0)) }
+    }
+
+    private func warmLoad(on bench: GoalCluster) throws(Fault) -> DeliveryLoad {
+        let targets = TokenLoad.activities(10_000)
+        try TokenLoad.register(targets.indices, for: targets, bench.settings)
+        let load = try DeliveryLoad(bench.settings, targets: targets)
+        // A token's second push takes another connection than its first, so the warm-up goes beyond one for each.
+        _ = try load.run(perSecond: targets.count / 2, seconds: 3)
+        try bench.rest()
+        return load
     }
 }
