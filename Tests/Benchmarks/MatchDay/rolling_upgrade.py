@@ -1,6 +1,7 @@
 """Upgrades three nodes of 0.7 during a match for iPhones and Android. Run it with Tests/Scripts/upgrade.sh."""
 
 import contextlib
+import http.client
 import itertools
 import socket
 import sys
@@ -97,8 +98,12 @@ def served_reports(nodes: Nodes) -> bool:
     for port, number, form in itertools.product(nodes.phone_ports, FANS[:12], (phones.LIST, phones.CHECK)):
         with socket.create_connection(("127.0.0.1", port), timeout=30) as connection:
             connection.sendall(phones.request(form, number).encode())
-            statuses.add(connection.recv(4096).split()[1])
-    return statuses == {b"200"}
+            with http.client.HTTPResponse(connection) as response:
+                response.begin()
+                statuses.add(response.status)
+                if response.status != 200:
+                    print(f"{NAMES[nodes.phone_ports.index(port)]} refused: {response.read().decode()}", flush=True)
+    return statuses == {200}
 
 
 def replace(nodes: Nodes, name: str, binary: Path) -> None:
