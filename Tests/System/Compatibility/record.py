@@ -10,10 +10,14 @@ from collections.abc import Iterable
 from pathlib import Path
 
 import phone_surface
+import put_data
 import stored_data
 import surface
 import swift_api
 from harness import RELEASES, Cluster
+
+# A crash can lose the event log's last seconds.
+EVENT_LOG_SECONDS = 10
 
 
 def write_lines(path: Path, lines: Iterable[str]) -> None:
@@ -25,7 +29,8 @@ def record_data(binary: Path, release: Path, nodes: int) -> None:
     archive = release / f"stored-{nodes}.tar.xz"
     with Cluster(binary, release, nodes) as cluster:
         cluster.start()
-        requests = stored_data.write(cluster, int(time.time()))
+        requests = [*stored_data.write(cluster, int(time.time())), put_data.pause(cluster)]
+        time.sleep(EVENT_LOG_SECONDS)
         cluster.stop(cluster.names, kill=nodes > 1)
         options = ["--owner=0", "--group=0", "--numeric-owner", "-C", str(cluster.directory / "data")]
         subprocess.run(["tar", "-cJf", archive, *options, *cluster.names], check=True)
@@ -56,6 +61,7 @@ def main() -> None:
     for nodes, read in ((1, surface.one_node), (3, surface.three_nodes)):
         text = subprocess.check_output([binary, "config", "default", "--nodes", str(nodes)], text=True)
         text = text.replace('fcm_key_file = ""', 'fcm_key_file = "data/simulator/service-account.json"')
+        text = text.replace('event_log = "memory"', 'event_log = "disk"')
         (release / f"cluster-{nodes}.toml").write_text(re.sub(r"(?m)^(#.*)?\n", "", text))
         with Cluster(binary, release, nodes) as cluster:
             cluster.start()

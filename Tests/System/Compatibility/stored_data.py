@@ -5,6 +5,7 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
+import put_data
 from harness import APP, Cluster, wait_for
 
 CHANNEL = f"{APP}/channels/match%2F7"
@@ -72,6 +73,8 @@ def write(cluster: Cluster, now: int) -> list[dict[str, Any]]:
     if "fcm_key_file" in (cluster.directory / "cluster.toml").read_text():
         paths += write_match(cluster)
     paths += write_timeline(cluster, now)
+    if put_data.is_recorded(cluster):
+        checks += put_data.write(cluster, now)
     repeat = {"line": f"POST {ORDERS[0]}/events?revision=7", "body": payload(0), "key": "placed-0"}
     return [*({"line": f"GET {path}"} for path in paths), *checks, repeat]
 
@@ -87,6 +90,10 @@ def resume(cluster: Cluster, archive: Path, recorded_at: int) -> None:
 def read(cluster: Cluster, request: dict[str, Any]) -> Any:
     """The response without what may differ from one start to the next."""
     response = cluster.call(**request)
+    if request["line"] == put_data.REFUSALS:
+        return {name: response[name] for name in ("entries", "totals")}
+    for warning in response.get("warnings", []):
+        del warning["text"]
     if isinstance(response.get("tokens"), list):
         response["tokens"].sort(key=lambda token: token["kind"])
     if request["line"].endswith("/tokens"):

@@ -7,6 +7,7 @@ import tomllib
 from collections.abc import Iterator
 from typing import Any
 
+import put_data
 import stored_data
 from harness import APP, Cluster
 from stored_data import CHANNEL, DEVICE, ORDERS, payload
@@ -148,6 +149,9 @@ def one_node(cluster: Cluster) -> Iterator[str]:
         "unregister": "abab --activity order/10",
     }.items():
         yield from output(cluster, command, f"{options} --app cricket")
+    if put_data.is_recorded(cluster):
+        for command in ("app pause cricket", "activity end bus --app cricket --yes", "app resume cricket"):
+            yield from output(cluster, command)
 
 
 def three_nodes(cluster: Cluster) -> Iterator[str]:

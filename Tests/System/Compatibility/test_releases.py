@@ -119,6 +119,10 @@ class Release07(Release06):
     release: Path = RELEASES / "0.7"
 
 
+class Release08(Release07):
+    release: Path = RELEASES / "0.8"
+
+
 class Release01(unittest.TestCase):
     def test_deprecated_fields(self) -> None:
         cluster = self.enterContext(Cluster(BINARY, RELEASES / "0.2", 3))

@@ -38,6 +38,8 @@ class StorageTests {
 
     fun aStateOfRelease07Opens() = expectOpens("0.7")
 
+    fun aStateOfRelease08Opens() = expectOpens("0.8")
+
     /** With CARILLON_WRITE_GOLDEN=1 this first records the file if it is missing. */
     private fun expectOpens(release: String) {
         val fixture = File("Tests/Fixtures/releases/$release/android-state.json")
