@@ -2,7 +2,7 @@
 # Runs the scenarios of Tests/System/EndToEndTests/Faults: real nodes are killed, frozen, cut off, wiped, come and go
 # while events are published to 10,000 keys. Arguments are names of scenarios, like `killOwner`, or `sickness`: what is
 # alive and yet sick, connections to APNs, clocks, disks and the network between nodes. Without arguments those run that
-# lose a node, and with `short` some of both kinds under less load.
+# lose a node, and with `short` only `killOwner`, under less load.
 # Ends with a table: the fault, whether every promise was kept, after how
 # many seconds every destination had a new state, and what `carillon status` said meanwhile.
 # CARILLON_BINARY names the program, otherwise a release build is made. Cuts need root: network namespaces; where there
@@ -32,8 +32,7 @@ skipped=
 cuts=()
 mode=${1:-}
 if [ "${1:-}" = short ]; then
-    set -- killOwner errorsOnFirst
-    cuts=(partition)
+    set -- killOwner
 elif [ "${1:-}" = sickness ]; then
     set -- errorsOnFirst refusalsOnFirst silenceOnFirst crawlOnFirst outage refusedKey refusedTopic errorsOnManagement \
         lostResponses cutConnections unknownRefusals lostChannel clockAhead clockBehind freezeOwner fullDisk \
@@ -60,7 +59,7 @@ for name in "$@"; do
     # A slow machine falls minutes behind at the usual 10,000 events a second, so the short run publishes less.
     load=()
     case "$mode $name" in
-    "short kill"* | "short freezeOwner" | "short emptyDisk" | "short partition" | "short oneWayPartition")
+    "short kill"*)
         load=(CARILLON_FAULT_KEYS="${CARILLON_FAULT_KEYS:-2000}" CARILLON_FAULT_RATE="${CARILLON_FAULT_RATE:-2000}")
         ;;
     esac

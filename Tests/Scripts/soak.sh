@@ -17,6 +17,9 @@ if [ "$*" = --scenarios ]; then
     CARILLON_SEEDS=300 CARILLON_KILLS=27 Deploy/test.sh \
         --filter 'ConsensusWorldTests|HandoffWorldTests|SubscriberTests|KillTests|SimulationTests'
     CARILLON_DAYS=365 CARILLON_COMMUTES=1,2,3 swift test --build-system native --skip-build --filter theLastRunOfAName
+    .build/release/carillon simulate --seeds 9..16 --nodes 3
+    .build/release/carillon simulate --seeds 3..4 --nodes 5
+    Deploy/site.sh
     Deploy/faults.sh
     Deploy/faults.sh sickness
     Tests/Scripts/sabotage.sh drop-last reorder double-ring
