@@ -44,6 +44,7 @@
         case .card: break
         case .started(let card):
             inspector.starts.noteArrival(of: card.run)
+            watchTimeLimit()
             if card.channel != nil { watchLateStart(card) }
             guard card.channel == nil || wakesForChannels else { break }
             wakeApp()
@@ -54,6 +55,14 @@
         case .droppedStart(let run, let excuse, let time):
             timeline.trace("phone \(handset.index) drops a start of run \(run)")
             inspector.referee.grant(excuse, for: run, until: .firstReport(after: time))
+        }
+    }
+
+    /// A node finds a full phone's free place a minute after a card's time limit, or five after a late list.
+    private func watchTimeLimit() {
+        timeline.after(Handset.lifetime) { [weak self] in
+            guard let self, inspector.starts.wasListedFull else { return }
+            backend.node.keepPace(for: 5 * Time.minute)
         }
     }
 

@@ -39,6 +39,7 @@ import Wire
     private var lastRoundAt: Int64 = 0
     /// When the last request came or push left.
     private var lastInputAt: Int64 = 0
+    private var keepsPaceUntil: Int64 = 0
     private var campaignAt: Int64 = 0
 
     /// With three nodes, a split activity has a partition on each, and requests enter at random nodes.
@@ -185,6 +186,12 @@ import Wire
 
     // MARK: Turns
 
+    /// Looks at full phones as often as a real node does, although nothing else happens.
+    func keepPace(for duration: Int64) {
+        keepsPaceUntil = timeline.now + duration
+        setAlarm()
+    }
+
     /// Probes the links, which real nodes would have done while these slept.
     private func wake() { if timeline.now - lastRoundAt >= (members.count > 1 ? Self.probeInterval : .max) { round() } }
 
@@ -214,7 +221,7 @@ import Wire
         var deadline = now.bootMilliseconds + Self.sleepMax
         for member in members {
             if hasSettled { member.skipScans() }
-            member.slowPolls(quietFor: timeline.now - lastInputAt)
+            member.slowPolls(quietFor: timeline.now - max(lastInputAt, keepsPaceUntil))
             let isIdle = hasSettled && waiting.isEmpty
             deadline = min(deadline, member.workDeadline, isIdle ? .max : member.core?.nextDeadline ?? .max)
         }
