@@ -60,6 +60,18 @@ def parsed(value: Any) -> Any:
     return json.loads(value) if isinstance(value, str) else value
 
 
+class PutTests(unittest.TestCase):
+    def test_a_state_that_the_start_carried_is_not_called_undelivered(self) -> None:
+        with AndroidNodes() as nodes:
+            nodes.start()
+            token = nodes.android("ann", "red")
+            body = {"state": {"score": 1}, "users": ["ann"], "attributes_type": "Match", "attributes": {}}
+            nodes.call(f"PUT {APP}/activities/red", body)
+            nodes.expect(token, {"red": 1})
+            wait_for("the subscriber", lambda: nodes.call(f"GET {APP}/activities/red")["token_count"] == 1)
+            self.assertNotIn("not delivered", nodes.run("names") + nodes.run("why ann"))
+
+
 class MachineTests(unittest.TestCase):
     def test_messages_go_on_after_a_suspend(self) -> None:
         with AndroidNodes() as nodes:

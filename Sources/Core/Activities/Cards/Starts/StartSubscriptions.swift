@@ -96,6 +96,7 @@ struct StartSubscriptions {
         // Only a first card whose start carried the newest state is up to date. A phone that had the card before may
         // have seen this timestamp with an older state, and would drop the start's state.
         guard newest.originalSequence != attempt.state || !newest.isReleased || address.generation > 1 else {
+            events.monitor.unmarkTokenless(plan.keyState)
             return plan.keyState.catchUp(token, hasSettled: true)
         }
         // Let an event that came after the start keep its alert, since no other message can have delivered that.
