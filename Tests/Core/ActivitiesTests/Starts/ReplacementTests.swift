@@ -181,4 +181,32 @@ import Wire
         stadium.deliver(Stadium.event("later"))
         #expect(ended == ["slow1"] && stadium.arrived.count { $0.address == "slow1" } == 1)
     }
+
+    private mutating func replaceAndMoveOn() {
+        stadium.deliver(Self.replacement("second"))
+        for number in 0..<20 { stadium.deliver(Stadium.event("u\(number)")) }
+        stadium.run(after: 120_000)
+        stadium.arrived = []
+    }
+
+    @Test mutating func aLateTokenIsNotStoredWhileMemoryIsFull() {
+        replaceAndMoveOn()
+        stadium.driver.core.memoryRoom = MemoryRoom(bytes: 0)
+        stadium.report("slow", 1)
+        stadium.run()
+        #expect(stadium.effects.refusals == ["ended"] && ended.isEmpty)
+        stadium.driver.core.memoryRoom = .unlimited
+        stadium.report("slow", 1)
+        stadium.run()
+        #expect(ended == ["slow1"])
+    }
+
+    @Test mutating func aLateTokenWithoutAGenerationGetsNoEnd() {
+        replaceAndMoveOn()
+        let input: RegisterInput = RegisterInput(
+            origin: 1, key: CoreDriver.activity(), instance: 1, destination: CoreDriver.token("unlabeled"))
+        #expect(stadium.send(.register(input)).refusals == ["ended"])
+        stadium.run()
+        #expect(ended.isEmpty)
+    }
 }

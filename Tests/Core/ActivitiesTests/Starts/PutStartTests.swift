@@ -1,0 +1,74 @@
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import Codes
+import Testing
+
+/// The cards that repeated calls of `put` start, and their attributes.
+@Suite struct PutStartTests {
+    private var stadium: Stadium = Stadium()
+
+    init() { stadium.add([Stadium.fan("ann")]) }
+
+    private var warnsOfAttributes: Bool {
+        for case .put(let response) in stadium.effects.replies.reversed() {
+            return response.warnings.contains(.attributesChanged)
+        }
+        return false
+    }
+
+    private static func call(run: String = "a", type: String = "Score", seat: Int = 1) -> String {
+        #"{"state":{},"run":"\#(run)","users":["ann","ben"],"#
+            + #""attributes_type":"\#(type)","attributes":{"seat":\#(seat)}}"#
+    }
+
+    @Test(arguments: [false, true]) mutating func everyCallWithChangedAttributesGetsAWarning(crashes: Bool) throws {
+        for seat in [1, 2, 2, 1] {
+            try stadium.put(Self.call(seat: seat))
+            #expect(warnsOfAttributes == (seat == 2))
+            if crashes { stadium.crash() }
+        }
+        #expect(stadium.started == ["ann"])
+    }
+
+    @Test mutating func theFirstCallThatStartsCardsSetsTheAttributes() throws {
+        #expect(try stadium.put(#"{"state":{}}"#) == "opened")
+        for seat in [1, 2] {
+            try stadium.put(Self.call(seat: seat))
+            #expect(warnsOfAttributes == (seat == 2))
+        }
+        #expect(try stadium.put(#"{"state":{"n":1}}"#) == "updated")
+        #expect(!warnsOfAttributes)
+    }
+
+    @Test mutating func onlyANewRunChangesTheAttributesType() throws {
+        try stadium.put(Self.call())
+        #expect(try stadium.put(Self.call(type: "Ride")) == "bad-field")
+        #expect(try stadium.put(Self.call(run: "b", type: "Ride", seat: 2)) == "opened")
+        #expect(!warnsOfAttributes)
+    }
+
+    @Test mutating func aDeviceThatMissedTheStartGetsItsCardFromTheNextCall() throws {
+        try stadium.put(Self.call())
+        stadium.run(after: stadium.driver.settings.lateStartMilliseconds + 60_000)
+        stadium.add([Stadium.fan("ben")])
+        stadium.run()
+        #expect(stadium.started == ["ann"])
+        #expect(try stadium.put(Self.call()) == "refreshed")
+        #expect(stadium.started == ["ann", "ben"])
+    }
+
+    @Test(arguments: [false, true]) mutating func aCardWhoseRecordIsLostIsNotStartedTwice(isRestored: Bool) throws {
+        try stadium.put(Self.call())
+        let backup: [CoreDriver.Row: [UInt8]] = stadium.driver.disk
+        stadium.add([Stadium.fan("ben")])
+        stadium.run()
+        #expect(stadium.started == ["ann", "ben"])
+        stadium.driver.disk = backup
+        stadium.driver.recover(afterMilliseconds: 60_000, isRestored: isRestored)
+        stadium.add([Stadium.fan("ben")])
+        #expect(try stadium.put(Self.call()) == "updated")
+        stadium.run(after: 300_000)
+        #expect(try stadium.put(Self.call()) == "unchanged")
+        #expect(stadium.started == ["ann", "ben"])
+    }
+}
