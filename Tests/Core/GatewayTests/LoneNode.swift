@@ -34,6 +34,8 @@ final class LoneNode {
     private(set) var commands: [String] = []
     /// The nodes that handed these commands on.
     private(set) var ways: [String] = []
+    /// The refusals for the event log: caller, reason and name, as `scores not-allowed match/1`.
+    private(set) var loggedRefusals: [String] = []
     /// The receipts that connections were sent.
     private(set) var receipts: [EventReport] = []
 
@@ -296,6 +298,9 @@ final class LoneNode {
                 if case .request(let request) = input { requests.append(request) }
                 core.handle(input, now: now)
                 carryOut()
+            case .refused(let subject, let nack, let user):
+                let name: String = subject.key.map { String(decoding: $0.ownNameBytes, as: UTF8.self) } ?? "-"
+                loggedRefusals.append("\(user) \(nack.slug) \(name)")
             case .command(let command, let refusal):
                 commands.append("\(command.who.user) \(refusal ?? "ok")")
                 ways.append(command.who.through)

@@ -93,6 +93,20 @@ import Testing
         return trace
     }
 
+    @Test func parkedRoutesCloseAtOnceForNewCredentialsGoAwayAndShutdown() {
+        sender.routes[links[1].route].pool.credentialsChanged(now: moment(5))
+        sender.routes[links[2].route].pool.goAway(links[2].connection, reason: nil, now: moment(5))
+        sender.routes[links[3].route].pool.shutDown(now: moment(5))
+        let closed: [LinkID] = turn(at: 5).compactMap { if case .close(let link, _) = $0 { link } else { nil } }
+        #expect(closed == Array(links[1...3]))
+    }
+
+    @Test func anAppThatIsAddedBesideParkedRoutesConnects() {
+        let added: Range<Int> = sender.addApp(100, pool: PoolSettings(), broadcastsApart: false, now: moment(5))
+        let routes: [Int] = turn(at: 5).compactMap { if case .connect(let link) = $0 { link.route } else { nil } }
+        #expect(routes == [added.lowerBound])
+    }
+
     @Test func parkedRoutesReconnect() {
         #expect(sender.reach == .reached)
         for link in links { sender.closed(link, .transient, now: moment(5)) }

@@ -87,6 +87,27 @@ import Wire
         #expect(book.chunks.isEmpty)
     }
 
+    @Test func anExpiredEntryLeavesTheFileToo() {
+        var book: LogBook = book([refusal("order/1")])
+        book.expire(now: Self.start + 24 * Self.hour)
+        _ = book.takeChange()
+        book.expire(now: Self.start + LogCount.keepMilliseconds)
+        #expect(book.takeChange() == .append(LogChunk()))
+        book.expire(now: Self.start + LogCount.keepMilliseconds + Self.hour)
+        #expect(book.entries.isEmpty && book.takeChange() == .rewrite)
+    }
+
+    @Test func erasedActivitiesStayInTheFileForADay() {
+        var book: LogBook = book([])
+        book.addErased(["a", "b"], now: Self.start)
+        book.expire(now: Self.start + 24 * Self.hour)
+        let erased: [ErasedActivity] = book.erased
+        #expect(erased.map(\.time) == [Self.start, Self.start + 1])
+        #expect(book.takeChange() == .append(LogChunk(erased: erased)))
+        book.expire(now: Self.start + 25 * Self.hour)
+        #expect(book.chunks.isEmpty && book.takeChange() == .rewrite)
+    }
+
     @Test func filtersSelectEntries() {
         let book: LogBook = book([refusal("a/1"), refusal("b/1", .notAllowed, after: 5), refusal("a/2", after: 9)])
         func names(_ edit: (inout LogQuery) -> Void) -> [String] { report(book, .entries, edit).entries.map(\.name) }

@@ -1,6 +1,8 @@
+import CLinux
 import CarillonAPNsSimulator
 import CarillonClient
 import CarillonConfiguration
+import CarillonPrimitives
 import CarillonSimulatedAPNs
 import Codes
 import LiveActivity
@@ -85,6 +87,41 @@ import Wire
         try wait(2, 101)
     }
 
+    @Test(.timeLimit(.minutes(1))) func aSingleNodeSaysSoInItsStatus() async throws {
+        let world: InProcessNode = try InProcessNode()
+        defer { world.end() }
+        _ = try await recovery(of: try world.start())
+        let client: CarillonProducer = try world.client()
+        let bytes: [UInt8] = try await client.nodeStatus()
+        await client.close()
+        let status: JSONValue = try JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20))
+        #expect(status["cluster"]?["is_single"]?.bool == true)
+        #expect(status["cluster"]?["coordinator"]?.string == "n1")
+        #expect(status["cluster"]?["voters"]?.array?.map(\.string) == ["n1"])
+    }
+
+    /// Deleted rows stay in the database's free pages until a fresh copy replaces the file.
+    @Test(.timeLimit(.minutes(1))) func anErasureReplacesTheDatabaseFile() async throws {
+        let world: InProcessNode = try InProcessNode(["CARILLON_STORAGE_ERASE_INTERVAL_MS": "1000"])
+        defer { world.end() }
+        let node: CarillonNode = try world.start()
+        _ = try await recovery(of: node)
+        let path: String = world.directory + "/n1/node.sqlite"
+        let original: ino_t = try #require(inode(of: path))
+        let client: CarillonProducer = try world.client()
+        try await client.erase(user: "anna", app: "cricket")
+        await client.close()
+        await node.loop.runNextTwoHealthChecks()
+        let deadline: Int64 = Clock.bootMilliseconds() + 20_000
+        while inode(of: path) == original, Clock.bootMilliseconds() < deadline { await Task.yield() }
+        #expect(try #require(inode(of: path)) != original)
+    }
+
+    private func inode(of path: String) -> ino_t? {
+        var facts: stat = stat()
+        return stat(path, &facts) == 0 ? facts.st_ino : nil
+    }
+
     @Test func anUnknownNodeOrAUsedDirectoryIsAFault() throws {
         let world = try InProcessNode()
         defer { world.end() }
@@ -94,5 +131,12 @@ import Wire
         var settings = world.settings
         settings.nodes = []
         #expect(settings.node("n1") == nil)
+    }
+}
+
+extension CoreLoop {
+    /// Saves the wait for the checks, which are five seconds apart.
+    fileprivate func runNextTwoHealthChecks() {
+        for lead: Int64 in [5_000, 10_000] { io.maintain(now: Moment.now().advanced(byMilliseconds: lead)) }
     }
 }

@@ -35,6 +35,7 @@ import Wire
         let admin = try trio.client(.admin, "ops", at: "n1")
         let turns = try #require(try await status(admin)["turns"]?.integer)
         #expect(turns < 3_000)
+        #expect(try await status(admin)["cluster"]?["is_single"]?.bool == false, "it is alone, but one of three")
         await admin.close()
     }
 
