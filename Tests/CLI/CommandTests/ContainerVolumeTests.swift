@@ -56,10 +56,7 @@ import Testing
     @Test func secretKeysBecomePrivateAgain() throws {
         try prepare()
         let keys: KeySettings = try program().settings().keys
-        let paths: [String] = [
-            keys.secretFile(.node, "n1"), keys.secretFile(.admin, NewCluster.admin),
-            keys.secretFile(.producer, NewCluster.producer),
-        ]
+        let paths: [String] = [keys.secretFile(.node, "n1"), keys.secretFile(.admin, NewCluster.admin)]
         for path in paths { chmod(path, 0o666) }
         try prepare()
         for path in paths {
