@@ -68,7 +68,7 @@ class PutTests(unittest.TestCase):
             body = {"state": {"score": 1}, "users": ["ann"], "attributes_type": "Match", "attributes": {}}
             nodes.call(f"PUT {APP}/activities/red", body)
             nodes.expect(token, {"red": 1})
-            wait_for("the subscriber", lambda: nodes.call(f"GET {APP}/activities/red")["token_count"] == 1)
+            wait_for("the subscriber", lambda: nodes.call(f"GET {APP}/activities/red").get("token_count") == 1)
             self.assertNotIn("not delivered", nodes.run("names") + nodes.run("why ann"))
 
 
