@@ -157,7 +157,7 @@ package final class NodeCore {
             "the generation is not durable")
         assert(
             isDirectoryConfirmed || !outbox.effects.contains(where: \.needsConfirmedDirectory),
-            "the data directory is not confirmed")
+            "the data directory is not confirmed for \(outbox.effects.filter(\.needsConfirmedDirectory))")
         outbox.takeEffects(into: &taken)
     }
 
