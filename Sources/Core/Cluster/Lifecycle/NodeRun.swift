@@ -63,7 +63,7 @@ final class NodeRun {
         let applier = LogApplier(
             me, owner, membership, shards, log, outbox, peers, lease, links, channels, leadership, handoff, failover)
         let gossip = MembershipEffects(me, membership, shards, outbox, removal, directory, duplicates, links)
-        let replicas = ReplicationEffects(owner, shards, log, outbox, peers, bridge, loader, failover)
+        let replicas = ReplicationEffects(owner, shards, log, outbox, peers, directory, bridge, loader, failover)
         let coordination = CoordinationReceiver(
             settings, owner, membership, shards, log, outbox, trust, lease, bridge, channels, leadership, handoff)
         let loop = EffectLoop(

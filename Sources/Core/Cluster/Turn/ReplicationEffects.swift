@@ -14,19 +14,21 @@ final class ReplicationEffects {
     private let log: ClusterLog
     private let outbox: Outbox
     private let peers: PeerSender
+    private let directory: DataDirectory
     private let bridge: OwnerBridge
     private let loader: ShardLoadQueue
     private let failover: Failover
 
     init(
         _ owner: OwnerCore, _ shards: ShardSet, _ log: ClusterLog, _ outbox: Outbox, _ peers: PeerSender,
-        _ bridge: OwnerBridge, _ loader: ShardLoadQueue, _ failover: Failover
+        _ directory: DataDirectory, _ bridge: OwnerBridge, _ loader: ShardLoadQueue, _ failover: Failover
     ) {
         self.owner = owner
         self.shards = shards
         self.log = log
         self.outbox = outbox
         self.peers = peers
+        self.directory = directory
         self.bridge = bridge
         self.loader = loader
         self.failover = failover
@@ -38,6 +40,8 @@ final class ReplicationEffects {
         for effect in wanted {
             switch effect {
             case .store(let writes): outbox.write(writes)
+            // The responses would be ignored too. `ShardSet` repeats a request that got none.
+            case .send where !directory.isConfirmed, .sendAfterStored where !directory.isConfirmed: break
             case .send(let message, let node): peers.replicate(message, to: node, isAfterStored: false)
             case .sendAfterStored(let message, let node):
                 peers.replicate(message, to: node, isAfterStored: true)
