@@ -140,13 +140,16 @@ class OneContainer(unittest.TestCase):
         self.assertEqual(engine(*state).split()[0], before.split()[0])
         wait_for("the former container", self.has_device)
 
-    def run_plain(self, *options):
+    def run_plain(self, *options, command=()):
         """The first command of Docs/Hosting.md."""
         line = re.search(r"^docker (run .*) IMAGE$", (ROOT / "Docs/Hosting.md").read_text(), re.MULTILINE)[1]
-        engine(*line.replace("-v carillon:", "-v carillon-plain:").split(), *options, self.image)
+        engine(*line.replace("-v carillon:", "-v carillon-plain:").split(), *options, self.image, *command)
 
     def serve_plain(self, *options):
         self.run_plain(*options)
+        return self.use_and_remove()
+
+    def use_and_remove(self):
         for port in [HTTP, PHONES]:
             wait_for("/ready", lambda port=port: is_ready(port), pause=0.2)
         engine("exec", "carillon", "carillon", "status", "--exit-when-healthy")
@@ -168,7 +171,11 @@ class OneContainer(unittest.TestCase):
         return engine("run", *options, self.image, "-ec", script)
 
     def check_plain_run(self):
-        token = self.serve_plain()
+        """The first `status` begins before the node has written anything to the empty volume."""
+        held = 'until [ -e /tmp/go ]; do sleep 0.05; done; exec "$0" "$@"'
+        self.run_plain("--entrypoint", "sh", command=["-c", held, "carillon", "node", "--container"])
+        engine("exec", "carillon", "sh", "-c", "carillon status --exit-when-healthy & touch /tmp/go; wait $!")
+        token = self.use_and_remove()
         self.assertEqual(self.serve_plain(), token)
 
     def check_earlier_volume(self):

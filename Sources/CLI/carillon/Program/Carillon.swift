@@ -27,6 +27,7 @@ struct Carillon {
             let program = Program(environment: environment, invocation: nil)
             return program.end(VersionCommand.run(program))
         case .success(.run(let invocation)):
+            StartingContainer.awaitConfiguration(for: invocation)
             return perform(invocation, Program(environment: environment, invocation: invocation))
         case .failure(let fault):
             let status = console.fail(fault.namingStrayText(in: environment))
