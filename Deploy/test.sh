@@ -43,9 +43,6 @@ check_benchmarks
 stage "iOS kit: types"
 python3 Tests/Mobile/Kit/check.py
 
-stage "an app that depends on the package"
-python3 Tests/Mobile/Kit/dependent.py
-
 stage "release build"
 status=0
 wait "$release" || status=$?

@@ -38,6 +38,9 @@ RULES: dict[str, tuple[str, ...]] = {
     "script python3 Tests/Mobile/Kit/check.py": (
         "Sources/Clients/CarillonKit/*", "Tests/Mobile/Kit/*", "Docs/Examples/iOS/*",
     ),
+    "script python3 Tests/Mobile/Kit/dependent.py": (
+        "Package.swift", "Sources/Clients/CarillonKit/*", "Tests/Mobile/Kit/dependent.py", "Deploy/package.sh",
+    ),
 }
 # The modules that ClusterTests covers besides its own.
 CLUSTER_PARTS = {"Membership", "Consensus", "Replication", "Coordination", "Channels", "CoreTypes"}

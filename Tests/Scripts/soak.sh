@@ -9,7 +9,7 @@
 #   --stories N   instead, so many generated stories of phones and their cards; in a quarter, the backend polls
 #   --scenarios   instead, the long tests: more seeds, kills, a year of reused names, faults, sabotage, load,
 #                 retention, earlier releases' guides, generated requests and clients, Kubernetes, chores, packaging,
-#                 the demo on a busy machine
+#                 apps that depend on the package, the demo on a busy machine
 # CARILLON_BINARY names the program, otherwise one with assertions is built.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
@@ -19,6 +19,7 @@ if [ "$*" = --scenarios ]; then
     CARILLON_DAYS=365 CARILLON_COMMUTES=1,2,3 swift test --build-system native --skip-build --filter theLastRunOfAName
     .build/release/carillon simulate --seeds 9..16 --nodes 3
     .build/release/carillon simulate --seeds 3..4 --nodes 5
+    python3 Tests/Mobile/Kit/dependent.py
     Deploy/site.sh
     Deploy/faults.sh
     Deploy/faults.sh sickness

@@ -8,7 +8,7 @@ import Testing
 /// The comment on a large seed says how it once failed. A change to the order of a turn shifts every run, so that seed
 /// may now miss the coincidence.
 @Suite struct SimulationTests {
-    /// `Tests/Scripts/soak.sh --scenarios` plays every plan.
+    /// `Tests/Scripts/soak.sh --scenarios` plays every plan, and the seeds of full length that once failed.
     private static let isSoak = getenv("CARILLON_SEEDS") != nil
 
     private func options(nodes: Int, chaos: Int64 = 15_000) -> SimulationOptions {
@@ -83,25 +83,17 @@ import Testing
         #expect(report.androidMessages > 20)
     }
 
-    /// A failover takes back an erasure; an Android phone's start is accepted before its sign-out reaches the owner.
-    @Test(arguments: [(8_200_275, .erasure), (9_200_004, .renewal)] as [(UInt64, NemesisPlan)])
-    func aUserWhoLeavesIsLeftAlone(seed: UInt64, plan: NemesisPlan) {
-        var options = SimulationOptions()
-        (options.nodes, options.plan) = (5, plan)
-        #expect(Simulation.run(seed: seed, options: options).violations.isEmpty)
-    }
-
-    /// A failover takes back a reinstall; the repeat of an end waits in its lane through an outage.
-    @Test(arguments: [(9_200_187, .transfer), (13_000_418, .audiences)] as [(UInt64, NemesisPlan)])
-    func aCardIsRightAfterAFault(seed: UInt64, plan: NemesisPlan) {
-        var options = SimulationOptions()
-        (options.nodes, options.plan) = (5, plan)
-        #expect(Simulation.run(seed: seed, options: options).violations.isEmpty)
-    }
-
     @Test(
         .enabled(if: isSoak),
         arguments: [
+            // A failover takes back an erasure.
+            (8_200_275, .erasure),
+            // An Android phone's start is accepted before its sign-out reaches the owner.
+            (9_200_004, .renewal),
+            // A failover takes back a reinstall.
+            (9_200_187, .transfer),
+            // The repeat of an end waits in its lane through an outage.
+            (13_000_418, .audiences),
             // A list of cards reaches a node whose clock is an hour ahead for a moment.
             (31_000_022, .renewal),
             // Faults lose all starts of a full phone, and a long backoff delays its first list.
@@ -116,18 +108,13 @@ import Testing
             (88_000_064, .transfer),
             // A full phone's list crosses a start that finds room, and an outage holds its next reports back.
             (88_000_167, .lifecycle),
+            // A failover advances the time of an erased user's start record, and a backup catches it before it goes.
+            (179_855_697_312_671, .erasure),
         ] as [(UInt64, NemesisPlan)])
     func promisesHoldInARareCase(seed: UInt64, plan: NemesisPlan) {
         var options = SimulationOptions()
         (options.nodes, options.plan) = (5, plan)
         #expect(Simulation.run(seed: seed, options: options).violations.isEmpty)
-    }
-
-    /// A failover advances the time of an erased user's start record, and a backup catches it before it is removed.
-    @Test func aBackupFromJustAfterAnErasureDoesNotBringTheUserBack() {
-        var options = SimulationOptions()
-        (options.nodes, options.plan) = (5, .erasure)
-        #expect(Simulation.run(seed: 179_855_697_312_671, options: options).violations.isEmpty)
     }
 
     /// A node stands still for 682 ms, and its clock is set back by a second before its core looks.
@@ -150,7 +137,9 @@ import Testing
     }
 
     /// In both runs an owner loses a shard with an event that it has not committed, and the producer sends it again.
-    @Test(arguments: [(1_200_238, 3, NemesisPlan.links), (36_732_550, 5, .none)] as [(UInt64, Int, NemesisPlan)])
+    @Test(
+        .enabled(if: isSoak),
+        arguments: [(1_200_238, 3, NemesisPlan.links), (36_732_550, 5, .none)] as [(UInt64, Int, NemesisPlan)])
     func aRetriedEventHasOneFinalOutcome(seed: UInt64, nodes: Int, plan: NemesisPlan) {
         var options = SimulationOptions()
         (options.nodes, options.plan) = (nodes, plan)
