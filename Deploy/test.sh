@@ -73,6 +73,7 @@ else
     node='^NodeTests\.'
     kit='^CarillonKitTests\.'
     pure=$pure_suites
+    stories='^CardStoryTests\.'
     start_tests end-to-end "${bundle[@]}" --no-parallel --filter "$end_to_end"
     start_tests node "${bundle[@]}" --no-parallel --filter "$node"
     start_tests kit "${bundle[@]}" --no-parallel --filter "$kit"
@@ -81,7 +82,10 @@ else
     start_tests network python3 -m unittest discover --start-directory Tests/System/Network
     start_tests quick python3 -m unittest discover --start-directory Tests/Scripts
     start_tests apps python3 -m unittest discover --start-directory Tests/System/Apps
-    start_tests pure nice env LD_PRELOAD=libjemalloc.so.2 "${bundle[@]}" --filter "$pure"
+    computing=(nice env LD_PRELOAD=libjemalloc.so.2 "${bundle[@]}")
+    start_tests pure "${computing[@]}" --filter "$pure" --skip "$stories"
+    # The stories use one thread. Among the other pure tests they would come last, and leave a CPU idle.
+    start_tests stories "${computing[@]}" --filter "$stories"
 fi
 status=0
 passed=0
