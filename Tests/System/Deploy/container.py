@@ -172,8 +172,10 @@ class OneContainer(unittest.TestCase):
 
     def check_plain_run(self):
         """The first `status` begins before the node has written anything to the empty volume."""
-        held = 'until [ -e /tmp/go ]; do sleep 0.05; done; exec "$0" "$@"'
-        self.run_plain("--entrypoint", "sh", command=["-c", held, "carillon", "node", "--container"])
+        # Bash waits under the node's command line, by running a script named `node`.
+        script = 'until [ -e /tmp/go ]; do sleep 0.05; done; exec carillon node "$@"'
+        held = 'echo "$0" >/tmp/node && PATH=$PATH:/tmp exec -a carillon bash node --container'
+        self.run_plain("--entrypoint", "bash", command=["-c", held, script])
         engine("exec", "carillon", "sh", "-c", "carillon status --exit-when-healthy & touch /tmp/go; wait $!")
         token = self.use_and_remove()
         self.assertEqual(self.serve_plain(), token)

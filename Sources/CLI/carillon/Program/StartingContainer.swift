@@ -4,15 +4,14 @@ internal import Loops
 
 /// A container whose node is still setting up an empty volume, as when `docker exec` follows the first `docker run`.
 enum StartingContainer {
-    /// How the arguments of process 1 end if it is the image's default command, or an init process that runs it.
-    private static let nodeCommand: [UInt8] = Array("carillon\0node\0--container\0".utf8)
     private static let pauseMilliseconds: Int32 = 20
-    private static let waitMillisecondsMax: Int32 = 30_000
+    private static let waitMillisecondsMax: Int32 = 10_000
 
     /// Returns once the container's node has written its configuration, and at once outside such a container.
     /// Until then, a command would find no configuration, or the image's example.
     static func awaitConfiguration(for invocation: Invocation) {
-        guard invocation.command != "node", let file = sharedConfiguration(invocation), !file.exists, runsNode else {
+        let file: VolumeFile = VolumeFile(ContainerVolume.configPath)
+        guard invocation.command != "node", invocation.origin("config") == .fallback, !file.exists, runsNode else {
             return
         }
         for _ in 0..<waitMillisecondsMax / pauseMilliseconds {
@@ -21,17 +20,15 @@ enum StartingContainer {
         }
     }
 
-    /// The file that the node writes and the command reads. Nil if the command names its own, or reads none.
-    private static func sharedConfiguration(_ invocation: Invocation) -> VolumeFile? {
-        switch invocation.origin("config") {
-        case .fallback: VolumeFile(ContainerVolume.configPath)
-        case .environment: invocation.text("config").map { VolumeFile($0) }
-        case .commandLine, .absent: nil
-        }
-    }
-
+    /// Whether process 1 is the image's default command, or runs it as `INIT -- COMMAND`. An entrypoint script does not
+    /// count, because it starts the node only after its own commands have ended.
     private static var runsNode: Bool {
-        let arguments: FileContents? = try? FileContents("/proc/1/cmdline", bytesMax: 4096, code: .inputUnreadable)
-        return arguments?.bytes.suffix(nodeCommand.count).elementsEqual(nodeCommand) ?? false
+        guard let line = try? FileContents("/proc/1/cmdline", bytesMax: 4096, code: .inputUnreadable) else {
+            return false
+        }
+        let words: [String] = line.bytes.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
+        let command: ArraySlice<String> = words.dropFirst(words.dropFirst().first == "--" ? 2 : 0)
+        let program: Substring? = command.first?.split(separator: "/").last
+        return program == "carillon" && command.dropFirst() == ["node", "--container"]
     }
 }
