@@ -6,6 +6,7 @@ It also checks that a guide's whole app needs at most 15 lines beside its types,
 import itertools
 import json
 import os
+import plistlib
 import re
 import subprocess
 import sys
@@ -13,6 +14,7 @@ from pathlib import Path
 
 HERE: Path = Path(__file__).resolve().parent
 ROOT: Path = HERE.parents[2]
+KIT: Path = ROOT / "Sources/Clients/CarillonKit"
 OUTPUT: Path = ROOT / ".build/kit"
 GUIDES: list[str] = ["Guides/Sports.md"]
 OTHER_PAGES: list[str] = ["Kit.md", "Guides/DeliveryApp.md", "Guides/Poller.md", "Guides/Plugins.md"]
@@ -23,6 +25,11 @@ APP_LINES_MAX: int = 15
 # The second is the default of new projects in Xcode 26.
 ISOLATIONS: list[list[str]] = [[], ["-default-isolation", "MainActor"]]
 FEATURES: list[str] = ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"]
+# Apple's five categories: file timestamps, boot time, disk space, active keyboards and user defaults.
+REQUIRED_REASON: re.Pattern[str] = re.compile(
+    r"\b(\w*[cC]reationDate\w*|\w*[mM]odificationDate\w*|f?getattrlist\w*|[fl]?stat(at|v?fs)?\(|systemUptime"
+    r"|mach_absolute_time|volume(Available|Total)Capacity\w*|system(Free)?Size|activeInputModes|UserDefaults)"
+)
 
 
 def compile_module(name: str, files: list[Path], flags: list[str]) -> None:
@@ -81,7 +88,7 @@ def check_manifest() -> None:
 
 def check_availability() -> None:
     """The compiler ignores iOS versions on Linux, so this looks for the annotation of each top-level declaration."""
-    for file in (ROOT / "Sources/Clients/CarillonKit/Apple").glob("*.swift"):
+    for file in (KIT / "Apple").glob("*.swift"):
         if re.search(r"\bActivityStyle\b|\bstyle:", file.read_text()):
             sys.exit(f"kit: {file.name}: iOS 17 lacks ActivityStyle, so an app that links it crashes at launch")
         for before, line in itertools.pairwise(file.read_text().splitlines()):
@@ -90,14 +97,22 @@ def check_availability() -> None:
                 sys.exit(f"kit: {file.name}: an iOS 15 app needs @available before `{line.strip()}`")
 
 
+def check_privacy_manifest() -> None:
+    declares = "NSPrivacyAccessedAPITypes" in plistlib.loads((KIT / "PrivacyInfo.xcprivacy").read_bytes())
+    files = [*KIT.glob("*.swift"), *KIT.glob("[A-Z]*/**/*.swift")]
+    calls = [match[0] for file in files for match in REQUIRED_REASON.finditer(file.read_text())]
+    if calls and not declares:
+        sys.exit(f"kit: it uses {calls[0]}, which needs a reason in PrivacyInfo.xcprivacy")
+
+
 def main() -> None:
     OUTPUT.mkdir(parents=True, exist_ok=True)
     check_manifest()
     check_availability()
+    check_privacy_manifest()
     for framework in ["ActivityKit", "UIKit"]:
         compile_module(framework, [HERE / f"{framework}.swift"], [])
-    kit = ROOT / "Sources/Clients/CarillonKit"
-    files = [file for file in [*kit.glob("*.swift"), *kit.glob("[A-Z]*/**/*.swift")] if file.name != "Package.swift"]
+    files = [file for file in [*KIT.glob("*.swift"), *KIT.glob("[A-Z]*/**/*.swift")] if file.name != "Package.swift"]
     features = [word for feature in FEATURES for word in ("-enable-upcoming-feature", feature)]
     compile_module("CarillonKit", sorted(files), features)
     for framework in ["SwiftUI", "AppIntents", "WidgetKit"]:

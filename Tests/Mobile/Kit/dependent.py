@@ -5,7 +5,6 @@ One depends on the tagged repository. The other depends on the kit's archive, an
 
 import json
 import os
-import plistlib
 import re
 import shutil
 import subprocess
@@ -14,7 +13,6 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-KIT = ROOT / "Sources/Clients/CarillonKit"
 FOLDERS = {
     folder.name
     for pattern in ["Sources/*/*", "Sources/Core/Activities/*", "Tests/*Tests", "Tests/*/*Tests"]
@@ -22,11 +20,6 @@ FOLDERS = {
 }
 # The modules without a prefix: the products, what their users can import, and CToml.
 RESERVED = {"carillon", "CarillonClient", "CarillonKit", "LiveActivity", "Codes", "Wire", "Messaging", "Loops", "CToml"}
-# Apple's five categories: file timestamps, boot time, disk space, active keyboards and user defaults.
-REQUIRED_REASON = re.compile(
-    r"\b(\w*[cC]reationDate\w*|\w*[mM]odificationDate\w*|f?getattrlist\w*|[fl]?stat(at|v?fs)?\(|systemUptime"
-    r"|mach_absolute_time|volume(Available|Total)Capacity\w*|system(Free)?Size|activeInputModes|UserDefaults)"
-)
 
 MANIFEST = """// swift-tools-version: 6.2
 import PackageDescription
@@ -92,16 +85,7 @@ def build(app: Path) -> None:
         sys.exit(f"package: {app.name} gets a {warning[0]}")
 
 
-def check_privacy_manifest() -> None:
-    declares = "NSPrivacyAccessedAPITypes" in plistlib.loads((KIT / "PrivacyInfo.xcprivacy").read_bytes())
-    files = [*KIT.glob("*.swift"), *KIT.glob("[A-Z]*/**/*.swift")]
-    calls = [match[0] for file in files for match in REQUIRED_REASON.finditer(file.read_text())]
-    if calls and not declares:
-        sys.exit(f"package: the kit uses {calls[0]}, which needs a reason in PrivacyInfo.xcprivacy")
-
-
 def main() -> None:
-    check_privacy_manifest()
     with tempfile.TemporaryDirectory() as folder:
         scratch = Path(folder)
         kit = {"CarillonKit": "Carillon"}
