@@ -22,5 +22,5 @@ final class SendFence: Sendable {
     /// The time that the cluster has agreed on, so that a wrong local clock does not expire events.
     var now: Moment { lease.withLock { $0 }.corrected(.now()) }
 
-    var pausedApps: Set<UInt16> { lease.withLock { $0.pausedApps } }
+    var current: SendingLease { lease.withLock { $0 } }
 }

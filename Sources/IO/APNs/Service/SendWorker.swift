@@ -42,6 +42,7 @@ final class SendWorker {
     var lastTag: UInt64 = 0
     var pending: [SendLink] = []
     var dirty: [SendLink] = []
+    var pauses = PauseFence()
     /// Reports for offers that failed without reaching a lane, because their app is unknown or has no credentials.
     private var refusals: [LaneReport] = []
     var now = Moment.now()
@@ -113,10 +114,10 @@ final class SendWorker {
         settle()
         tick()
         routeIdleApps()
-        let isOpen: Bool = loop.fence.isOpen
-        // Read second, so that a renewed lease never goes with the pauses of an earlier one.
-        sender.lanes.pausedApps = loop.fence.pausedApps
-        if !isOpen { cutUndelivered() } else if stopDeadline == nil { dispatch() }
+        let isOpen: Bool = readLease()
+        if !isOpen || !pauses.overdueApps.isEmpty { cutUndelivered() }
+        sender.lanes.pausedApps = pauses.pausedApps
+        if isOpen, stopDeadline == nil { dispatch() }
         flush()
         confirmTokens()
         watchReach()

@@ -24,6 +24,7 @@ final class SendingLoop {
     private let seed: UInt64
     /// The last lease received from the core.
     private var lease = SendingLease(untilBootMilliseconds: .min)
+    private var pauses = PauseFence()
     private var streams: [FlightID: Stream] = [:]
     /// Chosen, not yet flushed, in order.
     private var outbox: [FlightID] = []
@@ -89,6 +90,7 @@ final class SendingLoop {
 
     /// Fires the timers that are due, and chooses as many items as the pools have room for.
     func run(now: Moment) {
+        cutForPauses(now)
         for lanes in [sender.lanes, fcm?.sender.lanes] { lanes?.pausedApps = lease.pausedApps }
         effects += fcm?.run(mayWrite: mayWrite(now), now: lease.corrected(now)).map(SendingEffect.android) ?? []
         sender.tick(now: lease.corrected(now))
@@ -103,6 +105,7 @@ final class SendingLoop {
     /// Writes what was chosen. When the lease has ended in between, nothing leaves: the connections are given up and
     /// what was not written counts as not processed.
     func flush(now: Moment) {
+        cutForPauses(now)
         guard mayWrite(now) else {
             while let link = outbox.first.flatMap({ streams[$0]?.request.link }) { close(link, now) }
             return settle(now)
@@ -113,6 +116,19 @@ final class SendingLoop {
             effects.append(.write(request))
         }
         outbox.removeAll(keepingCapacity: true)
+    }
+
+    private func cutForPauses(_ now: Moment) {
+        pauses.observe(lease, now: now.bootMilliseconds)
+        let overdue: Set<UInt16> = pauses.overdueApps
+        guard !overdue.isEmpty else { return }
+        for id in outbox {
+            if let request = streams[id]?.request, overdue.contains(request.destination.app) {
+                close(request.link, now)
+            }
+        }
+        pauses.noteCut(overdue)
+        settle(now)
     }
 
     // MARK: News from APNs

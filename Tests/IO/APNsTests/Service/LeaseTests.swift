@@ -91,7 +91,7 @@ import Testing
         bench.stop()
     }
 
-    @Test func whatWaitsInAConnectionWhenTheLeaseEndsDoesNotLeaveAfterIt() throws {
+    @Test(arguments: [false, true]) func whatWaitsInAConnectionOutlastsNeitherTheLeaseNorAPause(pauses: Bool) throws {
         var options = ServerOptions()
         options.connectionWindow = 65_535
         let isHeld = Lock(false)
@@ -118,15 +118,19 @@ import Testing
         }
         #expect(bench.service.offer(batch).isEmpty)
         expectSoon("they are on the connection") { bench.service.statistics().apps[0].requests == 200 }
-        bench.service.lease(SendingLease(untilBootMilliseconds: 0))
-        isHeld.withLock { $0 = false }
+        var lease = SendingLease(untilBootMilliseconds: pauses ? .max : 0)
+        if pauses { lease.pausedApps = [0] }
+        bench.service.lease(lease)
+        isHeld.withLock { $0 = pauses }
         expectSoon("the connection is closed") { bench.service.statistics().apps[0].heldBack == 1 }
+        isHeld.withLock { $0 = false }
         let app = bench.service.statistics().apps[0]
         #expect(app.unprocessed > 100)
         for _ in 0..<20 { bench.server.each { _ in } }
         #expect(seen.withLock { $0 } < 60)
         bench.service.lease(SendingLease(untilBootMilliseconds: .max))
-        expectSoon("all arrive in the end") { bench.acceptedCount == 200 }
+        // A pause gives the pushes back to the core.
+        if !pauses { expectSoon("all arrive in the end") { bench.acceptedCount == 200 } }
         bench.stop()
     }
 }
