@@ -69,6 +69,22 @@ import Wire
         stadium.driver.core.isRoutine(CardList(device: Stadium.fan("ann").name, cards: cards, reportedAt: 1))
     }
 
+    @Test mutating func aCardThatRingsAndThenMakesRoomForItsSuccessorGetsNoFallback() {
+        open()
+        stadium.deliver(Stadium.start())
+        stadium.report("ann", 1)
+        list(cards(4) + order(1))
+        stadium.driver.core.handle(.publish(withFallback(Stadium.event("goal"))), now: stadium.driver.now)
+        stadium.send(
+            .cards(
+                CardInput(origin: 1, .restart, key: CoreDriver.activity(), instance: nil, name: Stadium.fan("ann").name)
+            ))
+        stadium.run()
+        #expect(stadium.arrived.contains { $0.destination.kind == .token && $0.has(#""title":"t""#) && !$0.item.quiet })
+        #expect(stadium.arrived.contains { $0.item.event == .end })
+        #expect(fallbacks == 0)
+    }
+
     @Test mutating func reachingAndLeavingFiveIsStored() {
         open()
         list(cards(3))

@@ -99,6 +99,7 @@ final class EventFallbacks {
         // Count the search itself as an open notification, so that the event is not settled before it is over.
         pass.event.open()
         passCounts[keyState, default: 0] += 1
+        plan.endedTokens = plan.endedTokens ?? [:]
         resume(pass)
     }
 
@@ -139,6 +140,7 @@ final class EventFallbacks {
         let keyState: KeyState = pass.event.keyState
         guard isWanted(pass), !pass.walk.isFinished || !pass.found.isEmpty else {
             passCounts[keyState] = passCounts[keyState].flatMap { $0 > 1 ? $0 - 1 : nil }
+            if passCounts[keyState] == nil { records[keyState]?.endedTokens = nil }
             sender.close(pass.event, as: nil)
             if isWanted(pass), let outcome = pass.plan.outcome(ofEarlyEnd: pass.event.storedEvent) {
                 events.settler.conclude(pass.event.storedEvent, of: keyState, outcome)
@@ -184,6 +186,12 @@ final class EventFallbacks {
 
     private func ordinaryToken(ifCardless device: DeviceName, _ pass: Pass) -> DeviceToken? {
         guard let token = registry.table.token(of: device, .ordinaryToken, []) else { return nil }
+        // The card may have shown the alert just before it was ended, as to make room for its successor.
+        if let ended = pass.plan.endedTokens?[device], pass.event.storedEvent.counts(ended),
+            ended.sent >= pass.event.storedEvent.originalSequence
+        {
+            return nil
+        }
         // A device has no record only if the walk found it in an audience that was never started.
         let facts: CardFacts = collector.facts(
             of: device, in: pass.plan, stranger: .cancelled, fallbackOf: pass.event.storedEvent)

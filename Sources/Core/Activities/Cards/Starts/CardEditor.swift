@@ -91,6 +91,7 @@ final class CardEditor {
             let token = events.tokens.tokenToEnd(of: device, instance: plan.instance, plan.keyState)
         else { return }
         token.markReplaced()
+        plan.endedTokens?[device] = token
         context.buffer.recall(from: token, of: plan.keyState)
         events.tokens.remove(token.destination)
         events.signOutEnds.begin(for: token)

@@ -92,6 +92,8 @@ final class StartPlan {
     /// The key handle under which the starts in `attempts` were offered, and by which the lanes' reports find this
     /// `StartPlan`.
     var keyHandle: UInt64 = 0
+    /// The update tokens that were ended while `EventFallbacks` looks for devices without a card; nil at other times.
+    var endedTokens: [DeviceName: TokenEntry]?
     /// Nil until a start on a channel was sent.
     var repeats: BroadcastRepeater.Repeats?
     /// Whether one of the starts has a lasting audience (`StartAudience.isLasting`).
