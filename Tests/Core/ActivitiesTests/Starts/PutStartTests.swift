@@ -40,6 +40,18 @@ import Testing
         #expect(!warnsOfAttributes)
     }
 
+    @Test mutating func noCardJoinsAChannelWhileAFormerOwnersAlertMayArrive() throws {
+        let call = #"{"state":{},"topics":["red"],"attributes_type":"Score","alert":{"title":"Go","body":"b"}}"#
+        try stadium.put(call, runs: false)
+        for _ in 0..<20 { stadium.wait(100) }
+        try #require(stadium.inLanes.contains { $0.destination.kind == .channel && !$0.item.quiet })
+        stadium.crash()
+        stadium.run()
+        #expect(stadium.started.isEmpty)
+        stadium.run(after: 7_000)
+        #expect(stadium.started == ["ann"] && stadium.starts.allSatisfy { $0.has("input-push-channel") })
+    }
+
     @Test mutating func onlyANewRunChangesTheAttributesType() throws {
         try stadium.put(Self.call())
         #expect(try stadium.put(Self.call(type: "Ride")) == "bad-field")

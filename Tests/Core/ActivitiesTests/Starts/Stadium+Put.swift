@@ -10,19 +10,21 @@ import Wire
 /// A backend that calls `put`.
 extension Stadium {
     /// Returns the result or the refusal.
-    @discardableResult mutating func put(_ body: String) throws -> String? {
+    @discardableResult mutating func put(_ body: String, runs: Bool = true) throws -> String? {
         let target = try #require(Target(app: "shop", kind: .activity, name: "order"))
         let publish = try PutBody.decode(Array(body.utf8), as: .update, for: target)
         var event = CoreDriver.event("unnamed")
         (event.payload, event.timeline) = (publish.payload, publish.timeline)
         event.layout = try #require(
             PayloadInspector().inspect(publish.payload.span, as: .device, nowMilliseconds: 0).layout)
-        let audience = StartTargets(recipients: (publish.audience?.users ?? []).map { .init(user: Array($0.utf8)) })
+        let audience = StartTargets(
+            topics: (publish.audience?.topics ?? []).map { Array($0.utf8) },
+            recipients: (publish.audience?.users ?? []).map { .init(user: Array($0.utf8)) })
         let input = PutInput(
             event: event, priority: nil, audience: publish.audience == nil ? nil : audience,
             wantsFallback: publish.fallback, call: try #require(publish.put))
         let effects = send(.put(input))
-        run()
+        if runs { run() }
         for case .put(let response) in effects.replies { return response.result.rawValue }
         return effects.refusals.first
     }

@@ -79,6 +79,7 @@ final class StartConditions {
         // The end of the previous instance goes first.
         if let end = request.keyState.protected, end.isEnd, !end.isReleased { return .wait(.turn) }
         if request.options.isLasting, awaitsUpdateWithSameAlert(request) { return .wait(.turn) }
+        if provider.hasChannels, awaitsFormerBroadcast(request) { return .wait(.turn) }
         return awaitsDevices(request) ? .wait(.devices) : .send
     }
 
@@ -98,6 +99,12 @@ final class StartConditions {
         if request.keyState.hasUnreleasedAlert(before: request.storedEvent) { return true }
         return request.wantsChannel && now.isWithin(Self.broadcastMilliseconds, ofStored: request.dueAt)
             && request.keyState.isBroadcastingAlert(before: request.storedEvent, now: now)
+    }
+
+    /// No response says when a former owner's broadcast has arrived, so the start waits until that has timed out.
+    private func awaitsFormerBroadcast(_ request: StartRequest) -> Bool {
+        guard request.mayCrossBroadcast, let time = request.loadedAt else { return false }
+        return now.isWithin(Self.broadcastMilliseconds, ofStored: time)
     }
 
     /// Whether this node's device registry may lack changes that the start must respect, such as an erasure. A loaded

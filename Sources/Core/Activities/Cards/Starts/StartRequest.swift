@@ -54,6 +54,8 @@ final class StartRequest {
     var channelsMax: Int = .max
     /// When this node loaded or imported the start, in milliseconds since 1970; nil if it was published here.
     var loadedAt: Int64?
+    /// Whether a former owner's broadcast of the start's alert may still have been on its way at `loadedAt`.
+    var mayCrossBroadcast: Bool = false
     var storage: Storage = .newestRecord
     var wait: Wait = .idle
     var isWatched: Bool = false

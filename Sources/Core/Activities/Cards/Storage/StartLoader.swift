@@ -168,6 +168,16 @@ struct StartLoader {
         return true
     }
 
+    /// An intent shows that the update before the start may have left. The first card on the channel was started only
+    /// after APNs had responded to the first such update.
+    private func mayCrossBroadcast(_ request: StartRequest) -> Bool {
+        guard request.options.isLasting, request.wantsChannel, !request.outcome.isFinal,
+            request.keyState.intended + 1 >= request.storedEvent.originalSequence
+        else { return false }
+        return request !== request.plan.anchor
+            || !request.plan.ledger.totals.contains { $0.status.marks.contains(.onChannel) }
+    }
+
     private func open(
         _ event: StoredEvent, _ targets: StartTargets?, _ outcome: EventOutcome, in plan: StartPlan, isAnchor: Bool
     ) -> StartRequest? {
@@ -176,6 +186,7 @@ struct StartLoader {
         if isAnchor { plan.anchor = request }
         request.loadedAt = context.now.wallMilliseconds
         request.outcome = outcome
+        request.mayCrossBroadcast = mayCrossBroadcast(request)
         let wasSent: Bool = plan.ledger.totals.contains { $0.status.marks.contains(.sent) }
         keyState.restore(start: event, outcome: outcome, mayHaveArrived: wasSent)
         keyState.noteUse(stored: request.dueAt)
