@@ -1,0 +1,5 @@
+// The tests' entry point. SwiftPM's own needs an index store, only to search it for XCTest cases, of which there are
+// none. Writing that store would take a tenth of the compiler's time.
+import Testing
+
+if CommandLine.arguments.contains("swift-testing") { await Testing.__swiftPMEntryPoint() as Never }
