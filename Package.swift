@@ -150,7 +150,7 @@ let testLayers: [[Target]] = [
     testFolder(
         "Simulation",
         tests("APNsSimulator", ["APNsSimulator"]),
-        tests("CardStory", ["API", "CarillonKit", "Pipeline", "SimulatedFCM"]),
+        tests("CardStory", ["CarillonKit", "Node", "SimulatedFCM"]),
         tests("SimulatedAPNs", ["SimulatedAPNs"]),
         tests("SimulatedCluster", ["SimulatedCluster"]),
         tests("SimulatedFCM", ["SimulatedFCM"])),

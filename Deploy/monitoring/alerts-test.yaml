@@ -259,6 +259,17 @@ tests:
         eval_time: 12m
         exp_samples: [{labels: '{job="burst"}', value: 1}]
       - {expr: *refused, eval_time: 24m, exp_samples: []}
+  - name: activities that refuse every call warn until the calls stop
+    interval: 1m
+    input_series:
+      - {series: 'carillon_activities_refusing{job="c",instance="n1"}', values: "0x4 2x4 0x5"}
+      - {series: 'carillon_activities_refusing{job="c",instance="n2"}', values: "0x15"}
+    promql_expr_test:
+      - expr: &refusing count by (job) (ALERTS{alertname="CarillonActivitiesRefusing",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{labels: '{job="c"}', value: 1}]
+      - {expr: *refusing, eval_time: 3m, exp_samples: []}
+      - {expr: *refusing, eval_time: 12m, exp_samples: []}
   - name: a limit warns at 80% of the ceiling of its own node
     interval: 1m
     input_series:

@@ -9,6 +9,7 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
     case release05 = 5
     case release06 = 6
     case release08 = 8
+    case release09 = 9
 
     /// The level of a cluster whose log has no `upgrade` command.
     package static let oldest: FeatureLevel = allCases[0]
@@ -25,6 +26,7 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
         case .release05: 5
         case .release06: 6
         case .release08: 8
+        case .release09: 9
         }
     }
 
@@ -80,6 +82,8 @@ extension FeatureLevel {
         case placementCommands
         /// `put`, its `end`, and `alert_id` in a timeline.
         case put
+        /// An admin's reset, `allow_reopen`, and recognizing a retry of `put` whose JSON is spelled differently.
+        case putRepairs
         /// The higher defaults of the `limits` settings.
         case raisedLimits
         /// Starts with `replace`.
@@ -108,6 +112,7 @@ extension FeatureLevel {
             case .overtakingEnds, .signOutSearch: .release05
             case .channelOrigins, .keptFacts, .longEvents, .openings, .timelineOptions: .release06
             case .incidentCommands, .put, .staleDateOrigins: .release08
+            case .putRepairs: .release09
             case .fullPhones, .guestErasure, .partitionParity, .replacingStarts, .timelines, .waitTimes: .release05
             }
         }

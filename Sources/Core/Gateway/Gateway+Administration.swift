@@ -58,8 +58,8 @@ extension WireFinding {
 
 extension ProducerMessage {
     /// These are exempt from `Allowance.commandsPerSecond`, at which 100,000 wrong cards would stay for 17 minutes.
-    var isAdminEnd: Bool {
-        guard case .devices(let request) = self, case .operate(_, .endActivity) = request.action else { return false }
-        return true
+    var isIncidentCommand: Bool {
+        guard case .devices(let request) = self, case .operate(_, let operation) = request.action else { return false }
+        return operation.isIncidentCommand
     }
 }

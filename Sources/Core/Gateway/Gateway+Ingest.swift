@@ -210,7 +210,7 @@ extension Gateway {
             traits.weight == 1 || role == .admin
                 || session.allowance.takeRest(ofWeight: traits.weight, now: now.bootMilliseconds)
         else { return refuseForRate(request.sequence, session.user, session.connection) }
-        if traits.isAudited(ofAdmin: role == .admin), !request.isAdminEnd,
+        if traits.isAudited(ofAdmin: role == .admin), !request.isIncidentCommand,
             !session.allowance.takeCommand(now: now.bootMilliseconds)
         {
             let nack = noteTooManyCommands(request.sequence, session.user)

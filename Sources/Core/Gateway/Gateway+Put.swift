@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCluster
+import CarillonCoreTypes
 import CarillonOwner
 import CarillonPrimitives
 import Codes
@@ -15,8 +16,7 @@ extension Gateway {
         _ publish: Publish, _ put: PutCall, app: UInt16, _ session: Session, _ core: NodeCore, now: Moment
     ) -> Nack? {
         if publish.audience != nil, let nack = refusal(ofStart: publish, app, session) { return nack }
-        let review: PutReview = PutReview(
-            publish, put, app: app, settings.linters, nowMilliseconds: now.wallMilliseconds)
+        let review: PutReview = review(publish, put, app: app, level: core.featureLevel, now: now)
         switch review.verdict {
         case .refused(let nack): return nack
         case .accepted(let inspection):
@@ -33,6 +33,20 @@ extension Gateway {
             return nil
         }
     }
+
+    /// Reviews a large call in compact JSON. An older owner knows a retry by its bytes, so until all nodes are
+    /// upgraded, only a call that would be refused is rewritten.
+    private func review(_ publish: Publish, _ put: PutCall, app: UInt16, level: FeatureLevel, now: Moment) -> PutReview
+    {
+        func review(_ publish: Publish, _ put: PutCall) -> PutReview {
+            PutReview(publish, put, app: app, settings.linters, nowMilliseconds: now.wallMilliseconds)
+        }
+        guard let compact = publish.compactedCall, let call = compact.put else { return review(publish, put) }
+        if !level.supports(.putRepairs), case let written = review(publish, put), case .accepted = written.verdict {
+            return written
+        }
+        return review(compact, call)
+    }
 }
 
 extension PutInput {
@@ -47,7 +61,12 @@ extension PutInput {
 extension Ack {
     init(_ response: PutResponse, sequence: Int64) {
         self.init(response.event, sequence: sequence)
-        warnings += response.warnings.map { WireFinding(warning: $0, at: "attributes") }
+        warnings += response.warnings.map { fault in
+            var warning = WireFinding(warning: fault.code, at: fault.place)
+            // A command that was cut to fit could name another activity.
+            if (1...ProducerProtocol.textBytesMax).contains(fault.detail.utf8.count) { warning.text = fault.detail }
+            return warning
+        }
         guard let id = EventID(bytes: response.event.eventID) else { return }
         putReports = [PutReport(result: response.result, id: id, cards: response.cards, isWatched: response.isWatched)]
     }

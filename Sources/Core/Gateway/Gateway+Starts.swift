@@ -73,6 +73,9 @@ extension Gateway {
         {
             return "`put`, its `end` and `alert_id` need every node to be newer than 0.7"
         }
+        if !level.supports(.putRepairs), publish.put?.digest.allowsReopen == true {
+            return "`allow_reopen` needs every node to be newer than 0.8"
+        }
         if publish.timeline != nil, !level.supports(.timelines) {
             return "An event with `timeline` needs every node to be newer than 0.4"
         }

@@ -55,13 +55,16 @@ struct PutReview {
             let found: [WireFinding] = review.warnings(reachesAndroid: reachesAndroid, linkAttribute: linkAttribute) {
                 _ in true
             }
-            // A poller states its whole plan in every call, so past entries are usual.
-            for warning in found.map(Self.reworded)
-            where warning.rule != Code.timelineInPast.slug && !warnings.contains(warning) {
+            for warning in found.map(Self.reworded) where !isUsual(warning) && !warnings.contains(warning) {
                 warnings.append(warning)
             }
         }
         return warnings
+    }
+
+    /// A poller states its whole plan in every call, past entries too, and an unset alert is never sent.
+    private func isUsual(_ warning: WireFinding) -> Bool {
+        warning.rule == Code.timelineInPast.slug || call.digest.hasBlankAlert && warning.path.hasPrefix("alert")
     }
 
     /// Lines and columns are dropped, because they refer to a payload that the caller has never seen.

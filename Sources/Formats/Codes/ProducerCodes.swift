@@ -42,9 +42,8 @@ extension Code {
     /// The request is for an instance of an activity or channel that has already ended.
     public static let ended = Code(
         "CRL-P109", "ended", "This instance has ended and accepts no more events.",
-        "Drop a request that is only late. To reuse the name, `put` with a new `run`. Or publish a start with "
-            + "`replace` or an update with `begin`, and no `instance`. Later events omit `instance`, or give that of "
-            + "the ack.")
+        "Drop a request that is only late. To reuse the name, `put` with a new `run`. If you publish events, send a "
+            + "start with `replace` or an update with `begin`, and no `instance`.")
     /// The requested channel, activity or event does not exist, or has been forgotten.
     public static let unknownKey = Code(
         "CRL-P110", "unknown-key", "The channel, activity or event was not found.",
@@ -172,7 +171,8 @@ extension Code {
     /// A warning: a `put` has other attributes than the call that started the run's first cards.
     public static let attributesChanged: Code = Code(
         "CRL-P170", "attributes-changed",
-        "The attributes differ from those of the run's first cards, which keep theirs. Only new cards get these.",
+        "The attributes differ from those of the run's first cards, which keep theirs. Only users, devices and topics "
+            + "that a call adds get these.",
         "Move what changes into the state, or begin a new `run`.")
 
     /// A warning: a `put` has opened a run whose cards cannot be renewed.
@@ -195,6 +195,23 @@ extension Code {
     public static let pushesPaused: Code = Code(
         "CRL-P174", "pushes-paused", "The event is stored, but not sent while its app is paused.",
         "Keep publishing. Each card gets its latest state after `carillon app resume`.")
+
+    /// A warning: a `put` or `end` was accepted, but something that its name remembers keeps it from the cards.
+    public static let notApplied = Code(
+        "CRL-P175", "not-applied", "The call was accepted, but the cards do not show what it states.",
+        "Run `carillon why` with the activity's name. It prints the cause, and the command that repairs it.")
+
+    /// A warning: an update token cannot be matched with a registered device.
+    public static let tokenWithoutDevice = Code(
+        "CRL-P176", "token-without-device",
+        "An update token has no `device`, so its phone can get a second card, or an alert twice.",
+        "Register update tokens with the same `user` and `device` as the phone's other tokens.")
+
+    /// A warning: `ignore_changes` names something below the top level of the state.
+    public static let ignoredKeyNested = Code(
+        "CRL-P177", "ignored-key-nested",
+        "A key of `ignore_changes` lies inside a string or an object, so its changes are still sent.",
+        "Move that value to the top level of the state, or leave it out.")
 
     /// A warning: an update or end has an alert without text or sound.
     public static let alertBlank: Code = Code(
@@ -264,6 +281,6 @@ extension Code {
         inputPushChannelUnknown, channelOtherEnvironment, memoryLimit, upgradeIncomplete, activityReopened,
         tooLargeForFCM, startWithoutLink, timelineInPast, timelineInPayload, scheduleDropped, noDevices,
         ownChannelNotReached, idOfEarlierRun, alertBlank, fallbackUnreachable, fitsNoType, attributesChanged,
-        notRenewed, noAttributesType, noAudience, pushesPaused,
+        notRenewed, noAttributesType, noAudience, pushesPaused, notApplied, tokenWithoutDevice, ignoredKeyNested,
     ]
 }

@@ -15,7 +15,7 @@ import Wire
 
 /// The core of a cluster of one with its gateway. What is written is durable at once.
 final class LoneNode {
-    private let core: NodeCore
+    let core: NodeCore
     private(set) var gateway: Gateway
     private var now = Moment(wallMilliseconds: 1_789_000_000_000, bootMilliseconds: 1_000)
     /// What connections were sent, in order: connection, request and answer, as `1/7 ack`.

@@ -71,6 +71,9 @@ func main() {
 		call.SetTimeline([]carillon.PutEntry{{AtMs: time.Now().Add(time.Hour).UnixMilli(), End: carillon.PtrBool(true)}})
 		ack := must(put.PutRequest(call).Execute())
 		check(ack.Result == "updated", ack)
+		items := []carillon.PutBatchItem{{Activity: order, Put: &call}, {Activity: "other", End: &carillon.EndRequest{}}}
+		results := must(activities.PutBatch(ctx, app).PutBatch(carillon.PutBatch{Events: items}).Execute()).Results
+		check(results[0].Ack.GetResult() == "unchanged" && results[1].Status == 202, results)
 	case "deliver":
 		for repeat := 0; repeat < 2; repeat++ {
 			must(activities.EndActivity(ctx, app, order).EndRequest(carillon.EndRequest{}).Execute())

@@ -173,6 +173,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Carillon is refusing requests; run carillon log --failed --since 1h"
+      - alert: CarillonActivitiesRefusing
+        expr: sum by (job) (carillon_activities_refusing) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} activities refuse every call; run carillon activity list --status not-applied"
       - alert: CarillonChannelsNearLimit
         expr: max by (job) (carillon_channels) > 8000
         for: 10m

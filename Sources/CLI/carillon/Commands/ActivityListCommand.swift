@@ -65,7 +65,8 @@ enum ActivityListCommand {
 
     private static func status(of entry: ActivityList.Entry) -> String {
         guard let first = entry.lost.first(where: { $0.kind == .end }) ?? entry.lost.first else {
-            return entry.status + (entry.isHeld || entry.heldStartCount > 0 ? ", held" : "")
+            let refusal: String = entry.dispute.flatMap { $0.isRoutine ? nil : ", last call not applied" } ?? ""
+            return entry.status + (entry.isHeld || entry.heldStartCount > 0 ? ", held" : "") + refusal
         }
         let more: String = entry.lostCount > 1 ? " (1 of \(entry.lostCount))" : ""
         return "lost: \(first.kind.rawValue) \(first.id) at \(TimeText.utc(milliseconds: first.dueAt))" + more

@@ -26,7 +26,8 @@ enum AppPauseCommands {
             """,
         arguments: [app], options: [Confirmation.dryRun] + Program.askingOptions,
         examples: [
-            CommandExample("carillon app resume cricket --dry-run", "Counts what would be sent."),
+            CommandExample(
+                "carillon app resume cricket --dry-run", "Counts what would be sent, and lists refused calls."),
             CommandExample("carillon app resume cricket", "Sends it."),
         ])
 
@@ -70,13 +71,17 @@ enum AppPauseCommands {
             and broadcast on \(channels) of your channels. \
             To list them, run: carillon activity list --app \(selection.app) --status held
             """
+        let disputes: DisputeList = try program.ask(invocation) { client throws(Refusal) in
+            try await DisputeList(app: selection.app, with: client)
+        }
         program.console.report(
             held.isEmpty ? "Nothing of \(selection.app) waits for a resume." : text,
             json: [
                 "dry_run": true, "activities": .integer(Int64(updates.activities)),
                 "cards": .integer(Int64(updates.cards)), "starts": .integer(Int64(starts)),
-                "channels": .integer(Int64(channels)),
+                "channels": .integer(Int64(channels)), "not_applied": disputes.json,
             ])
+        for line in disputes.lines { program.console.say(line) }
         return .success
     }
 }

@@ -62,7 +62,8 @@ enum PutCommands {
             calls of `put` for it are refused. STATE and --alert are given as for `put`.
             """,
         arguments: [name, CommandArgument("STATE", "The final state. Defaults to the last one.", optional: true)],
-        options: sharedOptions + Program.askingOptions,
+        options: sharedOptions + [.flag("allow-reopen", "Let a put without --run follow at once, not after a minute.")]
+            + Program.askingOptions,
         examples: [
             CommandExample("carillon end bus/14/anna --dismiss-after 0s", "Ends it and removes its cards."),
             CommandExample(#"carillon end printer/3 '{"percent":100}' --run 81"#, "Ends one run with a final state."),
@@ -80,6 +81,7 @@ enum PutCommands {
         (request.id, request.revision) = (try invocation.eventID(), try invocation.revision())
         request.options = try options(invocation, lifecycle: invocation.lifecycle())
         request.ignoreChanges = invocation.all("ignore-changes")
+        request.usesClockRevision = false
         if let path = invocation.text("timeline") {
             request.encodedTimeline = try TimelineFile.putEntries(path: path, nowMilliseconds: Clock.wallMilliseconds())
         }
@@ -96,6 +98,7 @@ enum PutCommands {
         let lifecycle: LifecycleOptions = LifecycleOptions(dismissAfterSeconds: try invocation.dismissAfterSeconds())
         request.options = try options(invocation, lifecycle: lifecycle)
         request.alertID = invocation.text("alert-id")
+        request.allowReopen = invocation.flag("allow-reopen")
         return try send(try request.event(), program, invocation)
     }
 

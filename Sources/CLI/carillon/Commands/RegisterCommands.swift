@@ -171,6 +171,7 @@ enum RegisterCommands {
             .init("instance", .count(registered.instance)), .init("tokens", .count(registered.tokens)),
             .init("changed", .bool(registered.changed)),
         ]
+        for code in registered.warnings.compactMap({ Code.named($0.rule) }) { program.console.warn(Fault(code)) }
         if registered.ended {
             members.append(.init("ended", true))
             let detail: String = "the token joined instance \(registered.instance), and its card gets that end"

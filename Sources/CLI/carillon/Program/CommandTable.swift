@@ -28,7 +28,8 @@ enum CommandTable {
 
     private static let incident: [Entry] = [
         (AppPauseCommands.pause, AppPauseCommands.pause),
-        (ActivityEndCommand.command, ActivityEndCommand.run),
+        (IncidentCommands.end, IncidentCommands.end),
+        (IncidentCommands.reset, IncidentCommands.reset),
         (AppPauseCommands.resume, AppPauseCommands.resume),
     ]
 

@@ -77,9 +77,9 @@ extension CarillonProducer {
         return ActivityList(try await deviceDocument(DeviceRequest(app: app, .listActivities(listing))))
     }
 
-    /// Ends an activity as an admin, and returns how many cards it had at most.
-    package func endAsAdmin(_ activity: Target, removesCards: Bool) async throws(Refusal) -> Int {
-        try await count("devices", .endActivity(removesCards: removesCards), activity)
+    /// Ends or resets an activity as an admin, and returns how many cards it had at most.
+    package func administer(_ activity: Target, _ operation: ActivityOperation) async throws(Refusal) -> Int {
+        try await count("devices", operation, activity)
     }
 
     private func count(

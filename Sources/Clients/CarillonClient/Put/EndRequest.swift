@@ -17,6 +17,8 @@ public struct EndRequest: Sendable {
     public var run: String?
     /// Succeeds if the activity has ended already.
     public var missingOK: Bool
+    /// Lets a `put` without `run` open the next run at once, instead of after a minute. It implies `missingOK`.
+    public var allowReopen: Bool = false
     /// Your version of the state. The end is refused if the open run has a higher one.
     public var revision: Int64?
     /// Nil uses a random ID, so that a retry cannot end a run that has opened since the first attempt.
@@ -37,7 +39,8 @@ public struct EndRequest: Sendable {
         try body.content(state: state, alert: alert, alertID: alertID, options)
         let random: EventID? = EventID("end-" + String(UInt64.random(in: .min ... .max), radix: 36))
         body.identity(run: run, id: id ?? random, revision: revision)
-        if missingOK || run != nil { return try body.event(.end, for: activity) }
+        body.flag("allow_reopen", allowReopen)
+        if missingOK || allowReopen || run != nil { return try body.event(.end, for: activity) }
         guard alertID == nil else { throw Fault(.badField, "needs `run` or `missingOK`", at: "alert_id") }
         var event: Publish = try body.decoded(.end, for: activity)
         event.put = nil

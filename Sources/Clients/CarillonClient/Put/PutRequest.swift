@@ -60,6 +60,8 @@ public struct PutRequest: Sendable {
     public var options: DeliveryOptions = DeliveryOptions()
     /// The JSON array that takes the place of `timeline`.
     package var encodedTimeline: [UInt8]?
+    /// Whether the time stands in for a missing `revision`. A call by hand must not outrank the backend's revisions.
+    package var usesClockRevision: Bool = true
 
     /// Creates the request.
     public init(
@@ -74,8 +76,9 @@ public struct PutRequest: Sendable {
     public func event() throws(Fault) -> Publish {
         var body: PutWriter = PutWriter()
         try body.content(state: state, alert: alert, alertID: alertID, options)
-        body.identity(run: run, id: id, revision: revision ?? Self.nextRevision())
-        body.flag("revision_is_clock", revision == nil)
+        let isClock: Bool = revision == nil && usesClockRevision
+        body.identity(run: run, id: id, revision: isClock ? Self.nextRevision() : revision)
+        body.flag("revision_is_clock", isClock)
         body.texts("ignore_changes", ignoreChanges)
         if let audience { body.audience(audience) }
         body.text("attributes_type", attributesType)

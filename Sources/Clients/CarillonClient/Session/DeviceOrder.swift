@@ -16,7 +16,7 @@ struct DeviceOrder {
                 subjects = [Array((change.user.isEmpty ? change.device : change.user).utf8), change.token.digits]
             case .forget: break
             case .devices(let request) where !request.isReadOnly:
-                if case .operate(_, .endActivity) = request.action { return nil }
+                if case .operate(_, let operation) = request.action, operation.isIncidentCommand { return nil }
                 isDeviceRequest = true
                 // A removal without a user can match any user's device. Batches are not compared line by line.
                 if !request.user.isEmpty {

@@ -13,7 +13,7 @@ from ._devices import Device, DevicePage, Environment
 from ._encoding import Seconds, encode, request_fields, seconds, unix_microseconds, without_none
 from ._errors import BatchError, RefusedError, UnavailableError, read_error
 from ._process import PerProcess
-from ._results import Ack, Moved, Outcome, State, read_ack, read_outcome, read_state
+from ._results import Ack, Moved, Outcome, State, read_ack, read_findings, read_outcome, read_state
 from ._retries import Retries, Steps, deadline_after
 from ._transport import Request, Response
 from .events import (
@@ -196,6 +196,8 @@ class Operations:
             "generation": generation, "environment": environment,
         }
         result = yield from self._call(self._request("register", fields), timeout_s)
+        for warning in read_findings(result.get("warnings", [])):
+            _log.warning("Carillon registered a token for %s with a warning: %s", activity, warning)
         if result.get("ended"):
             _log.warning(
                 "The token joined run %s of %s, which has ended, so its card gets that end. For a card of the next "

@@ -115,6 +115,8 @@ class EndOptions(_Options, total=False):
     """Ends only this run of `put`. It implies `missing_ok`."""
     missing_ok: bool
     """Succeeds if the activity has ended already."""
+    allow_reopen: bool
+    """Lets a `put` without `run` open the next run at once, instead of after a minute. It implies `missing_ok`."""
     alert_id: _Label | None
     """As for `put`. It needs `run` or `missing_ok`."""
 
@@ -219,7 +221,9 @@ def end(
 
     With `run` or `missing_ok`, it also succeeds if the activity has ended already.
     """
-    if options.pop("missing_ok", False) or options.get("run") is not None:
+    if not options.get("allow_reopen"):
+        options.pop("allow_reopen", None)
+    if options.pop("missing_ok", False) or options.get("run") is not None or "allow_reopen" in options:
         return _repeatable_end(target, state, alert, _checked("end", options, EndOptions.__optional_keys__))
     if options.get("alert_id") is not None:
         raise TypeError("end() takes alert_id only with run or missing_ok")

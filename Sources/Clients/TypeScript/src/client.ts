@@ -203,7 +203,11 @@ export class Carillon {
    */
   async registerToken(activity: string, token: string, options: TokenRegistration & CallOptions = {}): Promise<void> {
     const fields = { ...options, token };
-    const { instance, ended } = await this.#postCard<{ instance: number; ended?: boolean }>(activity, "tokens", fields);
+    type Registered = { instance: number; ended?: boolean; warnings?: Finding[] };
+    const { instance, ended, warnings } = await this.#postCard<Registered>(activity, "tokens", fields);
+    for (const warning of readFindings(warnings)) {
+      console.warn(`Carillon registered a token for ${activity} with a warning: ${describe(warning)}`);
+    }
     if (ended) {
       console.warn(
         `The token joined run ${instance} of ${activity}, which has ended, so its card gets that end. ` +

@@ -65,6 +65,8 @@ export interface EndOptions extends Options {
   run?: string | number;
   /** Succeeds if the activity has ended already. */
   missing_ok?: boolean;
+  /** Lets a `put` without `run` open the next run at once, instead of after a minute. It implies `missing_ok`. */
+  allow_reopen?: boolean;
   /** As for `put`. It needs `run` or `missing_ok`. */
   alert_id?: string | number;
 }
@@ -143,8 +145,9 @@ export const events = {
           "options), or end(name, state, {}) if it is a state.",
       );
     }
-    if (options === undefined) warnOfNewOptions("end(name, ", state, ["run", "missing_ok"], END_OPTIONS);
-    const { run, missing_ok, alert_id, ...others } = options ?? {};
+    if (options === undefined) warnOfNewOptions("end(name, ", state, REPEATABLE_END_OPTIONS, END_OPTIONS);
+    const { run, missing_ok, allow_reopen, alert_id, ...others } = options ?? {};
+    if (allow_reopen) return repeatableEnd(target, state, { ...others, run, alert_id, allow_reopen });
     if (missing_ok || run != null) return repeatableEnd(target, state, { ...others, run, alert_id });
     if (alert_id != null) throw new TypeError("end() takes alert_id only with run or missing_ok");
     return createEvent("end", target, state, others);
@@ -181,6 +184,7 @@ const ENTRY_OPTIONS = [
 const AMBIGUOUS_OPTIONS = ["alert", "id", "revision", "priority", "important", "fallback", "expires_at", "signal"];
 const DISTINCT_OPTIONS = ["instance", "timeout_s", "dismiss_after_s", "not_before", "no_store", "relevance_score"];
 const END_OPTIONS = [...AMBIGUOUS_OPTIONS, ...DISTINCT_OPTIONS, "alert_id"];
+const REPEATABLE_END_OPTIONS = ["run", "missing_ok", "allow_reopen"];
 const PUBLISH_ONLY_OPTIONS = ["instance", "important", "no_store", "not_before", "expires_at"];
 
 /** Earlier releases took these names for a state, so they stay one. */

@@ -160,6 +160,7 @@ package final class OwnerCore {
         case .cards(let request): if !waitingCards.serves(request) { cards.requests.serve(request) }
         case .schedule(let request): partitions.activities.serve(request)
         case .adminEnd(let request): adminEnds.serve(request)
+        case .reset(let request, let skipsEnded): adminEnds.reset(request, skipsEnded: skipsEnded)
         case .transfer(let request): transfers.serve(request)
         case .committed(let shard, let batch):
             context.buffer.committed(shard, upTo: batch)
@@ -295,7 +296,7 @@ package final class OwnerCore {
         case .registerAll(let origin, let key, _): (origin, context.shards.shard(of: key), nil)
         case .cards(let input): (input.origin, context.shards.shard(of: input.key), nil)
         case .schedule(let input): (input.origin, context.shards.shard(of: input.key), nil)
-        case .adminEnd(let input): (input.origin, context.shards.shard(of: input.key), nil)
+        case .adminEnd(let input), .reset(let input, _): (input.origin, context.shards.shard(of: input.key), nil)
         case .transfer(let input): (input.origin, input.shard, nil)
         case .devices(let input): (input.origin, Shard.registry, nil)
         case .get(let origin, let key, _), .showActivity(let origin, let key), .forget(let origin, let key):

@@ -29,8 +29,9 @@ package final class OwnerOutbox {
 
     package func refuse(_ origin: UInt64, _ code: Code, _ detail: String = "", at place: String = "") {
         // `producerLimit` gets no retry time: here it limits stored data, so waiting does not help.
-        let retry: Int64? = code.retryable && code != .producerLimit ? retryTime(after: code) : nil
-        refuse(origin, Fault(code, detail, at: place), retry: retry)
+        let fault = Fault(code, detail, at: place)
+        let passesSoon: Bool = code.retryable && code != .producerLimit && !fault.awaitsResume
+        refuse(origin, fault, retry: passesSoon ? retryTime(after: code) : nil)
     }
 
     /// Refuses a request without a retry time, for faults that waiting does not cure, such as a limit where only a

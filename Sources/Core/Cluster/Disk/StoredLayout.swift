@@ -27,6 +27,7 @@ package enum StoredLayout {
         case .release05: max(number, 7)
         case .release06: max(number, 8)
         case .release08: max(number, 9)
+        case .release09: max(number, 10)
         }
     }
 

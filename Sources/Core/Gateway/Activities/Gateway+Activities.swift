@@ -43,7 +43,7 @@ extension Gateway {
         let kind: PendingRequest.Kind =
             switch operation {
             case .checkCard: .activity
-            case .restartCards, .endCards, .endActivity: .cards
+            case .restartCards, .endCards, .endActivity, .resetActivity: .cards
             case .moveStarts, .cancelStarts: .schedule
             }
         guard core.featureLevel.supports(.cardControl) else {
@@ -54,11 +54,7 @@ extension Gateway {
             let check: PendingRequest = pending(request.sequence, kind, call)
             return finish(check, GatewayMessage(card: .keep(nil), to: check))
         }
-        if case .endActivity = operation, !core.featureLevel.supports(.incidentCommands) {
-            return refuseBeforeUpgrade(request, Fault(.upgradeIncomplete), call, way)
-        }
-        if operation.movesTimeline, !core.featureLevel.supports(.timelineOptions) {
-            let fault: Fault = Fault(.upgradeIncomplete, "`with_timeline` needs every node to be newer than 0.5")
+        if let fault = operation.refusal(at: core.featureLevel) {
             return refuseBeforeUpgrade(request, fault, call, way)
         }
         direct(.devices(request), kind, call, way, core, now: now) { origin in
@@ -82,6 +78,9 @@ extension Gateway {
             case .endActivity(let removes):
                 return .request(
                     .adminEnd(AdminEndInput(origin: origin, key: target.name, admin: call.user, removesCards: removes)))
+            case .resetActivity(let removes, let skipsEnded):
+                let input = AdminEndInput(origin: origin, key: target.name, admin: call.user, removesCards: removes)
+                return .request(.reset(input, skipsEnded: skipsEnded))
             }
         }
     }
@@ -91,10 +90,7 @@ extension Gateway {
         now: Moment
     ) {
         let way: Routing = core.route(shard: listing.partOf ?? listing.cursor.shard, now: now)
-        guard
-            core.featureLevel.supports(
-                listing.topic.isEmpty && listing.status != .held ? .cardControl : .incidentCommands)
-        else {
+        guard core.featureLevel.supports(listing.feature) else {
             return refuseBeforeUpgrade(request, Fault(.upgradeIncomplete), call, way)
         }
         if case .session = call.caller { return askOwners(listing, in: request, app, call, core, now: now) }
@@ -121,6 +117,26 @@ extension Gateway {
             request.action = .listActivities(part)
             carry(part, in: request, app, Call(caller: .listing(page), user: call.user), core, now: now)
         }
+    }
+}
+
+extension ActivityOperation {
+    fileprivate func refusal(at level: FeatureLevel) -> Fault? {
+        switch self {
+        case .endActivity where !level.supports(.incidentCommands): Fault(.upgradeIncomplete)
+        case .resetActivity where !level.supports(.putRepairs):
+            Fault(.upgradeIncomplete, "a reset needs every node to be newer than 0.8")
+        case .moveStarts where movesTimeline && !level.supports(.timelineOptions):
+            Fault(.upgradeIncomplete, "`with_timeline` needs every node to be newer than 0.5")
+        default: nil
+        }
+    }
+}
+
+extension ActivityListing {
+    fileprivate var feature: FeatureLevel.Feature {
+        if status == .notApplied { return .putRepairs }
+        return topic.isEmpty && status != .held ? .cardControl : .incidentCommands
     }
 }
 

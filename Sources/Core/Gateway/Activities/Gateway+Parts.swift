@@ -126,7 +126,7 @@ extension ProducerMessage {
         case .devices(let request):
             if case .operate(_, .moveStarts) = request.action { return nil }
             if case .operate(_, .cancelStarts) = request.action { return nil }
-            if case .operate(_, .endActivity) = request.action { return nil }
+            if case .operate(_, let operation) = request.action, operation.isIncidentCommand { return nil }
             return request.target
         default: return nil
         }

@@ -34,10 +34,11 @@ extension GatewayMessage {
                 counts: EventReport.Counts(status.tally))
             report.isDemoted = status.isDemoted
             self = .outcome(sequence: sequence, report)
-        case .registered(let changed, let instance, let tokens, let hasEnded):
+        case .registered(let changed, let instance, let tokens, let hasEnded, let needsDevice):
             var response: Registered = Registered(
                 sequence: sequence, instance: instance, tokens: UInt32(clamping: tokens), changed: changed)
             response.ended = hasEnded
+            if needsDevice { response.warnings = [WireFinding(warning: .tokenWithoutDevice, at: "device")] }
             self = .registered(response)
         case .unregistered(let changed, let instance, let tokens):
             self = .registered(

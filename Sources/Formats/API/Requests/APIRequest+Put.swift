@@ -11,7 +11,7 @@ extension APIRequest {
     /// The request's body, with its `Idempotency-Key` as the `id` unless it has one.
     func putBody(of request: HTTPRequest) throws(Refused) -> [UInt8] {
         guard let id = try eventID(request),
-            var fields = RawObject(request.body.isEmpty ? Array("{}".utf8) : request.body, limits: Self.putLimits),
+            var fields = RawObject(PutBody.filled(request.body), limits: Self.putLimits),
             fields["id"] == nil
         else { return request.body }
         fields["id"] = Array(JSONValue.string(id).line.utf8)
@@ -31,9 +31,14 @@ extension APIRequest {
     }
 
     /// Converts an item of a batch such as `{"activity":"bus/14","put":{"state":…}}`.
-    func put(_ command: String, line: [UInt8], sequence: Int64) -> Item {
-        let fields: RawObject? = RawObject(line, limits: Self.putLimits)
-        if let other = fields?.names.first(where: { $0 != "activity" && $0 != command }) {
+    func put(line: [UInt8], sequence: Int64) -> Item {
+        let fields = RawObject(line, limits: Self.putLimits)
+        // A generated client may write the other command as null, which must never end a run.
+        let names: [String] = fields?.names.filter { fields?[$0]?.elementsEqual("null".utf8) == false } ?? []
+        guard let command = names.last(where: Self.putCommands.contains) else {
+            return .failure(Refused(HTTPResponse(refusing: .malformed, "An item needs an object in `put` or `end`")))
+        }
+        if let other = names.first(where: { $0 != "activity" && $0 != command }) {
             let name: String = String(other.prefix(64))
             let text: String = "An item with `\(command)` can have only `activity` beside it, not '\(name)'"
             return .failure(Refused(HTTPResponse(refusing: .badField, text, field: name)))

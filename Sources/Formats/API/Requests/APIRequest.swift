@@ -263,14 +263,14 @@ public struct APIRequest: Sendable {
     private func event(_ line: [UInt8], _ number: Int64) -> Item {
         var json: JSONWriter = Self.beginHeader("publish", sequence: number)
         for (name, value) in members { json.member(name, value) }
-        var command: String?
+        var isPut: Bool = false
         let payloads: Result<[[UInt8]], Refused> = Result { () throws(Refused) in
             try EventBody.frames(of: line, Route.lineMembers, into: &json) { name in
-                if Self.putCommands.contains(name) { command = name }
-                return command != nil
+                if Self.putCommands.contains(name) { isPut = true }
+                return isPut
             }
         }
-        if let command { return put(command, line: line, sequence: number) }
+        if isPut { return put(line: line, sequence: number) }
         json.endObject()
         return payloads.flatMap { read([ProducerProtocol.tag, json.bytes] + $0) }
     }

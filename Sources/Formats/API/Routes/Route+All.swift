@@ -87,6 +87,7 @@ extension Route {
         Route(
             .post, app + "/events", "Publish a batch of events", .events, body: .lines, success: 202,
             backend: .activities("publishBatch")),
+        putBatch,
         Route(
             .get, channel + "/events/{id}", "Get the outcome of a channel event", .command("status"),
             query: [instance], backend: .channels("getChannelOutcome")),

@@ -1,6 +1,6 @@
 internal import Wire
 
-/// The two routes with which a backend states what an activity shows. `PutBody` checks their bodies.
+/// The routes with which a backend states what an activity shows. `PutBody` checks their bodies.
 extension Route {
     private static let activity: String = "/v1/apps/{app}/activities/{activity}"
 
@@ -10,4 +10,9 @@ extension Route {
     static let end: Route = Route(
         .post, activity + "/end", "End an activity's run; a repeat succeeds", .put("end"), body: .put, success: 202,
         backend: .activities("endActivity"))
+
+    /// Served like a batch of events. It has a path of its own, because the released type `Event` requires a payload.
+    static let putBatch = Route(
+        .post, "/v1/apps/{app}/batch", "Make many calls of put and end", .events, body: .lines, success: 202,
+        backend: .activities("putBatch"))
 }

@@ -21,7 +21,7 @@ extension Route {
         case .put: return [(Self.json, self === Self.end ? .endRequest : .putRequest)]
         case .members(let members): return [(Self.json, record(members))]
         case .records(let members): return [(Self.json, .either(record(members), .list(record(members))))] + Self.lines
-        case .lines: return [(Self.json, Schema.batch)] + Self.lines
+        case .lines: return [(Self.json, self === Self.putBatch ? Schema.putBatch : Schema.batch)] + Self.lines
         case .source: return [("text/plain", .text.meaning("Swift source."))]
         case .envelope: return Self.frames
         }

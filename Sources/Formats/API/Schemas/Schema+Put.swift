@@ -11,6 +11,7 @@ extension Schema {
                 "revision", Int64.min...Int64.max, "Your version of the state. A call with a lower one is refused."),
             .flag("revision_is_clock", "The revision is only the time of the call, and not worth a write of its own."),
             .flag("end", "The entry ends the run."),
+            .flag("allow_reopen", "Let a `put` without `run` open the next run at once, instead of after a minute."),
             RouteMember(
                 name: "ignore_changes", kind: .array(.text(ProducerProtocol.textBytesMax)),
                 meaning: "Keys of the state, such as a time of day, whose change alone sends nothing."),
@@ -24,8 +25,11 @@ extension Schema {
                 "The name of the app's `ActivityAttributes` type. Without it, no cards are started."),
         ] + EventBody.entryMembers + Route.eventMembers
 
-    private static func members(named names: [String]) -> [RouteMember] {
-        names.compactMap { name in putMembers.first { $0.name == name } }
+    private static let putPriority: RouteMember = .integer(
+        "priority", 5...10, "`apns-priority`, 5 or 10. Default: 10 with a new alert, and otherwise 5.")
+
+    private static func members(named names: [String], preferring own: [RouteMember] = []) -> [RouteMember] {
+        names.compactMap { name in (own + putMembers).first { $0.name == name } }
     }
 
     private static let shownState: Schema = .anyObject.meaning("The app's `ContentState`, as its decoder expects it.")
@@ -38,7 +42,7 @@ extension Schema {
     ).named("PutEntry")
 
     static let putRequest: Schema = Schema.request(
-        members(named: PutBody.putFields), requiring: ["state": shownState],
+        members(named: PutBody.putFields, preferring: [putPriority]), requiring: ["state": shownState],
         optional: [
             "alert": newAlert, "relevance_score": relevance,
             "attributes": .anyObject.meaning("The app's `ActivityAttributes`. A card keeps its first."),
@@ -51,6 +55,13 @@ extension Schema {
         members(named: PutBody.endFields),
         optional: ["state": shownState, "alert": newAlert, "relevance_score": relevance]
     ).named("EndRequest")
+
+    private static let call: Schema = Schema.request(
+        [.text("activity", Key.nameBytesMax, "The activity's name.", required: true)],
+        optional: ["put": putRequest, "end": endRequest]
+    ).meaning("Has either `put` or `end`.").named("PutBatchItem")
+
+    static let putBatch: Schema = .request([], requiring: ["events": .list(call)]).named("PutBatch")
 
     static let putAck: Schema = .object(
         "PutAck",

@@ -14,7 +14,8 @@ extension Schema {
         "BulkResult", ["accepted": .integer, "created": .integer, "refused": .integer, "errors": .list(lineError)],
         optional: ["ignored": .list(lineError).meaning("What was not stored of accepted lines."), "ended": .flag])
     static let registered: Schema = .object(
-        "Registered", ["instance": .integer, "tokens": .integer], optional: ["changed": .flag, "ended": .flag])
+        "Registered", ["instance": .integer, "tokens": .integer],
+        optional: ["changed": .flag, "ended": .flag, "warnings": .list(finding)])
     static let removed: Schema = .object(
         "RemovedDevices", ["devices": .integer, "tokens_removed": .integer, "changed": .flag])
     private static let token: Schema = .object(
@@ -91,6 +92,8 @@ extension Schema {
         optional: [
             "ends_at_ms": endsAt, "lost_count": .integer, "lost": .list(lostPlan), "is_channel": .flag,
             "card_count": .integer, "is_cancelled": .flag, "is_held": .flag, "held_start_count": .integer,
+            "is_cut_short": .flag.meaning("An admin or the automatic end has ended it, and its backend has not."),
+            "not_applied": .anyObject.meaning("Why the latest `put` or `end` was not carried out as stated."),
         ])
     static let activityPage: Schema = .object("ActivityPage", ["activities": .list(listed), "next": next])
     static let changedCards: Schema = .object("ChangedCards", ["devices": .integer])

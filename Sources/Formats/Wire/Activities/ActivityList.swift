@@ -46,6 +46,9 @@ public struct ActivityList: Hashable, Sendable {
         public package(set) var isHeld: Bool = false
         /// About how many devices wait for their card because the app is paused.
         public package(set) var heldStartCount: Int = 0
+        /// Whether an admin or the automatic end has ended a run that its backend may still think open.
+        package var isCutShort: Bool = false
+        package var dispute: Dispute?
 
         package init(activity: String, instance: UInt32, status: String) {
             (self.activity, self.instance, self.status) = (activity, instance, status)
@@ -63,6 +66,8 @@ public struct ActivityList: Hashable, Sendable {
             // An older node counts only the tokens.
             (cardCount, heldStartCount) = (max(tokenCount, json.number("card_count")), json.number("held_start_count"))
             (isCancelled, isHeld) = (json["is_cancelled"]?.bool == true, json["is_held"]?.bool == true)
+            isCutShort = json["is_cut_short"]?.bool == true
+            dispute = json["not_applied"].flatMap { Dispute($0) }
         }
 
         var json: JSONValue {
@@ -81,12 +86,15 @@ public struct ActivityList: Hashable, Sendable {
             if isCancelled { members.append(.init("is_cancelled", .bool(true))) }
             if isHeld { members.append(.init("is_held", .bool(true))) }
             if heldStartCount > 0 { members.append(.init("held_start_count", .count(heldStartCount))) }
+            if isCutShort { members.append(.init("is_cut_short", .bool(true))) }
+            if let dispute { members.append(.init("not_applied", dispute.json)) }
             return .object(members)
         }
 
         /// The approximate size of this entry as JSON, in bytes. Escapes can at most double it.
         package var byteCount: Int {
-            (scheduled.map(\.json) + lost.map(\.json)).reduce(160 + activity.utf8.count) { $0 + $1.line.utf8.count }
+            let parts: [JSONValue] = scheduled.map(\.json) + lost.map(\.json) + [dispute?.json].compactMap(\.self)
+            return parts.reduce(160 + activity.utf8.count) { $0 + $1.line.utf8.count }
         }
     }
 

@@ -38,6 +38,8 @@ package struct ActivityListing: Hashable, Sendable {
         case lost
         /// The app is paused, and the activity or channel has something to send. Its entry keeps its own status.
         case held
+        /// The latest `put` or `end` was not carried out as stated. The entry keeps its own status.
+        case notApplied = "not-applied"
     }
 
     /// The size of entries, in bytes, at which a page ends. It keeps the response within

@@ -9,9 +9,11 @@ package enum ActivityOperation: Hashable, Sendable {
     case cancelStarts(EventID?)
     /// An admin's silent end of the whole activity, which is sent even while its app is paused.
     case endActivity(removesCards: Bool)
+    /// An admin's request to forget what refuses the name's calls. `skipsEnded` spares a run that its backend ended.
+    case resetActivity(removesCards: Bool, skipsEnded: Bool)
 
     private enum CardAction: String, CaseIterable {
-        case restart, end, check
+        case restart, end, check, reset
         case endAll = "end-all"
     }
 
@@ -23,6 +25,14 @@ package enum ActivityOperation: Hashable, Sendable {
     /// seconds by mistake, and would send the start at once.
     package static let timesMilliseconds: ClosedRange<Int64> = 100_000_000_000...99_999_999_999_999
 
+    /// Whether it is an admin's end or reset of the whole activity.
+    package var isIncidentCommand: Bool {
+        switch self {
+        case .endActivity, .resetActivity: true
+        case .restartCards, .endCards, .checkCard, .moveStarts, .cancelStarts: false
+        }
+    }
+
     package var isCheck: Bool { if case .checkCard = self { true } else { false } }
 
     package var movesTimeline: Bool { if case .moveStarts(_, _, true) = self { true } else { false } }
@@ -32,6 +42,7 @@ package enum ActivityOperation: Hashable, Sendable {
         case .restartCards: ("cards", "restart")
         case .endCards: ("cards", "end")
         case .endActivity: ("cards", "end-all")
+        case .resetActivity: ("cards", "reset")
         case .checkCard: ("cards", "check")
         case .moveStarts: ("schedule", "move")
         case .cancelStarts: ("schedule", "cancel")
@@ -41,16 +52,20 @@ package enum ActivityOperation: Hashable, Sendable {
     init(cards header: inout HeaderReader) throws(WireFault) {
         let (user, device) = (try header.subject("user"), try header.subject("device"))
         let action: CardAction = try header.requireWord("action", CardAction.self)
-        guard (user + device).isEmpty == (action == .endAll) else {
-            throw header.fault(
-                "user", action == .endAll ? "not allowed with this action" : "specify a user, a device or both")
+        let isForAll: Bool = action == .endAll || action == .reset
+        guard (user + device).isEmpty == isForAll else {
+            throw header.fault("user", isForAll ? "not allowed with this action" : "specify a user, a device or both")
         }
         switch action {
-        case .endAll:
+        case .endAll, .reset:
             guard try header.count("instance") == 0 else {
                 throw header.fault("instance", "not allowed with this action")
             }
-            self = .endActivity(removesCards: try header.flag("remove"))
+            let removes: Bool = try header.flag("remove")
+            self =
+                action == .endAll
+                ? .endActivity(removesCards: removes)
+                : .resetActivity(removesCards: removes, skipsEnded: try header.flag("skip_ended"))
         case .restart: self = .restartCards
         case .end: self = .endCards
         case .check:
@@ -83,6 +98,9 @@ package enum ActivityOperation: Hashable, Sendable {
         switch self {
         case .restartCards, .endCards: break
         case .endActivity(let removesCards): header.flag("remove", removesCards)
+        case .resetActivity(let removesCards, let skipsEnded):
+            header.flag("remove", removesCards)
+            header.flag("skip_ended", skipsEnded)
         case .checkCard(let generation): header.integer("generation", Int64(generation))
         case .moveStarts(let id, let time, let withTimeline):
             if let id { header.string("id", id.bytes) }

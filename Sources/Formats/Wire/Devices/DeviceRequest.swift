@@ -81,7 +81,7 @@ extension DeviceRequest {
 
     private var right: Right {
         switch action {
-        case .transfer, .operate(_, .endActivity): .administer
+        case .transfer, .operate(_, .endActivity), .operate(_, .resetActivity): .administer
         default: .publish
         }
     }
@@ -96,7 +96,7 @@ extension DeviceRequest {
 
     private var audit: RequestTraits.Audit {
         switch action {
-        case .transfer, .erase, .operate(_, .endActivity): .always
+        case .transfer, .erase, .operate(_, .endActivity), .operate(_, .resetActivity): .always
         default: isReadOnly ? .never : .admins
         }
     }
@@ -114,6 +114,7 @@ extension DeviceRequest {
         case .operate(_, .restartCards): "card restart"
         case .operate(_, .endCards): "card end"
         case .operate(_, .endActivity): "activity end"
+        case .operate(_, .resetActivity): "activity reset"
         case .operate(_, .checkCard): "card check"
         case .operate(_, .moveStarts): "schedule move"
         case .operate(_, .cancelStarts): "schedule cancel"

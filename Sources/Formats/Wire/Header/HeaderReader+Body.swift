@@ -19,11 +19,17 @@ extension HeaderReader {
         }
     }
 
+    /// Whether the field is missing, null, false or an empty string.
+    mutating func isUnset(_ name: StaticString) -> Bool {
+        guard let member = find(name) else { return true }
+        return member.kind == .bool ? bytes[member.value].elementsEqual("false".utf8) : member.value.isEmpty
+    }
+
     /// Reads an object as it was written, if it is there.
     mutating func object(_ name: StaticString) throws(WireFault) -> [UInt8]? {
         guard let member = find(name) else { return nil }
         // PHP writes an empty object as an empty array.
-        if bytes[member.value].elementsEqual("[]".utf8), member.kind == .array { return Array("{}".utf8) }
+        if member.kind == .array, JSONSpelling.isEmpty(bytes[member.value]) { return Array("{}".utf8) }
         guard member.kind == .object else { throw fault(name, "must be an object, not \(member.kind.words)") }
         return Array(bytes[member.value])
     }

@@ -32,6 +32,19 @@ extension Publish {
         }
     }
 
+    /// The same call in compact JSON; nil if it is compact already, or too small for its spelling to matter.
+    package var compactedCall: Publish? {
+        guard let put, let event else { return nil }
+        // An entry may borrow the state, and a start still gets its label, dates and channel.
+        let entryBytes: Int = timeline?.lazy.map(\.payload.count).max() ?? 0
+        guard max(payload.count, put.start.count) + entryBytes > RequestKind.start.payloadBytesMax / 2,
+            case let body = JSONSpelling.compact(put.body), body.count < put.body.count
+        else { return nil }
+        var compacted: Publish? = try? PutBody.decode(body, as: event, for: target)
+        compacted?.sequence = sequence
+        return compacted
+    }
+
     func frames(of call: PutCall) -> [[UInt8]] {
         var header: HeaderWriter = HeaderWriter(command: event == .end ? "end" : "put")
         header.integer("seq", sequence)

@@ -11,9 +11,10 @@ package struct PutBody {
     ]
     private static let runningFields: [String] = ["stale_after_s", "stale_from_event", "end_after_idle_s"]
     package static let entryFields: [String] = contentFields + runningFields + ["at_ms", "end"]
-    package static let endFields: [String] = contentFields + ["run", "id", "revision"]
+    private static let callFields: [String] = contentFields + ["run", "id", "revision"]
+    package static let endFields: [String] = callFields + ["allow_reopen"]
     package static let putFields: [String] =
-        endFields + runningFields + [
+        callFields + runningFields + [
             "revision_is_clock", "ignore_changes", "timeline", "topics", "users", "devices", "channel_storage",
             "attributes_type", "attributes", "start_expiration_s",
         ]
@@ -28,26 +29,36 @@ package struct PutBody {
     /// Decodes a body into the update or end that it stands for.
     package static func decode(_ body: [UInt8], as kind: EventKind, for target: Target) throws(WireFault) -> Publish {
         var reader: PutBody = try PutBody(body, kind, target)
-        return kind == .end ? reader.end() : try reader.put()
+        return try kind == .end ? reader.end() : reader.put()
+    }
+
+    /// The body, or `{}` for any spelling of an empty one.
+    package static func filled(_ body: [UInt8]) -> [UInt8] {
+        let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
+        let text: ArraySlice<UInt8> = body.dropFirst(body.starts(with: byteOrderMark) ? byteOrderMark.count : 0)
+        return JSONSpelling.isEmpty(text) ? Array("{}".utf8) : body
     }
 
     /// Reads the fields that both commands have.
     private init(_ body: [UInt8], _ kind: EventKind, _ target: Target) throws(WireFault) {
-        fields = try HeaderReader(body: body.isEmpty && kind == .end ? Array("{}".utf8) : body, limits: Self.limits)
+        fields = try HeaderReader(body: kind == .end ? Self.filled(body) : body, limits: Self.limits)
         try fields.refuseMembers(outside: kind == .end ? Self.endFields : Self.putFields)
         content = try PutContent(&fields)
         digest.hasID = fields.has("id")
+        let alert: [UInt8]? = content.alert ?? content.blankAlert
         event = Publish(
             target: target, id: digest.hasID ? try fields.requireEventID() : Self.missingID,
-            payload: content.payload(of: kind), event: kind, priority: try fields.priority(),
+            payload: content.payload(of: kind, alert: alert), event: kind, priority: try fields.priority(),
             revision: try fields.integer("revision", in: Int64.min...Int64.max), fallback: try fields.flag("fallback"),
             lifecycle: try LifecycleOptions(&fields))
         digest.run = StableHash.of(try fields.label("run"))
-        digest.alert = StableHash.of(json: content.alert)
-        digest.alertID = content.alert == nil ? 0 : StableHash.of(content.alertID)
+        digest.alert = StableHash.of(json: alert)
+        digest.hasBlankAlert = content.blankAlert != nil
+        digest.alertID = alert == nil ? 0 : StableHash.of(content.alertID)
     }
 
-    private mutating func end() -> Publish {
+    private mutating func end() throws(WireFault) -> Publish {
+        digest.allowsReopen = try fields.flag("allow_reopen")
         event.put = PutCall(body: fields.bytes, digest: digest, start: [], attributesType: [])
         return event
     }
@@ -56,6 +67,7 @@ package struct PutBody {
         guard content.state != nil else { throw fields.fault("state", "missing") }
         digest.hasClockRevision = try fields.flag("revision_is_clock")
         let ignored: [String] = try fields.strings("ignore_changes", entries: Self.ignoredKeysMax)
+        digest.ignoresNestedKey = content.nests(anyOf: ignored)
         let timeline: UInt64 = try readTimeline(ignoring: ignored)
         digest.content = StableHash.of(words: content.hash(ignoring: ignored), event.lifecycle.stableHash, timeline)
         let (type, start): (String, [UInt8]) = try readAudience()
@@ -97,7 +109,8 @@ package struct PutBody {
                 try fields.refuseMembers(outside: Self.entryFields)
                 let (content, isEnd): (PutContent, Bool) = (try PutContent(&fields), try fields.flag("end"))
                 var entry: TimelineEntry = try TimelineEntry(&fields)
-                entry.payload = content.payload(of: isEnd ? .end : .update)
+                entry.payload = content.payload(of: isEnd ? .end : .update, alert: content.alert)
+                if content.blankAlert != nil { entry.alertID = "" }
                 hash.add(entry.atMilliseconds)
                 hash.add(content.hash(ignoring: keys))
                 hash.add(StableHash.of(words: isEnd ? 1 : 0, entry.fallback ? 1 : 0, entry.lifecycle.stableHash))

@@ -40,6 +40,11 @@ package struct PutDigest: Hashable, Sendable {
     package var hasID: Bool = false
     /// Whether the revision is a client's default, which is not worth a write of its own.
     package var hasClockRevision: Bool = false
+    /// Whether the alert has neither text nor sound, so that the owner must leave it out.
+    package var hasBlankAlert: Bool = false
+    package var ignoresNestedKey: Bool = false
+    /// Whether an `end` lets the next `put` open a run at once.
+    package var allowsReopen: Bool = false
 
     package init() {}
 
@@ -60,6 +65,11 @@ extension PutCall {
         coder.field(&digest.attributesType)
         coder.field(&digest.hasID)
         coder.field(&digest.hasClockRevision)
+        if coder.meshMinor >= 9 {
+            coder.field(&digest.hasBlankAlert)
+            coder.field(&digest.ignoresNestedKey)
+            coder.field(&digest.allowsReopen)
+        }
         coder.bytes(&start, limit: ProducerProtocol.payloadBytesMax)
         coder.bytes(&type, limit: ProducerProtocol.attributesTypeBytesMax)
         if coder.isReading { call = PutCall(digest: digest, start: start, attributesType: type) }

@@ -3,17 +3,22 @@ internal import LiveActivity
 /// What a card shows, as the body of a `put` or `end`, or one of its timeline entries, states it. Values are JSON.
 struct PutContent {
     /// The alert of a start without one, because ActivityKit requires an alert in every start.
-    private static let silence: String = #","alert":{"title":"","body":""},"interruption-level":"passive""#
+    private static let silence: String = #","alert":\#(UnsetAlert.plainForm),"interruption-level":"passive""#
 
     let state: [UInt8]?
+    /// Nil unless it has text or sound.
     let alert: [UInt8]?
+    /// An alert that has neither. It is never sent, but still decides the call's priority.
+    let blankAlert: [UInt8]?
     let alertID: String
     private let relevanceScore: [UInt8]?
 
     init(_ fields: inout HeaderReader) throws(WireFault) {
         state = try fields.object("state")
-        alert = try fields.object("alert")
-        alertID = try fields.label("alert_id")
+        let written: [UInt8]? = fields.isUnset("alert") ? nil : try fields.object("alert")
+        blankAlert = written.flatMap(UnsetAlert.normalized)
+        alert = blankAlert == nil ? written : nil
+        alertID = fields.isUnset("alert_id") ? "" : try fields.label("alert_id")
         relevanceScore = try fields.number("relevance_score")
     }
 
@@ -23,22 +28,37 @@ struct PutContent {
             alert == nil ? 0 : StableHash.of(alertID), StableHash.of(json: relevanceScore))
     }
 
+    /// Whether one of `keys` is not a key of the state, but names something inside one of its values.
+    func nests(anyOf keys: [String]) -> Bool {
+        guard !keys.isEmpty, let state else { return false }
+        let members: [HeaderMember] = HeaderScanner.parts(of: state.indices, in: state, limits: PutBody.limits)
+        let names: [String] = members.map { JSONText.string(state.span, $0.name) }
+        return keys.filter { !names.contains($0) }.contains { key in
+            let leaf: Substring = key.split { $0 == "." || $0 == "/" }.last ?? ""
+            let quoted: [UInt8] = Array("\"\(leaf)\"".utf8)
+            return members.contains { member in
+                let text: [UInt8] = JSONText.bytes(state.span, member.value)
+                return text.indices.contains { text[$0] == quoted[0] && text[$0...].starts(with: quoted) }
+            }
+        }
+    }
+
     /// The APNs payload of an update or end.
-    func payload(of event: EventKind) -> [UInt8] {
-        var payload: [UInt8] = fields(of: event)
+    func payload(of event: EventKind, alert: [UInt8]?) -> [UInt8] {
+        var payload: [UInt8] = fields(of: event, alert: alert)
         payload += "}}".utf8
         return payload
     }
 
     /// The APNs payload of a start, which is silent if there is no alert.
     func startPayload(type: String, attributes: [UInt8]) -> [UInt8] {
-        var payload: [UInt8] = fields(of: .start)
+        var payload: [UInt8] = fields(of: .start, alert: alert)
         if alert == nil { payload += Self.silence.utf8 }
         payload += #","attributes-type":\#(JSONValue.string(type).line),"attributes":"#.utf8
         return payload + attributes + "}}".utf8
     }
 
-    private func fields(of event: EventKind) -> [UInt8] {
+    private func fields(of event: EventKind, alert: [UInt8]?) -> [UInt8] {
         var payload: [UInt8] = []
         payload.reserveCapacity(160 + (state?.count ?? 0) + (alert?.count ?? 0))
         payload += #"{"aps":{"event":""#.utf8

@@ -19,7 +19,7 @@ package struct StableHash {
         add(UInt64(truncatingIfNeeded: number ?? 0))
     }
 
-    static func of(words: UInt64...) -> UInt64 {
+    package static func of(words: UInt64...) -> UInt64 {
         var hash: StableHash = StableHash()
         for word in words { hash.add(word) }
         return hash.value

@@ -132,7 +132,7 @@ extension TimelineEntry {
         priority = try header.priority() ?? 10
         fallback = try header.flag("fallback")
         lifecycle = try LifecycleOptions(&header)
-        alertID = try header.label("alert_id")
+        alertID = header.isUnset("alert_id") ? "" : try header.label("alert_id")
         payload = []
     }
 

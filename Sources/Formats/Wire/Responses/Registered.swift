@@ -13,6 +13,8 @@ public struct Registered: Hashable, Sendable, HeaderCoded {
     /// Whether the registered update token belongs to an instance that has ended, so that its card gets that end. A
     /// card of the next instance must be registered after that instance's first event.
     public var ended: Bool = false
+    /// Why the registration may not do what was intended.
+    public var warnings: [WireFinding] = []
 
     /// Makes the message.
     public init(sequence: Int64, instance: UInt32, tokens: UInt32, changed: Bool) {
@@ -28,6 +30,7 @@ public struct Registered: Hashable, Sendable, HeaderCoded {
         tokens = try header.count("tokens")
         changed = try header.flag("changed")
         ended = try header.flag("ended")
+        warnings = try header.objects("warnings", entries: ProducerProtocol.findingsMax, WireFinding.init)
     }
 
     func write(_ header: inout HeaderWriter) {
@@ -36,5 +39,6 @@ public struct Registered: Hashable, Sendable, HeaderCoded {
         header.integer("tokens", Int64(tokens))
         header.flag("changed", changed)
         header.flag("ended", ended)
+        if !warnings.isEmpty { header.objects("warnings", warnings) { $1.write(&$0) } }
     }
 }

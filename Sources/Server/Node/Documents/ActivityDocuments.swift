@@ -12,7 +12,7 @@ internal import Codes
 internal import LiveActivity
 internal import Wire
 
-/// Renders the documents about keys and phones. Payloads are shown only to callers with that right, and tokens never in
+/// Renders the documents about keys. Payloads are shown only to callers with that right, and tokens never in
 /// full.
 struct ActivityDocuments {
     /// The maximum number of keys in a list.
@@ -44,6 +44,8 @@ struct ActivityDocuments {
         report.missedEarlierCount = Int64(core.owner.status.missedCount - missed.count)
         report.tokenlessCount = Int64(core.owner.status.tokenlessCount)
         report.tokenless = inspector.tokenlessKeys(atMost: 8, now: now).map(listed)
+        report.lockedOutCount = Int64(core.owner.status.lockedOutCount)
+        report.lockedOut = inspector.lockedOutKeys(atMost: 3, now: now).map(listed)
         report.busiest = busiestKeys(now: now)
         report.traffic = Array(history.traffic.intervals)
         for (stage, times) in history.trace.stageTimes(ofLast: 6_000) {
@@ -88,7 +90,9 @@ struct ActivityDocuments {
         (report.node, report.showsPayloads) = (nodeName, showsPayloads)
         guard let view = inspector.view(of: name, now: now) else { return report.bytes }
         let starts: [String: Int] = inspector.startCounts(of: name)
-        (report.key, report.startCounts) = (judged(view.row, starts: starts, now: now), ReportMap(sorting: starts))
+        (report.key, report.startCounts) = (
+            search.judged(view.row, starts: starts, now: now), ReportMap(sorting: starts)
+        )
         report.stateFields = stateFields(of: name)
         report.newest = view.record.map { RecordReport($0, showsPayload: showsPayloads) }
         let states: [SentStates.State] = history.sentStates.states(of: view.keyHandle)
@@ -117,46 +121,13 @@ struct ActivityDocuments {
         return report.bytes
     }
 
-    /// The JSON with all that this node knows about the token, user, device or key that `text` names. Keys of
-    /// `payloadApps` come with their current content.
-    func phoneDocument(of text: String, _ refusals: PhoneRefusals, payloadApps: Set<String>, now: Moment) -> [UInt8] {
-        let found = core.owner.lookup.phones(text, now: now)
-        // `startCounts` scans all starts of a key, and many rows may share one.
-        var cache: [KeyRow: KeyReport] = [:]
-        func described(_ row: KeyRow) -> KeyReport {
-            if let known = cache[row] { return known }
-            var key: KeyReport = judged(row, starts: inspector.startCounts(of: row.key), now: now)
-            if payloadApps.contains(row.key.app), let state = inspector.contentState(of: row.key, now: now) {
-                key.details.contentState = String(decoding: state, as: UTF8.self)
-            }
-            cache[row] = key
-            return key
-        }
-        var report: SearchReport = SearchReport()
-        (report.node, report.time, report.isWhole) = (nodeName, now.wallMilliseconds, found.isWhole)
-        report.shards = Metrics.shards.values(ClusterView(core, settings, nodeName, now: now))
-        report.keys = inspector.keyRows(called: text, now: now).map(described)
-        report.devices = found.devices.map(devices.profile)
-        report.similarTopics = devices.similarTopics(to: found.devices)
-        report.refusals = devices.refusals(refusals, about: text, found.devices, now: now.wallMilliseconds)
-        report.matches = found.rows.map { row in
-            var match: SearchReport.Match = SearchReport.Match()
-            (match.app, match.key) = (settings.apps[Int(row.app)].name, row.name.map(described))
-            (match.card, match.isLeftToApp) = (row.card.map { CardReport($0) }, row.isLeftToApp)
-            match.token = row.token.map { TokenReport($0, settings) }
-            match.start = row.start.map { StartReport($0) }
-            return match
-        }
-        report.unregistered = found.unregistered.map { row in
-            var start: SearchReport.UnregisteredStart = SearchReport.UnregisteredStart()
-            (start.recipient, start.cancelledAt) = (RecipientReport(row.recipient), row.cancelledAt)
-            start.key = listed(row.name)
-            return start
-        }
-        return report.bytes
-    }
-
     // MARK: Parts
+
+    var search: SearchDocument {
+        SearchDocument(
+            core: core, gateway: gateway, acceptedEvents: history.acceptedEvents, settings: settings, nodeName: nodeName
+        )
+    }
 
     private var inspector: KeyInspector { core.owner.inspector }
 
@@ -165,45 +136,6 @@ struct ActivityDocuments {
     }
 
     private func listed(_ row: KeyRow) -> KeyReport { KeyReport(row, settings) }
-
-    /// A key with its diagnosis: the problems of its audience, and whether the app's type decodes its newest state.
-    private func judged(_ row: KeyRow, starts: [String: Int], now: Moment) -> KeyReport {
-        var key: KeyReport = listed(row)
-        key.details = audienceDetails(of: row, starts: starts, now: now)
-        guard let record = inspector.newestRecord(of: row.key) else { return key }
-        key.details.eventID = String(decoding: record.eventID, as: UTF8.self)
-        key.details.priority = Int64(record.priority)
-        guard let linter = gateway.currentLinter(of: row.key), let schema = linter.onlyType else { return key }
-        key.details.typeName = schema.name
-        let kind: RequestKind = row.key.kind == .channel ? .broadcast : record.event == .start ? .start : .device
-        let found = linter.decodingError(
-            in: Array(record.payload), as: kind, nowMilliseconds: record.acceptedAtMilliseconds)
-        guard let found else { return key }
-        // The detail and the rest of the path may quote the payload, which not every reader may see.
-        let path: String = found.path.split(separator: ".").prefix(3).joined(separator: ".")
-        key.details.undecodable = "\(path): \(found.code.meaning)"
-        return key
-    }
-
-    /// Explains why some of an activity's devices lack its state although no event has failed, such as refused starts,
-    /// quarantined tokens or a lost channel.
-    private func audienceDetails(of row: KeyRow, starts: [String: Int], now: Moment) -> KeyDetails {
-        var details: KeyDetails = KeyDetails(inspector.diagnosis(of: row.key, now: now), settings)
-        details.startCounts = ReportMap(sorting: starts)
-        details.identifiesCards = !settings.apps.contains { $0.name == row.key.app && !$0.tracksCards }
-        details.isInputChannelUnknown = inspector.startsOnUnknownChannel(row.key)
-        if starts["channel", default: 0] > 0, let funnel = inspector.view(of: row.key, now: now)?.activity.funnel {
-            // A split activity has no `channelID` even if it uses automatic channels, because its partitions hold them.
-            let isSplitByTopic: Bool = !funnel.topics.isEmpty && core.owner.split(of: row.key) != nil
-            details.hasAutomaticChannel = funnel.channelID != nil || isSplitByTopic
-        }
-        guard row.isTokenless, starts.isEmpty, let view = inspector.view(of: row.key, now: now) else { return details }
-        let superseded = view.events.filter { $0.outcome == .superseded && $0.instance == row.key.instance }.map(\.mark)
-        details.isStartSuperseded = history.acceptedEvents.records(of: row.key, atMost: view.events.count).contains {
-            $0.event == .start && superseded.contains(EventID.mark(of: $0.eventID))
-        }
-        return details
-    }
 
     private func stateFields(of name: Key) -> [KeyPageReport.StateField]? {
         gateway.currentLinter(of: name)?.onlyType?.contentState.prefix(100).map { property in

@@ -72,7 +72,7 @@ final class Documents {
                 of: target.name, at: time, holding: text, after: after,
                 showsPayloads: payloadApps.contains(target.name.app), now: now)
         case .phone(let text):
-            activities.phoneDocument(
+            activities.search.bytes(
                 of: text, web?.phoneRefusals ?? PhoneRefusals(), payloadApps: payloadApps, now: now)
         }
     }

@@ -22,6 +22,7 @@ extension KeyReport {
         (lateTokenInstance, lateTokenAt) = (row.lateTokenInstance.map { Int64(clamping: $0) }, row.lateTokenAt)
         (isTokenless, notifiesUsers, waitingCardsEndAt) = (row.isTokenless, row.notifiesUsers, row.waitingCardsEndAt)
         (isAppPaused, isCancelled) = (row.isAppPaused, row.isCancelled)
+        (dispute, endedBy) = (row.dispute, row.endedBy.map { String(decoding: $0, as: UTF8.self) })
         (startsAt, nextEntryAt, endsAt) = (row.startsAt, row.nextEntryAt, row.endsAt)
         if let first = row.lostPlans.first(where: { $0.kind == .end }) ?? row.lostPlans.first {
             lost.count = Int64(row.lostPlans.count)

@@ -17,7 +17,8 @@ internal import Messaging
 struct MetricReadings {
     /// The sizes of the tables and windows in `OwnerCore`.
     struct Held {
-        let keys, tokens, deviceTokens, quarantined, deadKept, startsPending, waiting, startWindowPercent: Int
+        let keys, tokens, deviceTokens, quarantined, deadKept, startsPending, lockedOut, waiting,
+            startWindowPercent: Int
         let commitWaitMilliseconds: Int64
 
         init(_ owner: borrowing OwnerCore) {
@@ -27,6 +28,7 @@ struct MetricReadings {
             quarantined = owner.status.quarantinedCount
             deadKept = owner.status.deadKeptCount
             startsPending = owner.status.startsPendingCount
+            lockedOut = owner.status.lockedOutCount
             waiting = owner.status.waitingCount
             startWindowPercent = owner.startWindowPercent
             commitWaitMilliseconds = owner.commitWaitMilliseconds

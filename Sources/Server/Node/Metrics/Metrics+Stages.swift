@@ -70,6 +70,10 @@ extension Metrics {
                 metric: "carillon_tokens_dead_kept"
             ) { $0.held.deadKept },
             .gauge("starts_pending", "Starts waiting for an update token.") { $0.held.startsPending },
+            .gauge(
+                "activities_refusing", "Activities whose calls of put or end have all been refused for five minutes.",
+                metric: "carillon_activities_refusing"
+            ) { $0.held.lockedOut },
             .gauge("under_way", "Requests in progress.") { $0.requests },
         ])
 

@@ -1,9 +1,9 @@
 internal import CarillonAPI
+import Codes
 
 /// Explains the state of one card on one device for `carillon why`. It words the reason that the activity's owner
 /// reports for the card, and adds what is known of its token and its updates.
 struct CardStatus {
-    private static let restart: String = "`carillon card restart` brings it back."
 
     private let key: KeyListRow
     private let device: DiagnosedDevice
@@ -31,6 +31,15 @@ struct CardStatus {
     private var cancelledAt: Int64? { card.cancelledAt }
     private var typeMismatch: DiagnosisFinding? { DiagnosisFinding.typeMismatch(card.typeMismatch, of: key) }
     private var hasWorkingToken: Bool { token?.quarantine == "" }
+
+    /// The advice for a card that has gone.
+    private var restart: String {
+        let options: [(name: String, value: String)] = [
+            ("app", key.app), ("user", device.user), ("device", device.name),
+        ]
+        let words: [String] = options.filter { !$0.value.isEmpty }.map { "--\($0.name) \(ShellWord.quoted($0.value))" }
+        return "`carillon card restart \(words.joined(separator: " ")) \(ShellWord.argument(key.name))` brings it back."
+    }
 
     /// Nil unless the device has or is getting a card that follows the activity's current run.
     var content: CardContent? {
@@ -125,7 +134,7 @@ struct CardStatus {
             return rejection
                 ?? DiagnosisFinding(
                     fact: "The card of \(key.link) gets no updates: its update token is no longer registered.",
-                    advice: "APNs retires the token when the card or the app is removed. \(Self.restart)")
+                    advice: "APNs retires the token when the card or the app is removed. \(restart)")
         default: return nil
         }
     }
@@ -156,7 +165,10 @@ struct CardStatus {
 
     private var rejection: DiagnosisFinding? {
         DiagnosisFinding.rejection(of: token ?? TokenReport(), app: key.app, on: device.platform).map {
-            DiagnosisFinding(fact: "The card of \(key.link) gets no updates. \($0.fact)", advice: $0.advice)
+            let hasGone: Bool = token?.quarantine == "dead" && device.platform != .android && start != nil
+            return DiagnosisFinding(
+                fact: "The card of \(key.link) gets no updates. \($0.fact)",
+                advice: hasGone ? "APNs retires the token when the card or the app is removed. \(restart)" : $0.advice)
         }
     }
 
@@ -270,14 +282,14 @@ struct CardStatus {
         case "time-limit":
             DiagnosisFinding(
                 fact: "iOS has ended the card of \(key.link) after 8 hours.",
-                advice: "Set `renew_after_ms` to renew cards in time. \(Self.restart)")
-        case "dismissed": DiagnosisFinding(fact: "The user dismissed the card of \(key.link).", advice: Self.restart)
+                advice: "Set `renew_after_ms` to renew cards in time. \(restart)")
+        case "dismissed": DiagnosisFinding(fact: "The user dismissed the card of \(key.link).", advice: restart)
         case "ended-by-app":
-            DiagnosisFinding(isCause: false, fact: "The app has ended the card of \(key.link).", advice: Self.restart)
+            DiagnosisFinding(isCause: false, fact: "The app has ended the card of \(key.link).", advice: restart)
         case "ended-by-producer":
             DiagnosisFinding(
                 isCause: false, fact: "A producer has ended the card of \(key.link) for this user or device.",
-                advice: "Only a producer can restart it. A card on a channel stays until the app next runs.")
+                advice: "A card on a channel stays until the app next runs. \(restart)")
         case "replaced": DiagnosisFinding(isCause: false, fact: "A newer card of \(key.link) has replaced this one.")
         case "unfollowed": unfollowed
         default: nil

@@ -28,6 +28,9 @@ struct Diagnosis {
     let isWhole: Bool
     /// The channels and activities that the search led to.
     let keys: [KeyListRow]
+    let disputed: [DisputedName]
+    /// The calls that were not carried out, which come before any other finding unless they are routine.
+    private let lead: DiagnosisFinding?
     /// Sentences that name the nodes that did not respond; empty if all did.
     private let silence: String
     /// How many shards were not searched, because none of the responding nodes serves them.
@@ -77,7 +80,23 @@ struct Diagnosis {
         let found: [Group] =
             keyRows.map { Self.group(of: $0, events: $0.isTokenless ? events($0) : [], refusals, now: now) } + devices
             + Self.unregistered(in: documents, besides: devices, now: now)
-        groups = RefusedEvents(data, text: text, keys: keys).added(to: found, now: now)
+        disputed = DisputedName.all(in: keys + documents.flatMap(\.unregistered).map { KeyListRow($0.key, node: "") })
+        lead = disputed.first { !$0.dispute.isRoutine }?.finding(now: now)
+        groups = Self.adding(
+            disputed, to: RefusedEvents(data, text: text, keys: keys).added(to: found, now: now), now: now)
+    }
+
+    private static func adding(_ disputed: [DisputedName], to groups: [Group], now: Int64) -> [Group] {
+        var all: [Group] = groups
+        for name in disputed {
+            let finding: DiagnosisFinding = name.finding(now: now)
+            if let own = all.firstIndex(where: { $0.title.text.hasPrefix(name.key.link.text) }) {
+                all[own].findings.append(finding)
+            } else {
+                all.append(Group(title: finding.about, findings: [finding], isAside: true))
+            }
+        }
+        return all
     }
 
     /// One group of findings for each user or device that a start names, but that is not registered or in `devices`.
@@ -149,7 +168,15 @@ struct Diagnosis {
 
     var command: String { "carillon why " + (shown.isEmpty ? "TOKEN" : ShellWord.argument(shown)) }
 
+    /// Whether Carillon knows of no problem with what it has accepted.
+    var isWell: Bool { deliveryVerdict.mood == "good" }
+
     var verdict: (mood: String, fact: HTML, advice: String) {
+        guard let lead else { return deliveryVerdict }
+        return (isWell ? "late" : deliveryVerdict.mood, lead.fact, lead.advice)
+    }
+
+    private var deliveryVerdict: (mood: String, fact: HTML, advice: String) {
         let current: [Group] = groups.filter { !$0.findings.isEmpty && !$0.isAside && $0.report?.isFormer != true }
         let cause: Group? = current.first { $0.findings[0].isCause }
         if cause == nil, !silence.isEmpty || unserved > 0 || !isWhole {

@@ -14,4 +14,7 @@ extension DiagnosisFinding {
 
 extension KeyListRow {
     var wasEndedByAdmin: Bool { self.event == "end" && eventID == "carillon-admin-end" }
+
+    /// Such as "the admin ops"; nil unless the owner reports an admin's end.
+    var endingAdmin: String? { self.endedBy.map { $0.isEmpty ? "an admin" : "the admin \($0)" } }
 }

@@ -18,6 +18,7 @@ extension DiagnosisFinding {
 
     /// A sentence that says that the activity has ended. If its timeline ended it, the sentence also gives the time.
     static func end(of key: KeyListRow) -> HTML {
+        if let admin = key.endingAdmin { return "\(key.link) has ended, by command of \(admin)." }
         guard let entry = key.timeline?.entries.last, entry.id == key.eventID, let time = key.acceptedAt else {
             return "\(key.link) has ended."
         }

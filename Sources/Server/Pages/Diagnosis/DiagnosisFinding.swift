@@ -70,7 +70,8 @@ extension DiagnosisFinding {
         if key.event == "end", key.unsent == nil {
             return DiagnosisFinding(
                 isCause: false, fact: end(of: key),
-                advice: "To use the name again, publish a start with `replace=true` or an update with `begin=true`.")
+                advice: "To use the name again, `put` with a new `run`. If you publish events, send a start with "
+                    + "`replace=true` or an update with `begin=true`.")
         }
         if key.event == "start", key.unsent == nil, let pending = starts(of: key, in: "pending"), pending.isCause {
             return DiagnosisFinding(isCause: false, fact: pending.fact, advice: pending.advice)

@@ -51,6 +51,8 @@ struct Headline {
         } else if let reason = health.reasons.first {
             (mood, word) = (.late, "The cluster needs attention")
             sentence = "No updates are delayed, but \(.prose(reason))."
+        } else if let lockouts = LockoutSection(data: data).summary {
+            (mood, word, sentence) = (.late, "Some cards may be out of date", "\(lockouts).")
         } else if let refused, let used, refused > used {
             (mood, word) = (.late, "\(data.platform().service) rejects most tokens")
             let project: HTML =

@@ -33,7 +33,7 @@ struct NowPage {
             <div class="first">
             \(.answer(verdict.mood.rawValue, about: "Delivery status", "\(verdict.word)", verdict.sentence))
             \(.conditions(title, health.conditions, atMost: 6))
-            \(RefusalSection(data: data).body)
+            \(LockoutSection(data: data).body)\(RefusalSection(data: data).body)
             \(data.nodes.count > 1 ? NodeStrip(data).body : "")
             </div>
             """

@@ -22,7 +22,7 @@ public enum PlainAnswer {
         let found = Diagnosis(data, text: text) { key in
             activity(key.node, key.app, key.name).map { KeyPageReport(json: $0).events } ?? []
         }
-        let (mood, fact, advice) = found.verdict
+        let (_, fact, advice) = found.verdict
         var findings: [JSONValue] = []
         for finding in found.findings.filter(\.isCause) + found.findings.filter({ !$0.isCause }) {
             let entry: JSONValue = [
@@ -32,11 +32,12 @@ public enum PlainAnswer {
             ]
             findings.append(entry)
         }
-        let isWell = mood == "good" && nodes.allSatisfy { $0.document != nil }
+        let isWell = found.isWell && nodes.allSatisfy { $0.document != nil }
         let json: JSONValue = [
             "is_well": .bool(isWell), "verdict": .string(fact.plain), "advice": .string(advice),
             "is_whole": .bool(found.isWhole), "findings": .array(findings),
             "cards": .array(found.groups.flatMap { group in group.contents.map { $0.json(on: group.report?.device) } }),
+            "not_applied": .array(found.disputed.map(\.json)),
         ]
         return (isWell, lines(of: found, isWide: isWide).joined(separator: "\n") + "\n", json)
     }

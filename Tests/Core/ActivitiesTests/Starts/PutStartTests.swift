@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCoreFixtures
+import CarillonDelivery
 import Codes
 import Testing
 
@@ -11,7 +12,7 @@ import Testing
 
     private var warnsOfAttributes: Bool {
         for case .put(let response) in stadium.effects.replies.reversed() {
-            return response.warnings.contains(.attributesChanged)
+            return response.warnings.contains { $0.code == .attributesChanged }
         }
         return false
     }

@@ -18,6 +18,15 @@ extension Poller {
         try cluster.ask(#""cards","action":"end-all","activity":"match","remove":\#(removes)"#)
     }
 
+    @discardableResult func reset(removes: Bool = false, skipsEnded: Bool = false) throws -> String {
+        try cluster.ask(
+            #""cards","action":"reset","activity":"match","remove":\#(removes),"skip_ended":\#(skipsEnded)"#)
+    }
+
+    func dispute() throws -> Dispute? { try list(#""status":"not-applied""#).first?.dispute }
+
+    var warnings: [String] { ack?.warnings.map(\.rule) ?? [] }
+
     func list(_ filter: String) throws -> [ActivityList.Entry] {
         let document = Array(try cluster.ask(#""activities",\#(filter)"#).utf8)
         return ActivityList(try JSONValue(parsing: document.span)).activities

@@ -18,7 +18,8 @@ package enum Reply: Hashable, Sendable {
     /// What became of an event.
     indirect case status(StatusResponse)
     /// The token is registered. `isNew` is false if it already was. `hasEnded` means that its instance is over.
-    case registered(isNew: Bool, instance: UInt32, tokens: Int, hasEnded: Bool = false)
+    /// `needsDevice` means that it names no device, and that its phone may therefore get a second card.
+    case registered(isNew: Bool, instance: UInt32, tokens: Int, hasEnded: Bool = false, needsDevice: Bool = false)
     /// The token is no longer registered. `wasKnown` is false if it was not registered to begin with.
     case unregistered(wasKnown: Bool, instance: UInt32, tokens: Int)
     /// The result of a request about devices.

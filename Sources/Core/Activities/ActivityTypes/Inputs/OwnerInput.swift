@@ -33,6 +33,8 @@ package enum OwnerInput: Sendable {
     /// Moves or cancels scheduled starts.
     indirect case schedule(ScheduleInput)
     indirect case adminEnd(AdminEndInput)
+    /// Forgets what refuses an activity's calls, after that end if it removes the cards.
+    indirect case reset(AdminEndInput, skipsEnded: Bool)
     /// Exports a page of data, or imports a batch.
     indirect case transfer(TransferInput)
     /// Another node reports to the owner of the device registry that APNs refused a device token. A nil fault means

@@ -7,7 +7,7 @@ package struct PutInput: Sendable {
     /// The update or end, with the call's alert whether or not that is new.
     package let event: PublishInput
     /// The priority that the caller asked for. Without one, it depends on whether the alert is sent.
-    private let priority: UInt8?
+    package let priority: UInt8?
     package let audience: StartTargets?
     package let wantsFallback: Bool
     package let call: PutCall
@@ -27,6 +27,12 @@ package struct PutInput: Sendable {
         return silent
     }
 
+    /// Whether the call has an alert with text or sound.
+    package var hasAlert: Bool { event.layout.hasAlert && !call.digest.hasBlankAlert }
+
+    /// Whether the call or one of its timeline entries asks for fallback notifications.
+    package var hasFallback: Bool { wantsFallback || event.timeline?.contains(where: \.fallback) == true }
+
     /// When the call's timeline ends the run, in milliseconds since 1970.
     package var timelineEnd: Int64? {
         event.timeline?.last.flatMap { $0.summary.event == .end ? $0.atMilliseconds : nil }
@@ -40,7 +46,19 @@ package struct PutResponse: Hashable, Sendable {
     package var result: PutReport.Result
     package var cards: Int = 0
     package var isWatched: Bool = false
-    package var warnings: [Code] = []
+    package var warnings: [Fault] = []
 
     package init(event: Acknowledgement, result: PutReport.Result) { (self.event, self.result) = (event, result) }
+}
+
+extension PublishInput {
+    /// The hash by which a retry of a `put` or an `end` is recognized, however its JSON is spelled. Never 0.
+    package var callHash: UInt16 {
+        var hash: UInt64 = StableHash.of(json: payload)
+        for var entry in timeline ?? [] {
+            let content: UInt64 = StableHash.of(json: exchange(&entry.payload, with: []))
+            hash = StableHash.of(words: hash, content, UInt64(RecentEvents.content(of: [entry])))
+        }
+        return max(1, UInt16(truncatingIfNeeded: hash >> 48))
+    }
 }

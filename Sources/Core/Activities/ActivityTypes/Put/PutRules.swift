@@ -1,4 +1,4 @@
-package import Codes
+import Codes
 package import Wire
 
 /// Decides what a `put` or an `end` does (Docs/Put.md). It is pure. Times are in milliseconds since 1970.
@@ -14,7 +14,7 @@ package struct PutRules {
         /// `isSent` is false if the end came from a backup, so that phones may lack it.
         case ended(at: Int64, isSent: Bool)
 
-        var isOpen: Bool { if case .open = self { true } else { false } }
+        package var isOpen: Bool { if case .open = self { true } else { false } }
     }
 
     /// What becomes of the previous run when another opens.
@@ -30,15 +30,17 @@ package struct PutRules {
     }
 
     package enum PutDecision: Equatable {
-        case refuse(Fault)
+        case refuse(PutRefusal)
         case open(Succession)
+        /// The call may be a late one of the run that ended at this time, so only the waiting cards get it.
+        case openForWaitingCards(endedAt: Int64)
         case update
         /// The call shows what the previous one did.
         case skip
     }
 
     package enum EndDecision: Equatable {
-        case refuse(Fault)
+        case refuse(PutRefusal)
         case end
         /// The run has lapsed, and now counts as ended.
         case close
@@ -48,49 +50,77 @@ package struct PutRules {
     }
 
     /// Without `run`, a call this soon after an end is taken for a late one of the ended run.
-    private static let lateCallMilliseconds: Int64 = 60_000
+    static let lateCallMilliseconds: Int64 = 60_000
     private static let refreshMillisecondsMax: Int64 = 3_600_000
     /// For how long an activity counts as watched while its first cards may still be on their way.
     private static let watchedMilliseconds: Int64 = 900_000
 
     private let call: PutDigest
     private let revision: Int64?
-    private let memory: RunMemory
-    private let run: Run
+    package let memory: RunMemory
+    package let run: Run
     private let now: Int64
 
     package init(call: PutDigest, revision: Int64?, memory: RunMemory, run: Run, now: Int64) {
         (self.call, self.revision, self.memory, self.run, self.now) = (call, revision, memory, run, now)
     }
 
-    /// Whether the call names another run than the latest. An open run without a name adopts the first that it gets.
-    private var namesOtherRun: Bool { call.run != 0 && call.run != memory.run && !(run.isOpen && memory.run == 0) }
+    /// Whether the call names another run than the latest.
+    package var namesOtherRun: Bool { call.run != 0 && call.run != memory.run && !adoptsName }
+
+    /// An open run without a name takes the first that it gets, unless that is for cards of another type.
+    private var adoptsName: Bool { run.isOpen && memory.run == 0 && !changesType }
+
+    private var changesType: Bool {
+        call.startsCards && memory.attributesType != 0 && call.attributesType != memory.attributesType
+    }
+
+    /// Whether the call's `run` shows that it is no retry, although an earlier call had its `id`.
+    package func outranksID(isOfEarlierRun: Bool) -> Bool {
+        call.run != 0 && !namesEndedRun && (namesOtherRun || isOfEarlierRun && call.run == memory.run)
+    }
+
+    /// Whether a retry may still start the names that it adds.
+    package var letsRetryAddNames: Bool {
+        run == .open(isShown: true) && !namesOtherRun && !namesEndedRun && !changesType
+    }
 
     // MARK: Put
 
     /// `timelineEnd` is when the call's timeline ends the run. `hasWaitingCards` means that an app has started a card
     /// since the end.
     package func decidePut(timelineEnd: Int64?, hasWaitingCards: Bool) -> PutDecision {
-        if namesEndedRun { return .refuse(Fault(.ended, "this run has ended; give the next one another `run`")) }
+        if namesEndedRun {
+            return .refuse(PutRefusal(Fault(.ended, "this run has ended; give the next one another `run`"), .runEnded))
+        }
         if namesOtherRun || !run.isOpen, timelineEnd ?? .max <= now {
-            return .refuse(Fault(.ended, "the timeline's end has passed, so the call opens no run"))
+            return .refuse(PutRefusal(Fault(.ended, "the timeline's end has passed, so the call opens no run"), nil))
         }
         if namesOtherRun {
             // The former run's users must not see a run that is meant for others.
             let isForOthers: Bool = call.audience != 0 && memory.audience != 0 && call.audience != memory.audience
             return .open(!run.isOpen ? .follows : call.startsCards || isForOthers ? .replaces : .keepsCards)
         }
-        if let fault = revisionFault { return .refuse(fault) }
+        if let fault = revisionFault { return .refuse(PutRefusal(fault, .revision)) }
         switch run {
         case .none: return .open(.follows)
         case .lapsed: return .open(.resumes)
-        case .ended(let time, _):
-            guard abs(now - time) < Self.lateCallMilliseconds, !hasWaitingCards else { return .open(.follows) }
-            return .refuse(Fault(.ended, "the activity ended less than a minute ago; to reopen it, give a new `run`"))
+        case .ended(let time, _): return decidePut(afterEndAt: time, hasWaitingCards: hasWaitingCards)
         case .open(let isShown):
-            if let fault = typeFault { return .refuse(fault) }
+            if let fault = typeFault { return .refuse(PutRefusal(fault, .attributesType)) }
             return isShown && call.content == memory.content ? .skip : .update
         }
+    }
+
+    private func decidePut(afterEndAt time: Int64, hasWaitingCards: Bool) -> PutDecision {
+        guard abs(now - time) < Self.lateCallMilliseconds else { return .open(.follows) }
+        guard hasWaitingCards else {
+            let remedy: String = "to reopen it, give a new `run`, or give each `end` the field `allow_reopen`"
+            return .refuse(
+                PutRefusal(Fault(.ended, "the activity ended less than a minute ago; \(remedy)"), .justEnded))
+        }
+        let repeatsLastCall: Bool = call.content == memory.content && call.attributes == memory.attributes
+        return call.startsCards && repeatsLastCall ? .openForWaitingCards(endedAt: time) : .open(.follows)
     }
 
     private var namesEndedRun: Bool {
@@ -110,9 +140,7 @@ package struct PutRules {
     }
 
     private var typeFault: Fault? {
-        guard call.startsCards, memory.attributesType != 0, call.attributesType != memory.attributesType else {
-            return nil
-        }
+        guard changesType else { return nil }
         let detail: String = "the run's cards have another `attributes_type`; give a new `run` to replace them"
         return Fault(.badField, detail, at: "attributes_type")
     }
@@ -123,6 +151,11 @@ package struct PutRules {
             guard let seconds, seconds > 0 else { return shortest }
             return min(shortest, Int64(seconds) * 1_000 / 3)
         }
+    }
+
+    /// A refresh keeps the caller's priority, but leaves half of the hourly allowance to real changes.
+    package static func refreshPriority(given: UInt8?, used: Int, allowance: Int?) -> UInt8 {
+        2 * used < allowance ?? .max ? given ?? 5 : 5
     }
 
     /// Whether a poller should go on. `cards` counts those that exist or are awaited.
@@ -138,7 +171,7 @@ package struct PutRules {
         case .none: return .end
         case .lapsed: return namesOtherRun && memory.run != 0 ? .retire : .close
         case .ended(_, let isSent): return namesOtherRun ? .retire : isSent ? .skip : .end
-        case .open: return namesOtherRun ? .retire : revisionFault.map(EndDecision.refuse) ?? .end
+        case .open: return namesOtherRun ? .retire : revisionFault.map { .refuse(PutRefusal($0, .revision)) } ?? .end
         }
     }
 }

@@ -29,6 +29,27 @@ extension RunMemory {
         return next
     }
 
+    /// Lets a call without `run` follow the end at once. Two minutes allow for the clock of the next owner.
+    package mutating func allowReopening(now: Int64) { endedAt = now - 2 * PutRules.lateCallMilliseconds }
+
+    /// Forgets what refuses calls. An open run keeps its name, its audience and its alerts.
+    package mutating func reset(hasEnded: Bool, now: Int64) {
+        (revision, pastRuns) = (nil, [])
+        guard hasEnded else { return }
+        run = 0
+        allowReopening(now: now)
+    }
+
+    /// Keeps the call's audience from being started until a minute after the end of the previous run. The inverted
+    /// hash matches no call, so the first one after that minute starts it.
+    package mutating func holdAudience(of call: PutDigest, endedAt time: Int64) {
+        (audience, grownAt) = (~call.audience, time)
+    }
+
+    package func holdsAudience(of call: PutDigest, now: Int64) -> Bool {
+        audience == ~call.audience && abs(now - grownAt) < PutRules.lateCallMilliseconds
+    }
+
     package mutating func addPastRun(_ run: UInt64) {
         guard run != 0, !pastRuns.contains(run) else { return }
         pastRuns = (pastRuns + [run]).suffix(Self.pastRunsMax)
@@ -45,6 +66,8 @@ extension RunMemory {
         recentAlerts.removeAll { abs(now - $0.at) >= Self.quietMilliseconds }
         let isRepeat: Bool = call.alert == alert || recentAlerts.contains { $0.alert == call.alert }
         alert = call.alert
+        // An alert that shows nothing must not use up the ID of the real one.
+        if call.hasBlankAlert, call.alertID != 0 { return !alertIDs.contains(call.alertID) }
         guard call.alert != 0, call.alertID == 0 ? !isRepeat : admitAlert(withID: call.alertID) else { return false }
         recentAlerts = (recentAlerts + [SentAlert(call.alert, at: now)]).suffix(Self.recentAlertsMax)
         return true

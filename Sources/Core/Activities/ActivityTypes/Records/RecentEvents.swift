@@ -243,6 +243,21 @@ package struct RecentEvents: Equatable, Sendable {
         store(items, reasons: stored)
     }
 
+    /// Replaces the hash of the latest event's payload.
+    package mutating func setLastContent(_ content: UInt16) {
+        var items: [Item] = items
+        guard let last = items.indices.last else { return }
+        items[last].content = content
+        store(items, reasons: stored)
+    }
+
+    /// Frees all IDs for new events. The outcomes stay, under a mark that is no ID's hash.
+    package mutating func forgetIDs() {
+        var items: [Item] = items
+        for index in items.indices { items[index].mark = items[index].sequence }
+        store(items, reasons: stored)
+    }
+
     private mutating func store(_ items: [Item], reasons: ArraySlice<UInt8>) {
         self = Self(reasons.withUnsafeBytes { Self.encode(items, reasons: $0) })
     }

@@ -78,6 +78,34 @@ extension CardLayer {
         return (cards, hasPendingStarts || hasScheduledStart(keyState))
     }
 
+    /// Whether devices that `census` does not count depend on the activity: their start is held back, or they get
+    /// notifications in place of a card. `hasFallback` says whether the present call asks for those.
+    package func hasCardlessWatchers(_ keyState: KeyState, hasFallback: Bool) -> Bool {
+        guard let plan = records[keyState] else { return false }
+        let requests: [StartRequest] = plan.someRequests()
+        if requests.contains(where: { $0.closure == nil && (!$0.outcome.isFinal || $0.wait == .timer(.pause)) }) {
+            return true
+        }
+        guard hasFallback || plan.hasSentFallbacks || requests.contains(where: \.options.fallback) else { return false }
+        return startTotals(of: keyState).contains(where: \.state.hasFailed)
+            || keyState.share?.others.starts.contains(where: \.state.hasFailed) == true
+    }
+
+    /// Whether an update token of this holder names no device, although Carillon may start or notify its phone.
+    package func mayDouble(cardOf holder: DeviceName, in keyState: KeyState) -> Bool {
+        guard holder.device.isEmpty else { return false }
+        guard !holder.user.isEmpty else { return records[keyState]?.anchor?.options.isLasting == true }
+        return registry.table.devices(matching: holder).contains(where: \.isNamed)
+    }
+
+    /// The start that followed the update with this sequence, and opened the instance with it; nil for other updates.
+    package func openingStart(after sequence: UInt64, in keyState: KeyState) -> EventRecord? {
+        guard let anchor = records[keyState]?.anchor, anchor.options.isLasting, !anchor.options.startsNoCards,
+            anchor.storedEvent.originalSequence == sequence + 1
+        else { return nil }
+        return anchor.storedEvent.record
+    }
+
     /// The start's payload without its alert.
     package static func silenced(start: [UInt8]) -> [UInt8] { CardLabel.silenced(start) }
 }

@@ -4,6 +4,8 @@ import CarillonDevices
 package import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
+import LiveActivity
+import Wire
 
 /// The starts and renewals that wait while their app is paused.
 extension CardLayer {
@@ -11,6 +13,30 @@ extension CardLayer {
         guard let plan = records[keyState] else { return }
         reconciler.resume(plan)
         records.schedule.checkAll(of: plan, at: context.now.wallMilliseconds)
+    }
+
+    /// Gives an update's alert to the held starts of a lasting audience. It would otherwise reach none of their cards.
+    package func passAlertToHeldStarts(of update: StoredEvent, _ keyState: KeyState) {
+        guard update.record.event == .update, update.record.layout.hasAlert, update.isDue(now: context.now),
+            let plan = records[keyState], plan.isLasting, let alert = update.alert
+        else { return }
+        for request in plan.someRequests()
+        where request.options.isLasting && request.isUnsent && !awaitsErasure(request) {
+            let start: [UInt8] = CardLabel.alerting(Array(request.storedEvent.record.payload), with: alert)
+            let attribute: String? = records.policy(of: plan)?.attribute
+            guard CardLabel.fits(start, activity: keyState.key.name, targets: request.targets, attribute: attribute),
+                let payload = StartPayload(start: start, update: nil, alert: nil, subscription: .unchanged)
+            else { continue }
+            request.adoptAlert(of: update, in: payload)
+            records.store(request)
+        }
+    }
+
+    /// An erasure covers only earlier starts, so such a start must keep its time.
+    private func awaitsErasure(_ request: StartRequest) -> Bool {
+        request.targets.names(app: request.keyState.account.app).contains {
+            registry.wasErased($0, since: request.dueAt)
+        }
     }
 
     /// About how many devices wait for their first card: the audiences of the due starts, less those who have a record.

@@ -91,6 +91,7 @@ final class EventFallbacks {
             !FallbackWalk(plan, for: event).isFinished,
             let payload = FallbackPayload(start: Array(event.record.payload))
         else { return }
+        plan.hasSentFallbacks = true
         if !keyState.hasIntent(for: event) {
             events.writer.writeIntent(for: event, of: keyState)
             keyState.queueOffer(after: context.buffer.batchNumber)

@@ -52,6 +52,15 @@ struct CardLabel {
         return root.bytes
     }
 
+    /// The start with this alert in place of its own, or of its silence.
+    static func alerting(_ start: [UInt8], with alert: [UInt8]) -> [UInt8] {
+        guard var root = RawObject(start), var aps = RawObject(root["aps"] ?? []) else { return start }
+        aps["alert"] = alert
+        aps["interruption-level"] = nil
+        root["aps"] = aps.bytes
+        return root.bytes
+    }
+
     /// Whether the start fits into a push in every language and generation, leaving out `sentAt`.
     static func fits(_ start: [UInt8], activity: String, targets: StartTargets?, attribute: String?) -> Bool {
         let longest: [UInt8]? = targets?.alerts.map(\.json).max { $0.count < $1.count }

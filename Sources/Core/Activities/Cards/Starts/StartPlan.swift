@@ -100,6 +100,8 @@ final class StartPlan {
     var isLasting: Bool = false
     /// Whether an audience gets notifications but no cards (`StartAudience.startsNoCards`).
     var notifiesUsers: Bool = false
+    /// Whether an update has asked for fallback notifications. It is not stored.
+    var hasSentFallbacks: Bool = false
     /// When a scheduled start last became due, in milliseconds since 1970.
     var lastScheduledAt: Int64 = 0
     /// The sum of the starts' `StartRequest.unrecordedCount`.
@@ -178,6 +180,12 @@ final class StartPlan {
 
     /// Whether every device that was sent a start has a record in `ledger`. After a restore, some may be missing.
     var hasAllRecords: Bool { anchor.map { !$0.storedEvent.isRetired || $0.isCancelled } ?? false }
+
+    /// The first start and about the latest `count` others, for work that must not grow with the activity.
+    func someRequests(_ count: Int = 1_000) -> [StartRequest] {
+        let latest: [StartRequest] = (0..<requests.count).suffix(count).map { requests.entry(at: $0).value }
+        return [anchor].compactMap(\.self) + latest.filter { $0 !== anchor }
+    }
 
     func hasEnded(now: Moment) -> Bool { !isCurrent || keyState.hasEnded && keyState.newest?.isDue(now: now) == true }
 

@@ -167,6 +167,14 @@ final class StartRequest {
         storedEvent.narrowAudience(to: options)
     }
 
+    /// Whether it is open, and has not begun to go through its audience.
+    var isUnsent: Bool { closure == nil && !outcome.isFinal && !walks[.apns].hasBegun && !walks[.fcm].hasBegun }
+
+    func adoptAlert(of update: StoredEvent, in payload: StartPayload) {
+        details.options.fallback = update.record.flags.contains(.fallback)
+        storedEvent.adoptAlert(of: update, in: payload, options: options)
+    }
+
     /// Notes that APNs or FCM has accepted one of this start's pushes, even if only that of a device which joined late.
     func noteAccepted() { finding = .apnsAccepted }
 

@@ -99,7 +99,7 @@ final class StartSender {
         // The start has the alert of its call's update. If that went to nobody, only an intent tells the next owner not
         // to send the alert to the new cards.
         for case let earlier? in [keyState.protected, keyState.newest] where request.options.isLasting {
-            guard earlier.isReleased, earlier.record.layout.hasAlert, earlier.originalSequence < event.originalSequence,
+            guard earlier.isReleased, earlier.record.layout.hasAlert, earlier.precedes(start: event),
                 !keyState.hasIntent(for: earlier)
             else { continue }
             subscriptions.events.writer.writeIntent(for: earlier, of: keyState)

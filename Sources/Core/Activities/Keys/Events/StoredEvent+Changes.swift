@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+package import LiveActivity
 import Wire
 
 /// The changes that other modules make to an event.
@@ -49,6 +50,24 @@ extension StoredEvent {
     package func settleAddedStart() { isSettled = true }
 
     package func restoreSettled(_ results: Tally) { (isSettled, tally) = (true, results) }
+
+    /// The JSON of `aps.alert`; nil if there is none.
+    package var alert: [UInt8]? { RawObject(RawObject(Array(record.payload))?["aps"] ?? [])?["alert"] }
+
+    /// Gives an unsent start a payload with the alert of `update`, and that alert's age.
+    package func adoptAlert(of update: StoredEvent, in payload: StartPayload, options: StartAudience) {
+        var fields: EventRecordFields = record.fields
+        (fields.payload, fields.layout, fields.audience) = (payload.bytes, payload.layout, options.packed)
+        fields.acceptedAtMilliseconds = update.record.acceptedAtMilliseconds
+        record.fields = fields
+    }
+
+    /// Whether the start's cards must not get this update's alert: it is older, or the start has adopted it.
+    package func precedes(start: StoredEvent) -> Bool {
+        if originalSequence < start.originalSequence { return true }
+        let lead: Int64 = start.record.acceptedAtMilliseconds - record.acceptedAtMilliseconds
+        return record.event == .update && (lead > 0 || lead == 0 && alert == start.alert)
+    }
 
     package func narrowAudience(to audience: StartAudience) { record.fields.audience = audience.packed }
 

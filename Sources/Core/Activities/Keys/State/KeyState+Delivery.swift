@@ -44,12 +44,12 @@ extension KeyState {
         older.needsProtectedSlot && !isApart(older) && !isEndedByNewest(older)
     }
 
-    /// Whether an update with an alert that was accepted before `event` still waits for its release. A card that joined
+    /// Whether an update with an alert that `precedes` the start `event` still waits for its release. A card that joined
     /// now would get that alert.
     package func hasUnreleasedAlert(before event: StoredEvent) -> Bool {
         [protected, newest].contains {
             guard let update = $0, !update.isReleased, update.dueAtMilliseconds == .min else { return false }
-            return update.record.layout.hasAlert && update.originalSequence < event.originalSequence
+            return update.record.layout.hasAlert && update.precedes(start: event)
         }
     }
 
@@ -59,7 +59,7 @@ extension KeyState {
         guard let channel = channel(of: instance, isMuted: false) else { return false }
         return [channel.underWay, protected, newest].contains {
             guard let update = $0, update.isDue(now: now), !update.isExpired(now: now) else { return false }
-            return update.originalSequence < start.originalSequence && channel.awaitsAlert(of: update)
+            return update.precedes(start: start) && channel.awaitsAlert(of: update)
         }
     }
 

@@ -1,10 +1,18 @@
 package import CarillonActivityTypes
 import CarillonDelivery
+import CarillonPrimitives
+import LiveActivity
 import Wire
 
 /// Tracks the outcomes of a key's events, and how long its devices have lacked the newest state.
 extension KeyState {
     package var hasUnsettled: Bool { !unsettled.isEmpty }
+
+    /// Whether the newest update has no push of its own, because Android's cards got its state with their starts.
+    package var startsHaveDeliveredNewest: Bool {
+        guard let newest, newest.record.event == .update, newest.isReleased, newest.isUnoffered else { return false }
+        return pendingSubscribers.isEmpty && subscribers.count(of: instance, at: .fcm) > 0
+    }
 
     /// Whether the event has all its results and can be settled. If all its subscribers have left, it stays open while
     /// a token that registered later may still get it.
@@ -54,7 +62,11 @@ extension KeyState {
 
     /// The response to `status`; nil if the event is not among the recent ones.
     package func status(of eventID: [UInt8], instance: UInt32?) -> StatusResponse? {
-        guard let known = recent.find(id: eventID, instance: instance) else { return nil }
+        // A reset frees the IDs, but the ack of an unchanged `put` still names the newest event.
+        let isNewest: Bool = newest?.record.eventID == eventID && instance ?? self.instance == self.instance
+        guard let known = recent.find(id: eventID, instance: instance) ?? (isNewest ? recent.last : nil) else {
+            return nil
+        }
         let event = (unsettled + [newest, protected].compactMap(\.self)).first { $0.sequence == known.sequence }
         // If the event failed and was later resent to its channel, its tally still describes the failure, so omit it.
         let isRepaired = known.outcome == .apnsAccepted && event?.tally.accepted == 0

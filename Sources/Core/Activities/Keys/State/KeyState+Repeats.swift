@@ -30,8 +30,11 @@ extension KeyState {
     /// The earlier event that has the ID of `event`; nil if there is none or the ID is free again.
     ///
     /// A later instance may use an ID for another payload, such as "goal-1" in the next match. Unless it began with a
-    /// start of a new ID, it may do so for the same payload too. With `reusesIDs` it always may.
-    package func earlierEvent(withIDOf event: PublishInput, reusesIDs: Bool, now: Moment) -> RecentEvents.Entry? {
+    /// start of a new ID, it may do so for the same payload too. With `reusesIDs` it always may. `callHash`
+    /// identifies the payload of a `put` or an `end` too.
+    package func earlierEvent(withIDOf event: PublishInput, callHash: UInt16?, reusesIDs: Bool, now: Moment)
+        -> RecentEvents.Entry?
+    {
         let known: RecentEvents.Entry? = recent.find(id: event.eventID, instance: event.instance)
         guard known != nil || event.event == .start, !mayReuseIDs(event, now: now) else { return nil }
         let namesItsRun: Bool = event.replaces || event.instance != nil
@@ -41,7 +44,7 @@ extension KeyState {
         guard !reusesIDs else { return nil }
         let (openings, hash): (Openings, UInt16) = (openings, RecentEvents.content(of: event.payload, event.layout))
         guard namesItsRun || openings.hasOwnID(instance) else { return nil }
-        if let known { return known.content == hash ^ event.timelineHash ? known : nil }
+        if let known { return known.content == hash ^ event.timelineHash || known.content == callHash ? known : nil }
         guard let start = openings.find(id: event.eventID, instance: event.instance), start.payloadHash == hash else {
             return nil
         }

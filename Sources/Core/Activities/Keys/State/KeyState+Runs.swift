@@ -65,6 +65,27 @@ extension KeyState {
         return .ended(at: time, isSent: !newest.isRetired)
     }
 
+    /// Whether an admin or the automatic end has ended the run, and neither its backend nor a reset has closed it since.
+    package var isCutShort: Bool { (newest?.isAdminEnd == true || wasEndedForIdleness) && runMemory.endedAt == 0 }
+
+    package var dispute: Dispute? { calls?.dispute }
+
+    package func changeCalls<Result>(_ change: (inout CallHistory) -> Result) -> Result {
+        var history: CallHistory = calls ?? CallHistory()
+        defer { calls = history }
+        return change(&history)
+    }
+
+    /// Has a retry of the event that was just accepted recognized by this `PublishInput.callHash`.
+    package func identifyNewest(by hash: UInt16) { recent.setLastContent(hash) }
+
+    /// Forgets the revision and the IDs in the newest record, which must then be written.
+    package func forgetCalls() {
+        clearRevision()
+        recent.forgetIDs()
+        (calls, silencedEventID) = (nil, nil)
+    }
+
     package func raiseClockRevision(to revision: Int64) { runs?.clockRevision = revision }
 
     /// Lets a new run in the same instance number its revisions anew. Its first event must follow in this turn.

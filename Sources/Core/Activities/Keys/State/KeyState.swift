@@ -31,6 +31,8 @@ package final class KeyState {
         var timelineRow: [UInt8]?
         var openingsRow: [UInt8]?
         var runs: RunState?
+        /// Empty or one. An array keeps it out of the many keys that have none.
+        var calls: [CallHistory] = []
         var channelOrigin: Int64?
         var silencedEventID: [UInt8]?
         var lateTokens: LateTokens?
@@ -202,6 +204,12 @@ package final class KeyState {
     var runs: RunState? {
         get { rare?.runs }
         set { (newValue == nil ? rare : madeRare())?.runs = newValue }
+    }
+
+    /// Nil until a `put` or an `end` has been unusual. It is not stored.
+    package var calls: CallHistory? {
+        get { rare?.calls.first }
+        set { (newValue == nil ? rare : madeRare())?.calls = newValue.map { [$0] } ?? [] }
     }
 
     /// The `ChannelEntry.createdAt` of the channel that the key's events were published to; nil if it is not stored.

@@ -10,6 +10,7 @@ package import Wire
 package final class KeyStore {
     package let states: KeyTable = KeyTable()
     package let splits: SplitTable = SplitTable()
+    package let lockouts = Lockouts()
     package private(set) var channels = KnownChannels()
     package let writer: KeyWriter
     private var byShard: [ShardKeys] = Array(repeating: ShardKeys(), count: Int(Shard.registry) + 1)

@@ -2,11 +2,12 @@ package import CarillonActivityTypes
 package import CarillonCards
 import CarillonDelivery
 package import CarillonKeys
+import CarillonPrimitives
 package import CarillonRows
 import Codes
 import Wire
 
-/// Serves `carillon activity end`.
+/// Serves `carillon activity end` and `carillon activity reset`.
 package struct AdminEnds {
     private let context: OwnerContext
     private let keys: KeyStore
@@ -21,16 +22,55 @@ package struct AdminEnds {
 
     /// Responds with the number of cards, or refuses as `ended` if the activity's end has been sent already.
     package func serve(_ input: AdminEndInput) {
+        respond(to: input) { keyState throws(Fault) in try end(keyState, input) }
+    }
+
+    /// Responds with the number of cards. With `skipsEnded`, it refuses as `ended` if the backend has ended the run.
+    package func reset(_ input: AdminEndInput, skipsEnded: Bool) {
+        respond(to: input) { keyState throws(Fault) in
+            guard keyState.newest != nil else { throw Fault(.unknownKey) }
+            if skipsEnded, isEndedByBackend(keyState) { throw Fault(.ended) }
+            if input.removesCards {
+                do throws(Fault) { try end(keyState, input) } catch { guard error.code == .ended else { throw error } }
+            }
+            var memory: RunMemory = keyState.runMemory
+            let run: PutRules.Run = keyState.latestRun(memory, now: context.now)
+            memory.reset(
+                hasEnded: input.removesCards || !run.isOpen && run != .lapsed, now: context.now.wallMilliseconds)
+            keyState.forgetCalls()
+            keys.writer.touchRecord(keyState)
+            keys.writer.write(runs: memory, of: keyState)
+        }
+    }
+
+    private func respond(to input: AdminEndInput, after change: (KeyState) throws(Fault) -> Void) {
         guard context.writableShard(of: input.key, input.origin) != nil else { return }
         guard let keyState = keys.states[input.key] else { return context.outbox.refuse(input.origin, .unknownKey) }
+        let count: Int = cards.census(of: keyState).cards
+        do throws(Fault) {
+            if let fault = splits.refusal(toChange: keyState) { throw fault }
+            try change(keyState)
+            keys.lockouts.review(keyState, now: context.now)
+            splits.respond(to: input.origin, with: .cards(.changed(devices: count)), for: keyState)
+        } catch {
+            context.outbox.refuse(input.origin, error.code, error.detail, at: error.place)
+        }
+    }
+
+    private func end(_ keyState: KeyState, _ input: AdminEndInput) throws(Fault) {
         let seconds: Int32 = context.settings.lifecycles[keyState.account.app]?.dismissAfterSeconds ?? -1
         let end: PublishInput = keyState.makeAdminEnd(input, dismissAfterSeconds: seconds, now: context.now)
-        switch publisher.checks.check(end, end.key, keyState) {
-        case .failure(let fault): context.outbox.refuse(input.origin, fault.code, fault.detail)
-        case .success(let instance):
-            let count: Int = cards.census(of: keyState).cards
-            _ = publisher.accept(end, keyState, instance: instance)
-            splits.respond(to: input.origin, with: .cards(.changed(devices: count)), for: keyState)
+        let instance: UInt32 = try publisher.checks.check(end, end.key, keyState).get()
+        // This end replaces an unsent one of the backend, which must still count as having ended its run.
+        if isEndedByBackend(keyState) {
+            var memory: RunMemory = keyState.runMemory
+            memory.endedAt = context.now.wallMilliseconds
+            keys.writer.write(runs: memory, of: keyState)
         }
+        _ = publisher.accept(end, keyState, instance: instance)
+    }
+
+    private func isEndedByBackend(_ keyState: KeyState) -> Bool {
+        keyState.isOver(keyState.instance, now: context.now) && !keyState.isCutShort
     }
 }

@@ -32,17 +32,22 @@ final class Deduplication {
     ///
     /// A repeat is acknowledged and nothing is sent again. The same ID with a different payload is refused, because
     /// acknowledging it would silently drop a new state.
-    func repeated(_ event: PublishInput, _ keyState: KeyState) -> Result<Acknowledgement, Fault>? {
+    func repeated(_ event: PublishInput, _ keyState: KeyState, callHash: UInt16? = nil) -> Result<
+        Acknowledgement, Fault
+    >? {
         guard context.mutant != .repeatsForgotten else { return nil }
         let start = event.event == .start ? cards.earlierStart(withIDOf: event, keyState) : nil
         let mayBeginRun: Bool = event.event == .start && (start == nil || keyState.hasEnded || event.replaces)
         if mayBeginRun, hasOutlivedID(event, keyState) { return nil }
         let reusesIDs: Bool = context.settings.appsReusingIDs.contains(event.app)
-        guard let known = start?.entry ?? keyState.earlierEvent(withIDOf: event, reusesIDs: reusesIDs, now: now) else {
+        guard
+            let known = start?.entry
+                ?? keyState.earlierEvent(withIDOf: event, callHash: callHash, reusesIDs: reusesIDs, now: now)
+        else {
             return nil
         }
         guard !cards.hasLost(event.eventID, in: keyState) else { return nil }
-        guard hasSameContent(event, as: known, isOfStart: start != nil, keyState) else {
+        guard known.content == callHash || hasSameContent(event, as: known, isOfStart: start != nil, keyState) else {
             return .failure(Fault(.reusedID))
         }
         if let start, let targets = event.targets ?? event.audience.map(StartTargets.init),

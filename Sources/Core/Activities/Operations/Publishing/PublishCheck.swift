@@ -157,13 +157,11 @@ final class PublishCheck {
     /// A temporary refusal if the event would displace an earlier one that is still being sent; otherwise nil.
     func reasonToWait(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Fault? {
         let isNext: Bool = instance != keyState.instance
-        if isNext, cards.isStillEnding(keyState) {
-            return Fault(.overloaded, "the previous instance is still ending; retry in a second")
-        }
-        return keyState.protectedSlotConflict(
-            for: event, beginsInstance: isNext, isAppPaused: context.isAppPaused(keyState), now: now
-        ).map {
-            Fault(.overloaded, $0)
-        }
+        let conflict: String? =
+            isNext && cards.isStillEnding(keyState)
+            ? "the previous instance is still ending; retry in a second"
+            : keyState.protectedSlotConflict(
+                for: event, beginsInstance: isNext, isAppPaused: context.isAppPaused(keyState), now: now)
+        return conflict.map { context.holdsEvents(of: keyState) ? .heldByPause : Fault(.overloaded, $0) }
     }
 }

@@ -72,21 +72,21 @@ package final class Publisher {
             guard let keyState = keyState ?? events.keys.makeKeyState(key, app: event.app, by: event.producer) else {
                 return context.outbox.refuseAtKeyLimit(event.origin)
             }
-            if event.replaces, !endInstance(replacedBy: event, keyState, next: instance) { return }
-            if keyState.hasRunMemory { forgetLastPut(of: keyState) }
+            if event.replaces, let fault = endInstance(replacedBy: event, keyState, next: instance) {
+                return context.outbox.refuse(event.origin, fault.code, fault.detail, at: fault.place)
+            }
+            if keyState.hasRunMemory, event.event != .end { forgetLastPut(of: keyState) }
             let isNext: Bool = instance != keyState.instance
             acknowledge(event, of: keyState, with: accept(event, keyState, instance: instance), isNext: isNext)
         }
     }
 
-    /// Ends the running instance, if there is one, so that the event can begin the next. Returns false if the event was
-    /// refused then. The end remains, and the producer's retry begins the next instance.
-    func endInstance(replacedBy event: PublishInput, _ keyState: KeyState, next instance: UInt32) -> Bool {
-        guard keyState.needsEnd(now: now) else { return true }
+    /// Ends the running instance, if there is one, so that the event can begin the next. Returns a fault if the event must
+    /// be refused then. The end remains, and the producer's retry begins the next instance.
+    func endInstance(replacedBy event: PublishInput, _ keyState: KeyState, next instance: UInt32) -> Fault? {
+        guard keyState.needsEnd(now: now) else { return nil }
         _ = accept(keyState.makeEnd(replacedBy: event, now: now), keyState, instance: keyState.instance)
-        guard let fault = checks.reasonToWait(event, keyState, instance: instance) else { return true }
-        context.outbox.refuse(event.origin, fault.code, fault.detail)
-        return false
+        return checks.reasonToWait(event, keyState, instance: instance)
     }
 
     /// Makes the next `put` count as a change, because another event is about to replace the state of the last one.
@@ -166,7 +166,7 @@ package final class Publisher {
             else {
                 continue
             }
-            if keyState.hasRunMemory { forgetLastPut(of: keyState) }
+            if keyState.hasRunMemory, half.event.event != .end { forgetLastPut(of: keyState) }
             let response = accept(half.event, keyState, instance: half.instance)
             if half.event.key.kind == .channel { responses.insert(response, at: 0) } else { responses.append(response) }
         }
@@ -294,7 +294,11 @@ package final class Publisher {
         stored.noteAccepted(inBatch: context.buffer.batchNumber)
         if context.mutant != .eventIsNoUse { retention.noteUse(keyState, notBefore: event.notBeforeMilliseconds) }
         if stored.isPushToStart { cards.add(stored, event, to: keyState) }
-        if stored.isEnd { cards.noteEnd(of: keyState) }
+        if stored.isEnd {
+            cards.noteEnd(of: keyState)
+            if keyState.dispute != nil { keyState.changeCalls { $0.record(nil, now: now.wallMilliseconds) } }
+        }
+        if context.isAppPaused(keyState) { cards.passAlertToHeldStarts(of: stored, keyState) }
         if stored.isAdminEnd { clearWayForAdminEnd(keyState) }
         if let lifecycle = event.storedLifecycle {
             scheduleIdleEnd(of: keyState, at: lifecycle.idleEndSeconds, isScheduled: event.waits(now))

@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCards
+import CarillonEvents
 import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
@@ -17,7 +18,7 @@ struct PutPlan {
     var start: PublishInput?
     /// Whether a new run takes the place of an open one, and keeps its cards.
     var keepsCards: Bool = false
-    var warnings: [Code] = []
+    var warnings: [Fault] = []
 }
 
 /// Turns the decision of `PutRules` about one call into a `PutPlan`. It changes no event or row.
@@ -28,42 +29,58 @@ struct PutPlanner {
     private static let statelessUpdate: [UInt8] = Array(#"{"aps":{"event":"update"}}"#.utf8)
 
     let context: OwnerContext
+    let events: EventLayer
     let cards: CardLayer
     let input: PutInput
     let keyState: KeyState?
+    let rules: PutRules
 
     private var call: PutDigest { input.call.digest }
     private var now: Int64 { context.now.wallMilliseconds }
 
-    func plan() throws(Fault) -> PutPlan {
-        let memory: RunMemory = keyState?.runMemory ?? RunMemory()
-        let rules: PutRules = PutRules(
-            call: call, revision: input.event.revision, memory: memory,
-            run: keyState?.latestRun(memory, now: context.now) ?? .none, now: now)
+    func plan() throws(PutRefusal) -> PutPlan {
+        let memory: RunMemory = rules.memory
         guard input.event.event != .end else { return try planEnd(rules.decideEnd(), memory) }
         let hasWaitingCards: Bool = keyState?.waitingCards != nil
         var plan: PutPlan =
             switch rules.decidePut(timelineEnd: input.timelineEnd, hasWaitingCards: hasWaitingCards) {
-            case .refuse(let fault): throw fault
+            case .refuse(let refusal): throw refusal
             case .open(let succession): try planOpening(succession, after: memory)
+            case .openForWaitingCards(let time): try planOpeningForWaitingCards(after: memory, endedAt: time)
             case .update: try planUpdate(memory)
             case .skip: try planRepeat(memory)
             }
         plan.memory.usesPut = true
-        let hasFallback: Bool = input.wantsFallback || input.event.timeline?.contains(where: \.fallback) == true
-        if hasFallback, input.audience != nil, !call.startsCards { plan.memory.notifiesUsers = true }
         if call.run != 0 { plan.memory.run = call.run }
         plan.memory.raiseRevision(to: input.event.revision)
+        noteAudience(in: &plan)
+        return plan
+    }
+
+    /// The plan of a retry that adds names. Their start carries the current state. Nil if it adds none.
+    func planNewcomers() throws(PutRefusal) -> PutPlan? {
+        guard rules.letsRetryAddNames, call.audience != rules.memory.audience, let audience = input.audience,
+            !rules.memory.holdsAudience(of: call, now: now), case let names = newNames(in: audience), !names.isEmpty
+        else { return nil }
+        var plan = PutPlan(result: .updated, memory: rules.memory)
+        try addStart(for: names, alerts: input.hasAlert && call.content == rules.memory.content, to: &plan)
+        noteAudience(in: &plan)
+        return plan
+    }
+
+    private func noteAudience(in plan: inout PutPlan) {
+        if input.hasFallback, input.audience != nil, !call.startsCards { plan.memory.notifiesUsers = true }
         if call.startsCards, plan.memory.attributesType == 0 {
             (plan.memory.attributes, plan.memory.attributesType) = (call.attributes, call.attributesType)
         }
-        if call.startsCards, call.attributes != plan.memory.attributes { plan.warnings.append(.attributesChanged) }
-        return plan
+        if call.startsCards, call.attributes != plan.memory.attributes {
+            plan.warnings.append(Fault(.attributesChanged, at: "attributes"))
+        }
     }
 
     // MARK: Put
 
-    private func planOpening(_ succession: PutRules.Succession, after former: RunMemory) throws(Fault) -> PutPlan {
+    private func planOpening(_ succession: PutRules.Succession, after former: RunMemory) throws(PutRefusal) -> PutPlan {
         // `Putter` sets the instance once the event has been checked.
         let memory: RunMemory =
             succession == .resumes ? former.forResumedRun(in: former.instance) : former.forNextRun(in: former.instance)
@@ -82,11 +99,24 @@ struct PutPlanner {
             let names: StartTargets = plan.keepsCards ? newNames(in: audience) : audience
             try addStart(for: names, alerts: update.layout.hasAlert, to: &plan)
         }
-        if call.startsCards, context.settings.cardPolicies[update.app] == nil { plan.warnings.append(.notRenewed) }
+        if call.startsCards, context.settings.cardPolicies[update.app] == nil {
+            plan.warnings.append(Fault(.notRenewed, at: "attributes"))
+        }
         return plan
     }
 
-    private func planUpdate(_ memory: RunMemory) throws(Fault) -> PutPlan {
+    private func planOpeningForWaitingCards(after former: RunMemory, endedAt: Int64) throws(PutRefusal) -> PutPlan {
+        var plan: PutPlan = try planOpening(.follows, after: former)
+        // A call for other people is no repeat, whatever it shows.
+        guard let keyState, let audience = input.audience,
+            call.audience == former.audience || cards.hasNamed(audience, in: keyState)
+        else { return plan }
+        plan.start = nil
+        plan.memory.holdAudience(of: call, endedAt: endedAt)
+        return plan
+    }
+
+    private func planUpdate(_ memory: RunMemory) throws(PutRefusal) -> PutPlan {
         var plan: PutPlan = PutPlan(result: .updated, memory: memory)
         if !memory.usesPut { (plan.memory.grownAt, plan.memory.alert) = (now, alertOfNewestEvent) }
         plan.event = makeUpdate(remembering: &plan.memory)
@@ -97,10 +127,10 @@ struct PutPlanner {
     /// For the first `put` of a run that ordinary events have served so far, the newest of them is the previous call.
     private var alertOfNewestEvent: UInt64 {
         guard let newest = keyState?.newest, newest.isDue(now: context.now), !newest.isCancelled else { return 0 }
-        return StableHash.of(json: RawObject(RawObject(Array(newest.record.payload))?["aps"] ?? [])?["alert"])
+        return StableHash.of(json: newest.alert)
     }
 
-    private func planRepeat(_ memory: RunMemory) throws(Fault) -> PutPlan {
+    private func planRepeat(_ memory: RunMemory) throws(PutRefusal) -> PutPlan {
         var plan: PutPlan = PutPlan(result: .unchanged, memory: memory)
         plan.event = keyState.flatMap(makeRefresh)
         try serveAudience(in: &plan)
@@ -117,7 +147,9 @@ struct PutPlanner {
     }
 
     private func makeEvent(remembering memory: inout RunMemory) -> PublishInput {
-        var event: PublishInput = memory.admitAlert(of: call, now: now) ? input.event : input.silentEvent
+        let isAlertNew: Bool = memory.admitAlert(of: call, now: now)
+        var event: PublishInput = isAlertNew && input.hasAlert ? input.event : input.silentEvent
+        if isAlertNew { event.priority = input.event.priority }
         if !call.hasID { event.eventID = makeID(event.event == .end ? "end" : "put") }
         return event
     }
@@ -137,7 +169,10 @@ struct PutPlanner {
             keyState.nextEntryMilliseconds ?? .max > now
         else { return nil }
         var refresh: PublishInput = input.silentEvent
-        (refresh.eventID, refresh.timeline, refresh.priority) = (makeID("refresh"), nil, 5)
+        (refresh.eventID, refresh.timeline) = (makeID("refresh"), nil)
+        let (used, allowance): (Int, Int?) = events.scheduler.priorities.use(
+            of: keyState, now: context.now.bootMilliseconds)
+        refresh.priority = PutRules.refreshPriority(given: input.priority, used: used, allowance: allowance)
         guard keyState.timeline?.past.contains(where: { $0.result.state == .published }) == true else { return refresh }
         guard let shown = TimelinePayload(entry: Self.statelessUpdate, newest: Array(newest.payload), kind: .device)
         else { return nil }
@@ -148,11 +183,12 @@ struct PutPlanner {
     // MARK: Audience
 
     /// Starts the names that the run has not had, or now and then tries the failed starts of named users again.
-    private func serveAudience(in plan: inout PutPlan) throws(Fault) {
+    private func serveAudience(in plan: inout PutPlan) throws(PutRefusal) {
         guard let audience = input.audience, let keyState else { return }
+        if plan.result == .unchanged, plan.memory.holdsAudience(of: call, now: now) { return }
         if call.audience != plan.memory.audience, case let names = newNames(in: audience), !names.isEmpty {
             plan.result = .updated
-            return try addStart(for: names, alerts: input.event.layout.hasAlert, to: &plan)
+            return try addStart(for: names, alerts: input.hasAlert, to: &plan)
         }
         guard call.startsCards, !audience.recipients.isEmpty, keyState.beginsCheckOfStarts(now: context.now)
         else { return }
@@ -165,16 +201,16 @@ struct PutPlanner {
         keyState.map { cards.newNames(in: audience, startsCards: call.startsCards, of: $0) } ?? audience
     }
 
-    private func addStart(for names: StartTargets, alerts: Bool, to plan: inout PutPlan) throws(Fault) {
+    private func addStart(for names: StartTargets, alerts: Bool, to plan: inout PutPlan) throws(PutRefusal) {
         (plan.memory.audience, plan.memory.grownAt) = (call.audience, now)
         if !names.isEmpty { plan.start = try makeStart(for: names, alerts: alerts) }
     }
 
-    private func makeStart(for names: StartTargets, alerts: Bool) throws(Fault) -> PublishInput {
+    private func makeStart(for names: StartTargets, alerts: Bool) throws(PutRefusal) -> PublishInput {
         var bytes: [UInt8] = Self.cardlessStart
         if call.startsCards { bytes = alerts ? input.call.start : CardLayer.silenced(start: input.call.start) }
         guard let payload = StartPayload(start: bytes, update: nil, alert: nil, subscription: .unchanged) else {
-            throw Fault(.tooLarge, "the start exceeds \(RequestKind.start.payloadBytesMax) bytes")
+            throw PutRefusal(Fault(.tooLarge, "the start exceeds \(RequestKind.start.payloadBytesMax) bytes"), nil)
         }
         let single: StartTargets.Recipient? =
             names.topics.isEmpty && names.recipients.count == 1 ? names.recipients[0] : nil
@@ -191,11 +227,18 @@ struct PutPlanner {
 
     // MARK: End
 
-    private func planEnd(_ decision: PutRules.EndDecision, _ memory: RunMemory) throws(Fault) -> PutPlan {
+    private func planEnd(_ decision: PutRules.EndDecision, _ memory: RunMemory) throws(PutRefusal) -> PutPlan {
         var plan: PutPlan = PutPlan(result: .unchanged, memory: memory)
         switch decision {
-        case .refuse(let fault): throw fault
-        case .skip: return plan
+        case .refuse(let refusal): throw refusal
+        case .skip:
+            guard case .ended(let time, _) = rules.run, !rules.namesOtherRun else { return plan }
+            // The backend agrees with an admin's end, so a reset by prefix must leave the run alone.
+            if keyState?.isCutShort == true { plan.memory.endedAt = time }
+            if call.allowsReopen, keyState?.newest?.isAdminEnd == false, memory.endedAt == 0 {
+                plan.memory.allowReopening(now: now)
+            }
+            return plan
         case .retire:
             plan.memory.addPastRun(call.run)
             return plan
@@ -203,6 +246,7 @@ struct PutPlanner {
         case .end: plan.event = makeEvent(remembering: &plan.memory)
         }
         plan.result = .ended
+        if call.allowsReopen { plan.memory.allowReopening(now: now) }
         // A ride that is cancelled before its first `put` must not cost the next ride its card.
         let mayEndPlainEvents: Bool = call.run == 0 && keyState?.newest != nil
         if !mayEndPlainEvents { plan.memory.usesPut = true }

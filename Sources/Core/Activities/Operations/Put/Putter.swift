@@ -37,18 +37,23 @@ package final class Putter {
         let origin: UInt64 = input.event.origin
         guard context.writableShard(of: input.event.key, origin) != nil else { return }
         let keyState: KeyState? = events.keys.states[input.event.key]
-        do throws(Fault) {
-            guard context.featureLevel.supports(.put) else { throw Fault(.upgradeIncomplete) }
-            if let keyState, let fault = splits.refusal(toChange: keyState) { throw fault }
-            if let keyState, let known = try earlierEvent(withIDOf: input, keyState) {
-                context.outbox.counters.repeated += 1
-                return unwritten.append((origin, keyState, response(known, .unchanged, keyState)))
+        let memory: RunMemory = keyState?.runMemory ?? RunMemory()
+        let rules = PutRules(
+            call: input.call.digest, revision: input.event.revision, memory: memory,
+            run: keyState?.latestRun(memory, now: context.now) ?? .none, now: context.now.wallMilliseconds)
+        let planner = PutPlanner(
+            context: context, events: events, cards: cards, input: input, keyState: keyState, rules: rules)
+        do throws(PutRefusal) {
+            guard context.featureLevel.supports(.put) else { throw PutRefusal(Fault(.upgradeIncomplete), nil) }
+            if let keyState, let fault = splits.refusal(toChange: keyState) { throw PutRefusal(fault, nil) }
+            if let keyState, let retries = PutRetries(input, keyState, rules, publisher.deduplication) {
+                try serveKnownID(retries, planner)
+            } else {
+                try carryOut(planner.plan(), of: planner)
             }
-            let plan: PutPlan = try PutPlanner(context: context, cards: cards, input: input, keyState: keyState).plan()
-            if let keyState, plan.event == nil, plan.start == nil { return skip(input, plan, keyState) }
-            try publish(input, plan, keyState)
         } catch {
-            context.outbox.refuse(origin, error.code, error.detail, at: error.place)
+            let fault: Fault = keyState.map { disputes(planner, $0).record(error) } ?? error.fault
+            context.outbox.refuse(origin, fault.code, fault.detail, at: fault.place)
         }
     }
 
@@ -63,43 +68,68 @@ package final class Putter {
             }
         }
         unwritten.removeAll(keepingCapacity: true)
+        events.keys.lockouts.sweep(now: context.now)
     }
 
-    /// The event that an earlier call with the same `id` has stored, with or without the call's alert.
-    private func earlierEvent(withIDOf input: PutInput, _ keyState: KeyState) throws(Fault) -> Acknowledgement? {
-        guard input.call.digest.hasID else { return nil }
-        var fault: Fault?
-        for var event in [input.event, input.silentEvent] {
-            event.begins = event.event != .end
-            // The call may have cleared an earlier timeline, which its event's hash then covers.
-            for timeline in event.timeline == nil ? [nil, []] : [event.timeline] {
-                event.timeline = timeline
-                switch publisher.deduplication.repeated(event, keyState) {
-                case .success(let known): return known
-                case .failure(let reuse): fault = Fault(reuse.code, reuse.detail, at: "id")
-                case nil: break
-                }
+    private func disputes(_ planner: PutPlanner, _ keyState: KeyState) -> Disputes {
+        Disputes(
+            context: context, cards: cards, lockouts: events.keys.lockouts, input: planner.input, keyState: keyState,
+            rules: planner.rules)
+    }
+
+    /// A call with a known `id` is a retry, apart from a new `run` and new names. If those cannot be served, it stays
+    /// one: a call that has been accepted is never refused for good.
+    private func serveKnownID(_ retries: PutRetries, _ planner: PutPlanner) throws(PutRefusal) {
+        let isOfNewRun: Bool = planner.rules.outranksID(isOfEarlierRun: retries.isOfEarlierRun)
+        var earlier: Acknowledgement? = isOfNewRun ? nil : try retries.earlierAck()
+        do throws(PutRefusal) {
+            guard earlier != nil else { return try carryOut(planner.plan(), of: planner) }
+            if !retries.isOfEarlierRun, let plan = try planner.planNewcomers() {
+                return try carryOut(plan, of: planner)
             }
+        } catch {
+            let passesSoon: Bool =
+                [.overloaded, .shardMoves, .notStored].contains(error.fault.code) && error.cause == nil
+            earlier = try? retries.earlierAck()
+            if passesSoon || earlier == nil { throw error }
         }
-        if let fault { throw fault }
-        return nil
+        guard let earlier else { return }
+        context.outbox.counters.repeated += 1
+        let keyState: KeyState = retries.keyState
+        var reply: PutResponse = response(to: planner.input, earlier, .unchanged, keyState)
+        reply.warnings = disputes(planner, keyState).recordRetry(isShown: retries.isShown)
+        unwritten.append((planner.input.event.origin, keyState, reply))
     }
 
-    private func skip(_ input: PutInput, _ plan: PutPlan, _ keyState: KeyState) {
+    private func carryOut(_ plan: PutPlan, of planner: PutPlanner) throws(PutRefusal) {
+        if let keyState = planner.keyState, plan.event == nil, plan.start == nil {
+            return skip(plan, planner, keyState)
+        }
+        do { try publish(plan, planner) } catch { throw PutRefusal(ofEvent: error) }
+    }
+
+    private func skip(_ plan: PutPlan, _ planner: PutPlanner, _ keyState: KeyState) {
+        let input: PutInput = planner.input
         if plan.result == .unchanged { context.outbox.counters.unchanged += 1 }
         // A name that is still polled is not forgotten.
         if !keyState.hasEnded { retention.noteUse(keyState) }
-        var known: RunMemory = keyState.runMemory
+        var known: RunMemory = planner.rules.memory
         if input.call.digest.hasClockRevision, let revision = plan.memory.revision {
             keyState.raiseClockRevision(to: revision)
             known.revision = revision
         }
         if plan.memory != known { events.writer.write(runs: plan.memory, of: keyState) }
         guard let newest = newestEvent(of: keyState) else { return context.outbox.refuseMoved(input.event.origin) }
-        unwritten.append((input.event.origin, keyState, response(newest, plan.result, keyState, plan.warnings)))
+        var reply: PutResponse = response(to: input, newest, plan.result, keyState)
+        reply.warnings = disputes(planner, keyState).record(plan)
+        unwritten.append((input.event.origin, keyState, reply))
     }
 
-    private func publish(_ input: PutInput, _ plan: PutPlan, _ known: KeyState?) throws(Fault) {
+    private func publish(_ plan: PutPlan, _ planner: PutPlanner) throws(Fault) {
+        let (input, known): (PutInput, KeyState?) = (planner.input, planner.keyState)
+        // An older owner would not know this hash, and refuse a true retry.
+        let storesHash: Bool = input.call.digest.hasID && context.featureLevel.supports(.putRepairs)
+        let callHash: UInt16? = storesHash ? plan.event?.callHash : nil
         let (key, origin): (Key, UInt64) = (input.event.key.base, input.event.origin)
         var plan: PutPlan = plan
         let instance: UInt32 = try admit(&plan, input, known)
@@ -107,12 +137,21 @@ package final class Putter {
         else { return context.outbox.refuseAtKeyLimit(origin) }
         var stored: Acknowledgement? = newestEvent(of: keyState)
         if let event = plan.event {
-            if event.replaces, !publisher.endInstance(replacedBy: event, keyState, next: instance) { return }
+            if plan.result == .opened, planner.rules.memory.run != 0, planner.rules.memory.run != plan.memory.run,
+                planner.rules.run.isOpen || keyState.isCutShort
+            {
+                keyState.changeCalls { $0.replacedRun = planner.rules.memory.run }
+            }
+            if event.replaces, let fault = publisher.endInstance(replacedBy: event, keyState, next: instance) {
+                throw fault
+            }
             if plan.keepsCards {
+                keyState.changeCalls { $0.runBeganAt = keyState.lastSequence + 1 }
                 keyState.clearRevision()
                 events.timelines.clear(keyState)
             }
             stored = publisher.accept(event, keyState, instance: instance)
+            if let callHash { keyState.identifyNewest(by: callHash) }
         }
         plan.memory.instance = instance
         events.writer.write(runs: plan.memory, of: keyState)
@@ -125,7 +164,9 @@ package final class Putter {
         stored.hasUselessFallback = [plan.event, plan.start].contains { event in
             event.map { cards.hasUselessFallback($0, in: keyState) } ?? false
         }
-        let reply: Reply = .put(response(stored, plan.result, keyState, plan.warnings))
+        var ack: PutResponse = response(to: input, stored, plan.result, keyState)
+        ack.warnings = disputes(planner, keyState).record(plan)
+        let reply: Reply = .put(ack)
         // Like other events, only a plain update does not wait for the partitions of a split activity.
         let isPlainUpdate: Bool = plan.start == nil && [.updated, .refreshed].contains(plan.result)
         guard isPlainUpdate else { return splits.respond(to: origin, with: reply, for: keyState) }
@@ -157,15 +198,16 @@ package final class Putter {
     }
 
     private func response(
-        _ event: Acknowledgement, _ result: PutReport.Result, _ keyState: KeyState, _ warnings: [Code] = []
+        to input: PutInput, _ event: Acknowledgement, _ result: PutReport.Result, _ keyState: KeyState
     ) -> PutResponse {
         var response: PutResponse = PutResponse(event: event, result: result)
         let (count, hasPendingStarts): (Int, Bool) = cards.census(of: keyState)
-        (response.cards, response.warnings) = (count, warnings)
+        response.cards = count
+        guard !keyState.hasEnded else { return response }
         response.isWatched =
-            !keyState.hasEnded
-            && PutRules.isWatched(
+            PutRules.isWatched(
                 keyState.runMemory, cards: count, hasPendingStarts: hasPendingStarts, now: context.now.wallMilliseconds)
+            || cards.hasCardlessWatchers(keyState, hasFallback: input.hasFallback)
         return response
     }
 }

@@ -99,7 +99,7 @@ package final class Registrar {
         var hasEnded: Bool = false
         for (index, input) in batch.enumerated() {
             do throws(Refusal) {
-                guard case .registered(let isNew, _, _, let isOver) = try admit(input) else { continue }
+                guard case .registered(let isNew, _, _, let isOver, _) = try admit(input) else { continue }
                 if isNew { created += 1 }
                 hasEnded = hasEnded || isOver
             } catch {
@@ -168,7 +168,8 @@ package final class Registrar {
             events.timers.watch(keyState)
             events.keys.splits.noteChange(of: keyState)
         }
-        return registered(true, keyState, token.instance)
+        return registered(
+            true, keyState, token.instance, needsDevice: cards.mayDouble(cardOf: token.input.deviceName, in: keyState))
     }
 
     /// Evicts the tokens of old instances, and refuses if the activity or the node is still full.
@@ -359,10 +360,11 @@ package final class Registrar {
         return Refusal(.overloaded, "the tokens of an earlier instance are still being removed")
     }
 
-    private func registered(_ isNew: Bool, _ keyState: KeyState, _ instance: UInt32) -> Reply {
+    private func registered(_ isNew: Bool, _ keyState: KeyState, _ instance: UInt32, needsDevice: Bool = false) -> Reply
+    {
         .registered(
             isNew: isNew, instance: instance, tokens: keyState.wholeTokenCount(of: instance),
-            hasEnded: keyState.isOver(instance, now: now))
+            hasEnded: keyState.isOver(instance, now: now), needsDevice: needsDevice)
     }
 
     /// The instance that a registered token belongs to; nil if `KeyState.takesTokens` refuses it. A known token keeps

@@ -39,6 +39,7 @@ package final class ActivityLister {
             guard topic.isEmpty || cards.topics(of: keyState).contains(topic) else { return false }
             guard listing.status != .held else { return hasHeldEvent(keyState) || heldStartCount(of: keyState) > 0 }
             guard listing.status != .lost else { return !cards.lostPlans(of: keyState).isEmpty }
+            guard listing.status != .notApplied else { return keyState.dispute != nil }
             guard !keyState.isChannel else { return false }
             guard let wanted = listing.status else { return true }
             return wanted == .scheduled ? cards.hasScheduledStart(keyState) : status(of: keyState) == wanted
@@ -105,6 +106,7 @@ package final class ActivityLister {
         entry.endsAtMilliseconds = keyState.scheduledEnd(now: context.now)
         (entry.cardCount, entry.isCancelled) = (cards.census(of: keyState).cards, cards.isCancelled(keyState))
         (entry.isHeld, entry.heldStartCount) = (hasHeldEvent(keyState), heldStartCount(of: keyState))
+        (entry.isCutShort, entry.dispute) = (keyState.isCutShort, keyState.dispute)
         return entry
     }
 

@@ -83,6 +83,11 @@ package final class KeyInspector {
         events.monitor.misses.tokenless.keyStates.suffix(count).reversed().map { keyRow($0, now) }
     }
 
+    /// Rows for up to `count` activities whose calls have been refused for five minutes.
+    package func lockedOutKeys(atMost count: Int, now: Moment) -> [KeyRow] {
+        events.keys.lockouts.sample(atMost: count).filter(\.isUsed).map { keyRow($0, now) }
+    }
+
     /// The keys whose devices have lacked the newest state for longest.
     package func worstKeys(atMost count: Int, now: Moment) -> [KeyRow] {
         keyRows(events.monitor.longestUnsent(atMost: count).map(\.item), now)
@@ -267,6 +272,9 @@ package final class KeyInspector {
         row.waitingCardsEndAt = keyState.waitingCards?.endMilliseconds
         row.notifiesUsers = keyState.hasRunMemory && keyState.runMemory.notifiesUsers
         row.isAppPaused = context.holdsEvents(of: keyState)
+        row.dispute = keyState.dispute
+        row.endedBy = keyState.newest.flatMap { $0.isAdminEnd ? $0.record.producer : nil }
+        if row.outcome == .accepted, keyState.startsHaveDeliveredNewest { row.outcome = .apnsAccepted }
         row.lostPlans = cards.lostPlans(of: keyState)
         row.refusedCount = events.tokens.quarantine.destinations(of: keyState).count
         for (state, reason, count) in startTotals(of: keyState) {

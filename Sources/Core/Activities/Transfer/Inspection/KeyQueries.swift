@@ -32,26 +32,50 @@ package final class KeyQueries {
         let current = keyState.standing?.record ?? record
         let response = StateResponse(
             key: keyState.instanceKey, record: current,
-            outcome: splits.result(of: EventReference(current), in: keyState)?.outcome
+            outcome: status(of: current.eventID, current.instance, keyState).flatMap {
+                $0.outcome.isFinal ? $0.outcome : nil
+            }
+                ?? splits.result(of: EventReference(current), in: keyState)?.outcome
                 ?? keyState.recent.outcome(ofSequence: current.version.sequence) ?? .unknown)
         keys.writer.afterWrites(of: keyState, .reply(origin: origin, .state(response)))
     }
 
     package func status(_ origin: UInt64, _ eventID: [UInt8], _ key: Key?, _ instance: UInt32?) {
-        guard let keyState = find(eventID, key),
-            var response = cards.queries.status(of: eventID, instance: instance, in: keyState)
-                ?? keyState.status(of: eventID, instance: instance)
-        else {
+        guard let keyState = find(eventID, key), let response = status(of: eventID, instance, keyState) else {
             return refuseUnknown(
                 origin, key, "no such event among the last 16 of its key")
-        }
-        let event = EventReference(mark: EventID.mark(of: eventID), instance: response.key.instance)
-        if let sum = splits.result(of: event, in: keyState) {
-            (response.outcome, response.tally, response.isDemoted) = (sum.outcome, sum.tally, sum.isDemoted)
         }
         // `OwnerCore.handle` cannot check for a stuck shard if the request has no key, so it is checked here.
         guard !context.buffer.isStuck(keyState.shard) else { return context.buffer.refuseStuck(origin) }
         keys.writer.afterWrites(of: keyState, .reply(origin: origin, .status(response)))
+    }
+
+    /// An update that has reached no card has the outcome of the start that carries its state.
+    private func status(of eventID: [UInt8], _ instance: UInt32?, _ keyState: KeyState) -> StatusResponse? {
+        guard var response = ownStatus(of: eventID, instance, keyState) else { return nil }
+        guard response.outcome == .accepted || response.outcome == .superseded else { return response }
+        let event: StoredEvent? = keyState.unsettled.first { $0.sequence == response.sequence }
+        if event === keyState.newest, keyState.startsHaveDeliveredNewest { response.outcome = .apnsAccepted }
+        guard let record = cards.openingStart(after: event?.originalSequence ?? response.sequence, in: keyState),
+            let start = ownStatus(of: record.eventID, record.instance, keyState)
+        else { return response }
+        let mayReachCard: Bool = response.outcome == .accepted && keyState.wholeTokenCount(of: record.instance) > 0
+        if start.outcome == .apnsAccepted || !mayReachCard {
+            (response.outcome, response.tally) = (start.outcome, start.tally)
+        }
+        return response
+    }
+
+    private func ownStatus(of eventID: [UInt8], _ instance: UInt32?, _ keyState: KeyState) -> StatusResponse? {
+        guard
+            var response = cards.queries.status(of: eventID, instance: instance, in: keyState)
+                ?? keyState.status(of: eventID, instance: instance)
+        else { return nil }
+        let event = EventReference(mark: EventID.mark(of: eventID), instance: response.key.instance)
+        if let sum = splits.result(of: event, in: keyState) {
+            (response.outcome, response.tally, response.isDemoted) = (sum.outcome, sum.tally, sum.isDemoted)
+        }
+        return response
     }
 
     package func showActivity(_ origin: UInt64, _ key: Key) {

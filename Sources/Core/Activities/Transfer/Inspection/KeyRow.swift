@@ -48,6 +48,9 @@ package struct KeyRow: Hashable, Sendable {
     /// Whether its users who have no card get its alerts as notifications.
     package var notifiesUsers: Bool = false
     package var isAppPaused: Bool = false
+    package var dispute: Dispute?
+    /// The admin who has ended the newest instance; nil if none has.
+    package var endedBy: [UInt8]?
     /// Whether its scheduled starts were all cancelled.
     package var isCancelled: Bool = false
     /// The scheduled events and timeline entries that a recovery or restore has dropped, the earliest first.

@@ -52,6 +52,8 @@ package final class OwnerStatus {
 
     package var tokenlessCount: Int { events.monitor.tokenlessCount }
 
+    package var lockedOutCount: Int { events.keys.lockouts.count }
+
     package func timestampsAhead(now: Moment) -> (keyCount: Int, first: String, seconds: Int64)? {
         events.monitor.timestampsAhead(now: now)
     }

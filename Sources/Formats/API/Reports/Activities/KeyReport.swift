@@ -1,3 +1,6 @@
+package import LiveActivity
+package import Wire
+
 /// One channel or activity, as its owner reports it. Times are in milliseconds since 1970.
 package struct KeyReport: TypedReport {
     package var app: String = ""
@@ -26,6 +29,9 @@ package struct KeyReport: TypedReport {
     package var waitingCardsEndAt: Int64?
     package var notifiesUsers: Bool = false
     package var isAppPaused: Bool = false
+    package var dispute: Dispute?
+    /// The admin who has ended the latest run; nil if none has.
+    package var endedBy: String?
     package var isCancelled: Bool = false
     package var lost: LostPlansReport = LostPlansReport()
     /// When the first start is due; nil unless that is still to come. `endsAt` is the same for a scheduled end.
@@ -64,6 +70,8 @@ package struct KeyReport: TypedReport {
         fields.field("waiting_cards_end_at_ms", &waitingCardsEndAt)
         fields.field("notifies_users", &notifiesUsers, omitting: false)
         fields.field("is_app_paused", &isAppPaused, omitting: false)
+        fields.field("not_applied", &dispute)
+        fields.field("ended_by", &endedBy)
         fields.field("is_cancelled", &isCancelled, omitting: false)
         lost.code(&fields)
         fields.field("starts_at_ms", &startsAt)
@@ -93,4 +101,10 @@ package struct LostPlansReport: TypedReport {
         fields.field("lost_id", &id)
         fields.field("lost_due_at_ms", &dueAt)
     }
+}
+
+extension Dispute: ReportValue {
+    package init?(reported json: JSONValue) { self.init(json) }
+
+    package func write(to writer: inout JSONWriter) { writer.value(json) }
 }

@@ -22,6 +22,9 @@ package struct WaitingReport: TypedReport {
     package var missed: [KeyReport] = []
     package var tokenlessCount: Int64?
     package var tokenless: [KeyReport] = []
+    /// How many activities have had nothing but refused calls for five minutes, and some of them.
+    package var lockedOutCount: Int64 = 0
+    package var lockedOut: [KeyReport] = []
     package var busiest: [BusyKey] = []
     package var traffic: [TrafficInterval]?
     /// By stage, the times since an event's arrival, as pairs of an upper bound in microseconds and a count.
@@ -37,6 +40,8 @@ package struct WaitingReport: TypedReport {
         fields.field("missed", &missed)
         fields.field("tokenless_count", &tokenlessCount)
         fields.field("tokenless", &tokenless)
+        fields.field("refusing_count", &lockedOutCount)
+        fields.field("refusing", &lockedOut)
         fields.field("busiest", &busiest)
         fields.field("traffic", &traffic)
         fields.field("stages", &stages)

@@ -61,7 +61,7 @@ struct PhoneState {
         case (.showing(.channel), .unknown), (.showing(.channel), .missing): seen.listsCards ? .awaitingPhone : .shown
         case (.showing(.channel), _): .shown
         case (_, .running), (.sent(.overdue), _): .noUpdateToken
-        case (.showing(.token), _): .tokenLost
+        case (.showing(.token), _): awaitsSuccessorToken ? .awaitingPhone : .tokenLost
         default: sent.wasListedWithoutToken ? .noUpdateToken : .awaitingPhone
         }
     }

@@ -4,11 +4,11 @@ internal import Codes
 internal import Loops
 internal import Wire
 
-/// Sends an admin's ends for many activities, and shows its progress.
-struct BulkEnd: Sendable {
+/// Sends an admin's end or reset for many activities, and shows its progress.
+struct BulkOperation: Sendable {
     struct Summary: Sendable {
-        var ended: ActivityTally = ActivityTally()
-        /// The first refusal, after which no further end was sent.
+        var changed: ActivityTally = ActivityTally()
+        /// The first refusal, after which no further request was sent.
         var failure: Refusal?
     }
 
@@ -16,18 +16,18 @@ struct BulkEnd: Sendable {
     private static let window: Int = 32
 
     let targets: [Target]
-    let removesCards: Bool
+    let operation: ActivityOperation
+    let title: String
     let isTerminal: Bool
 
     func send(with client: CarillonProducer) async -> Summary {
         await withTaskGroup(of: Result<Int, Refusal>.self) { group in
-            var bar: ProgressLine = ProgressLine(
-                "Ending activities", isTerminal: isTerminal, at: Clock.bootMilliseconds())
+            var bar: ProgressLine = ProgressLine(title, isTerminal: isTerminal, at: Clock.bootMilliseconds())
             defer { Descriptor.writeAll(2, bar.finish() ?? "") }
             var (summary, rest, done): (Summary, ArraySlice<Target>, Int) = (
                 Summary(), targets.dropFirst(Self.window), 0
             )
-            for target in targets.prefix(Self.window) { group.addTask { await end(target, with: client) } }
+            for target in targets.prefix(Self.window) { group.addTask { await send(for: target, with: client) } }
             while let result = await group.next() {
                 add(result, to: &summary)
                 done += 1
@@ -35,15 +35,15 @@ struct BulkEnd: Sendable {
                     Descriptor.writeAll(2, line)
                 }
                 guard summary.failure == nil, let target = rest.popFirst() else { continue }
-                group.addTask { await end(target, with: client) }
+                group.addTask { await send(for: target, with: client) }
             }
             return summary
         }
     }
 
-    private func end(_ target: Target, with client: CarillonProducer) async -> Result<Int, Refusal> {
+    private func send(for target: Target, with client: CarillonProducer) async -> Result<Int, Refusal> {
         do {
-            return .success(try await client.endAsAdmin(target, removesCards: removesCards))
+            return .success(try await client.administer(target, operation))
         } catch {
             return .failure(error)
         }
@@ -52,8 +52,8 @@ struct BulkEnd: Sendable {
     private func add(_ result: Result<Int, Refusal>, to summary: inout Summary) {
         switch result {
         case .success(let cards):
-            summary.ended.activities += 1
-            summary.ended.cards += cards
+            summary.changed.activities += 1
+            summary.changed.cards += cards
         // It has ended or been forgotten since it was listed.
         case .failure(let refusal) where [.ended, .unknownKey].contains(refusal.fault.code): break
         case .failure(let refusal): summary.failure = summary.failure ?? refusal

@@ -1,0 +1,136 @@
+internal import CarillonClient
+internal import CarillonTerminal
+internal import Codes
+internal import LiveActivity
+internal import Wire
+
+/// `carillon activity end` and `carillon activity reset`.
+enum IncidentCommands {
+    /// One of the commands, with the words for it.
+    private struct Change {
+        let operation: ActivityOperation
+        let verb, doing, done, advice: String
+        let applies: (ActivityList.Entry) -> Bool
+    }
+
+    private static let namesShown: Int = 5
+
+    static let end = Command(
+        "activity end", "End activities silently, even while their app is paused.",
+        details: """
+            Select them by name, or by --prefix and --topic. Scheduled starts and timelines are dropped. The command \
+            skips activities that have ended, so you can repeat it. Cards on a channel that your backend has chosen \
+            end only with that channel.
+            """,
+        arguments: [CommandArgument("NAME", "Activity names.", optional: true, repeated: true)],
+        options: [
+            Program.appOption, .text("prefix", "TEXT", "End the activities whose names begin with this."),
+            .text("topic", "TOPIC", "End the activities that were started for this topic."),
+            .flag("remove", "Remove the cards from the Lock Screen at once. An ended card cannot be removed later."),
+        ] + Confirmation.options + Program.askingOptions,
+        examples: [
+            CommandExample("carillon activity end --prefix promo/ --dry-run", "Counts the activities and their cards."),
+            CommandExample("carillon activity end --topic sale --remove --yes", "Takes their cards off all phones."),
+        ])
+
+    static let reset = Command(
+        "activity reset", "Let the next put start over, even while its app is paused.",
+        details: """
+            Forgets what refuses a backend's calls: the revision, the runs that have ended, and recent IDs. It sends \
+            nothing, and the cards stay. Select activities by name, or by --prefix and --topic. Those two skip what \
+            the backend itself has ended, so that a late call cannot bring it back.
+            """,
+        arguments: [CommandArgument("NAME", "Activity names.", optional: true, repeated: true)],
+        options: [
+            Program.appOption, .text("prefix", "TEXT", "Reset the activities whose names begin with this."),
+            .text("topic", "TOPIC", "Reset the activities that were started for this topic."),
+            .flag("remove", "Remove the cards too. The next put starts its own audience, with its own attributes."),
+        ] + Confirmation.options + Program.askingOptions,
+        examples: [
+            CommandExample("carillon activity reset order/17 --yes", "Lets a lower revision or an ended run in again."),
+            CommandExample("carillon activity reset --prefix order/ --remove --yes", "Replaces a bad deploy's cards."),
+        ])
+
+    static func end(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let removes: Bool = invocation.flag("remove")
+        let change = Change(
+            operation: .endActivity(removesCards: removes), verb: removes ? "end and remove" : "end", doing: "Ending",
+            done: "Ended",
+            advice: "A `run` stays ended until `carillon activity reset`. A backend without one can reopen a name.",
+            applies: needsEnd)
+        return try run(change, program, invocation)
+    }
+
+    static func reset(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let removes: Bool = invocation.flag("remove")
+        let skipsEnded: Bool = invocation.arguments("NAME").isEmpty
+        let change = Change(
+            operation: .resetActivity(removesCards: removes, skipsEnded: skipsEnded),
+            verb: removes ? "reset and remove" : "reset", doing: "Resetting", done: "Reset",
+            advice: removes ? "The next `put` starts new cards." : "The next `put` decides what the cards show."
+        ) { !skipsEnded || $0.status != ActivityList.Status.ended.rawValue || $0.isCutShort }
+        return try run(change, program, invocation)
+    }
+
+    private static func run(_ change: Change, _ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus
+    {
+        let app: String = try program.app(invocation)
+        let chosen: [ActivityList.Entry] = try select(in: app, for: change, program, invocation).filter(change.applies)
+        let names: [String] = chosen.map(\.activity)
+        let sample: String = names.prefix(namesShown).joined(separator: ", ") + (names.count > namesShown ? ", …" : "")
+        let plan: String =
+            "\(change.verb) \(ActivityTally(chosen).text)" + (names.isEmpty ? "" : " (\(Printable.text(sample)))")
+        if let status = Confirmation.withhold(plan, program, invocation) { return status }
+        let requests = BulkOperation(
+            targets: names.compactMap { Target(app: app, kind: .activity, name: $0) }, operation: change.operation,
+            title: "\(change.doing) activities", isTerminal: program.console.diagnosticsAreTerminal)
+        let result: BulkOperation.Summary = try program.ask(invocation) { client in await requests.send(with: client) }
+        let done: String = change.done.lowercased()
+        let advice: String = result.failure == nil ? change.advice : "The others were not \(done)."
+        program.console.report(
+            names.isEmpty ? "No running activity matches." : "\(change.done) \(result.changed.text). \(advice)",
+            json: .object([
+                .init(done, .count(result.changed.activities)), .init("cards", .count(result.changed.cards)),
+            ]))
+        if let failure = result.failure { throw program.explain(failure) }
+        return .success
+    }
+
+    /// An end that a pause holds back has reached no card yet.
+    private static func needsEnd(_ entry: ActivityList.Entry) -> Bool {
+        entry.isHeld || entry.status != ActivityList.Status.ended.rawValue && !entry.isCancelled
+    }
+
+    private static func select(in app: String, for change: Change, _ program: Program, _ invocation: Invocation)
+        throws(Fault)
+        -> [ActivityList.Entry]
+    {
+        let names: Set<String> = Set(invocation.arguments("NAME"))
+        let filters: [String] = ["prefix", "topic"].filter { invocation.text($0) != nil }
+        guard names.isEmpty != filters.isEmpty else {
+            throw Fault(.argumentMissing, "specify either activity names, or --prefix or --topic")
+        }
+        // An unset shell variable must not select every activity.
+        for filter in filters where invocation.text(filter) == "" {
+            throw Fault(.argumentMissing, "must not be empty", at: "--\(filter)")
+        }
+        let selection: ActivitySelection = ActivitySelection(
+            app: app, prefix: invocation.text("prefix") ?? commonPrefix(of: names),
+            topic: invocation.text("topic") ?? "")
+        let found: [ActivityList.Entry] = try program.ask(invocation) { client throws(Refusal) in
+            try await selection.read(with: client).activities
+        }
+        if let unknown = names.subtracting(found.map(\.activity)).min() {
+            throw Fault(
+                .unknownKey,
+                "\(app) has no activity \(Printable.text(unknown)), so nothing was \(change.done.lowercased())")
+        }
+        return names.isEmpty ? found : found.filter { names.contains($0.activity) }
+    }
+
+    private static func commonPrefix(of names: Set<String>) -> String {
+        var prefix: String = names.first ?? ""
+        while !names.allSatisfy({ $0.utf8.starts(with: prefix.utf8) }) { prefix.removeLast() }
+        return prefix
+    }
+}

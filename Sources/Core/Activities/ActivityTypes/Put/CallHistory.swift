@@ -1,0 +1,72 @@
+package import Wire
+
+/// What the owner keeps in memory about a name's latest calls, if they were unusual. Times are in milliseconds since
+/// 1970.
+package struct CallHistory {
+    /// Refusals without an accepted call between them.
+    private struct Streak {
+        let firstAt: Int64
+        var lastAt: Int64
+        var count: Int = 1
+        var longestGap: Int64 = 0
+    }
+
+    private static let minute: Int64 = 60_000
+    private static let lockoutMilliseconds: Int64 = 5 * minute
+    /// Fewer refusals, or ones that lie further apart, are single late calls.
+    private static let lockoutCountMin: Int = 3
+    private static let gapMax: Int64 = 10 * minute
+
+    package private(set) var dispute: Dispute?
+    /// A run that another has replaced before its backend ended it; 0 if none is known.
+    package var replacedRun: UInt64 = 0
+    /// The sequence of the event that opened the run, if that has kept the cards of an earlier one.
+    package var runBeganAt: UInt64 = 0
+    /// The last comparison of a call with the cards, and a hash of what it depended on.
+    package var comparison: (basis: UInt64, difference: Dispute.Cause?)?
+    private var streak: Streak?
+    private var retry: (id: UInt64, firstAt: Int64)?
+    private var warnedAt: Int64?
+
+    package init() {}
+
+    /// Records a call. Nil means that it was carried out as stated.
+    package mutating func record(_ latest: Dispute?, now: Int64) {
+        let earlier: Int = dispute.flatMap { $0.cause == latest?.cause ? $0.count : nil } ?? 0
+        if latest?.cause != .retry { retry = nil }
+        // A straggler must not hide that the backend's current calls are refused.
+        if latest?.isLate == true, let streak, now - streak.lastAt <= Self.gapMax { return }
+        dispute = latest
+        dispute?.count = earlier + 1
+        dispute?.lastAt = now
+        guard let latest, latest.cause.refusal != nil, !latest.isRoutine else { return streak = nil }
+        guard var longer = streak, now - longer.lastAt <= Self.gapMax else {
+            return streak = Streak(firstAt: now, lastAt: now)
+        }
+        longer.longestGap = max(longer.longestGap, now - longer.lastAt)
+        longer.lastAt = now
+        longer.count += 1
+        streak = longer
+    }
+
+    /// Whether calls have been refused for five minutes, and still come at their pace.
+    package func isLockedOut(now: Int64) -> Bool {
+        guard let streak, streak.count >= Self.lockoutCountMin else { return false }
+        return streak.lastAt - streak.firstAt >= Self.lockoutMilliseconds
+            && now - streak.lastAt <= max(Self.minute, 2 * streak.longestGap)
+    }
+
+    /// Records a retry. Returns whether the backend has sent nothing else for a minute, and so means it.
+    package mutating func insists(onID id: UInt64, now: Int64) -> Bool {
+        if let retry, retry.id == id { return now - retry.firstAt >= Self.minute }
+        retry = (id, now)
+        return false
+    }
+
+    /// Whether an ack may have warnings now. Clients log each, so a name gets them once a minute.
+    package mutating func admitsWarnings(now: Int64) -> Bool {
+        if let warnedAt, abs(now - warnedAt) < Self.minute { return false }
+        warnedAt = now
+        return true
+    }
+}

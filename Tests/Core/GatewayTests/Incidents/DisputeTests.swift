@@ -1,0 +1,99 @@
+import CarillonCluster
+import CarillonOwner
+import CarillonTransfer
+import Testing
+import Wire
+
+/// What is shown of calls that are not carried out as stated.
+@Suite struct DisputeTests {
+    private let poller: Poller
+
+    init() throws {
+        poller = try Poller()
+        try poller.cluster.addFollowers(1..<3)
+    }
+
+    private var lockedOut: Int { poller.node.core.owner.status.lockedOutCount }
+
+    private func repeatForSixMinutes(_ call: () throws -> Void) rethrows {
+        try call()
+        for _ in 0..<3 {
+            #expect(lockedOut == 0)
+            poller.wait(seconds: 120)
+            try call()
+        }
+    }
+
+    @Test(arguments: [false, true]) func lastingRefusalsCountUntilTheyStop(isAccepted: Bool) throws {
+        try poller.put(1, #""revision":100"#)
+        try repeatForSixMinutes { try poller.put(2, #""revision":2"#) }
+        #expect(poller.nack?.text.contains("`carillon activity reset --yes --app shop match`") == true)
+        #expect(try poller.dispute()?.count == 4 && lockedOut == 1)
+        if isAccepted { try poller.put(1, #""revision":100"#) } else { poller.wait(seconds: 300) }
+        #expect(try (poller.dispute() == nil) == isAccepted && lockedOut == 0)
+    }
+
+    @Test(arguments: [false, true]) func stragglersAfterTheBackendsOwnEndRaiseNothing(reopens: Bool) throws {
+        try poller.put(1, #""run":1"#)
+        try poller.end(#""run":1"#)
+        if reopens { try poller.put(1, #""run":2"#) }
+        try repeatForSixMinutes { try poller.put(1, #""run":1"#) }
+        #expect(try poller.dispute()?.isRoutine == true && lockedOut == 0)
+    }
+
+    @Test func aSlowerReplicaRaisesNothing() throws {
+        try repeatForSixMinutes {
+            try poller.put(2, #""revision":2"#)
+            try poller.put(1, #""revision":1"#)
+        }
+        #expect(lockedOut == 0)
+    }
+
+    @Test func namingUsersOneAtATimeIsOnlyADifference() throws {
+        try poller.put(1, Poller.anna)
+        #expect(try poller.dispute() == nil)
+        try poller.put(1, #""users":["u2"],"attributes_type":"T""#)
+        #expect(try poller.warnings == [] && poller.dispute()?.cause == .audience)
+        try poller.put(1, #""users":["u2","u1"],"attributes_type":"T""#)
+        #expect(try poller.dispute() == nil)
+    }
+
+    @Test func theRepairRemovesCardsThatDifferFromARefusedCall() throws {
+        try poller.put(1, #""revision":9,"attributes":{"a":1}"#, Poller.anna)
+        try poller.put(1, #""revision":1"#, Poller.anna)
+        #expect(try poller.dispute()?.repair == .remove)
+        try poller.end(#""revision":1"#)
+        #expect(try poller.dispute()?.repair == .end)
+    }
+
+    @Test func aRunThatALateCallHasReplacedCounts() throws {
+        try poller.put(3, #""run":3"#)
+        try poller.put(2, #""run":2"#)
+        try repeatForSixMinutes { try poller.put(3, #""run":3"#) }
+        #expect(try poller.dispute()?.cause == .runReplaced && lockedOut == 1)
+        #expect(try poller.end(#""run":3"#) == "unchanged" && poller.warnings == ["not-applied"])
+    }
+
+    @Test func aRetryThatIsNoLongerShownWarnsOnceAMinuteIfTheBackendInsists() throws {
+        try poller.put(1, #""id":"a""#)
+        try poller.put(2)
+        for (seconds, warnings) in [(0, []), (61, ["not-applied"]), (0, []), (61, ["not-applied"])]
+            as [(Int64, [String])]
+        {
+            poller.wait(seconds: seconds)
+            #expect(try poller.put(1, #""id":"a""#) == "unchanged" && poller.warnings == warnings)
+        }
+    }
+
+    @Test func aRefusalThatNeedsAResumeSaysSoAndHasNoRetryTime() throws {
+        try poller.pause()
+        for run in 1...2 {
+            try poller.startCard(run)
+            try poller.put(run, #""run":\#(run)"#)
+            try poller.end(#""run":\#(run)"#)
+        }
+        #expect(try poller.put(3, #""run":3"#) == "refused: overloaded")
+        #expect(poller.nack?.retryMilliseconds == nil && poller.nack?.text.contains("paused") == true)
+        #expect(try poller.dispute()?.repair == .resume)
+    }
+}

@@ -1,0 +1,68 @@
+import CarillonCoreTypes
+import Testing
+import Wire
+
+/// `carillon activity reset`.
+@Suite struct ResetTests {
+    private let poller: Poller
+    private let run = #""run":9"#
+
+    init() throws {
+        poller = try Poller()
+        try poller.cluster.addFollowers(1..<3)
+    }
+
+    @Test(arguments: [false, true]) func itForgetsTheRevisionAndIDsButSendsNothing(moves: Bool) throws {
+        try poller.startCard()
+        try poller.put(1, run, #""revision":1000,"id":"a""#, Poller.alert("Go"))
+        #expect(poller.pushes() == ["1 update 1 Go"])
+        try poller.reset()
+        #expect(poller.pushes() == [])
+        if moves { poller.cluster.moveAll() }
+        #expect(try poller.put(2, run, #""revision":2,"id":"a""#, Poller.alert("Go")) == "updated")
+        #expect(poller.pushes().last == "1 update 2")
+        #expect(try poller.put(3, run, #""revision":1"#) == "refused: superseded")
+    }
+
+    @Test func itReopensARunThatAnAdminHasEnded() throws {
+        try poller.put(1, run, Poller.anna)
+        try poller.endAll(removes: true)
+        #expect(try poller.put(2, run, Poller.anna) == "refused: ended")
+        #expect(try poller.list(#""status":"ended""#).map(\.isCutShort) == [true])
+        try poller.reset(skipsEnded: true)
+        #expect(try poller.put(2, run, Poller.anna) == "opened" && poller.pushes().last == "1 start 2")
+    }
+
+    @Test func withRemoveOnlyTheNextCallsAudienceStartsAfterAPause() throws {
+        try poller.pause()
+        try poller.put(1, run, #""topics":["t"],"attributes_type":"T""#)
+        try poller.reset(removes: true, skipsEnded: true)
+        #expect(try poller.put(2, run, Poller.anna) == "opened")
+        try poller.resume()
+        #expect(poller.pushes().filter { $0.contains("start") } == ["1 start 2"])
+    }
+
+    @Test(arguments: ["backend", "admin backend", "pause backend admin"])
+    func aSelectionSparesWhatTheBackendHasEnded(steps: String) throws {
+        try poller.startCard()
+        try poller.put(1, run)
+        for step in steps.split(separator: " ") {
+            if step == "pause" {
+                try poller.pause()
+            } else if step == "admin" {
+                try poller.endAll()
+            } else {
+                try poller.end(run)
+            }
+        }
+        #expect(try poller.reset(skipsEnded: true) == "ended")
+        #expect(try poller.put(1, run) == "refused: ended")
+        try poller.reset()
+        #expect(try poller.put(1, run) == "opened")
+    }
+
+    @Test func itWaitsForTheUpgrade() throws {
+        let request = try poller.cluster.request(#""cards","action":"reset","activity":"match""#)
+        #expect(poller.node.submit(beforeUpgrade: request, level: .release08) == ["1/1 upgrade-incomplete"])
+    }
+}

@@ -1,0 +1,69 @@
+"""A backend that is locked out, and the commands that `why` prints for it (Docs/Put.md)."""
+
+import json
+import re
+import unittest
+
+from harness import APP, BINARY, PhoneBench, wait_for
+
+ORDER = f"{APP}/activities/order"
+
+
+class RepairTests(unittest.TestCase):
+    def setUp(self):
+        self.bench = self.enterContext(PhoneBench(BINARY, "--phones --environment simulator"))
+        self.bench.add_android()
+        self.bench.start()
+
+    def put(self, number, **fields):
+        call = {"state": {"n": number}, "revision": number, "run": 9, "users": ["anna"], "attributes_type": "Match"}
+        with self.bench.open(f"PUT {ORDER}", call | fields) as response:
+            return json.load(response)
+
+    def follow(self, text):
+        self.bench.run(re.search(r"`carillon ((activity|card) [^`]+)`", text)[1])
+
+    def test_the_printed_commands_bring_the_right_card(self):
+        bench, anna = self.bench, self.bench.add_phone("anna")
+        self.put(1)
+        bench.run("""put order '{"n":7}'""")
+        self.assertEqual(self.put(2, revision=1000)["result"], "updated")
+        bench.expect(anna, "state", [{"n": 2}])
+
+        refusal = self.put(3)
+        why = json.loads(bench.run("why anna -o json"))
+        self.assertIn("was refused as superseded", why["verdict"])
+        for text in (refusal["detail"], why["advice"]):
+            self.assertIn(why["not_applied"][0]["command"], text)
+        listed = json.loads(bench.run("app resume cricket --dry-run -o json"))["not_applied"]
+        self.assertEqual(listed, why["not_applied"])
+        self.follow(why["advice"])
+        self.put(3)
+        bench.expect(anna, "state", [{"n": 3}])
+
+        bench.run("card end order --user anna")
+        bench.expect(anna, "state", [])
+        self.follow(bench.run("why anna"))
+        bench.expect(anna, "state", [{"n": 3}])
+
+        bench.run("activity end order --remove --yes")
+        self.assertEqual(self.put(4)["title"], "ended")
+        self.assertIn("because the admin ", bench.run("why order"))
+        self.follow(bench.run("why order"))
+        self.put(4)
+        bench.expect(anna, "state", [{"n": 4}])
+
+        bench.call(f"POST {ORDER}/end", "[]", "end-1")
+        self.assertEqual(json.loads(bench.run("activity reset --prefix o --yes -o json"))["reset"], 0)
+
+    def test_androids_first_put_has_an_outcome(self):
+        self.bench.add_phone("anna", platform="android")
+        outcome = f"GET {ORDER}/events/{self.put(1)['id']}"
+        wait_for("the outcome", lambda: self.bench.call(outcome)["outcome"] == "apns_accepted")
+        self.assertIn("FCM accepted", self.bench.run("why anna"))
+        self.assertNotIn("pending", self.bench.run("names"))
+
+    def test_a_null_command_in_a_batch_is_unset(self):
+        items = [{"put": {"state": {}}, "end": None}, {"end": None}, {"put": None, "end": []}]
+        results = self.bench.call(f"POST {APP}/batch", {"events": [{"activity": "a"} | item for item in items]})
+        self.assertEqual([each.get("ack", {}).get("result") for each in results["results"]], ["opened", None, "ended"])
