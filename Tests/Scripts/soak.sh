@@ -7,6 +7,7 @@
 #   --seeds N     how many seeds
 #   --first N     the first seed, to repeat a run; else it is new each time
 #   --stories N   instead, so many generated stories of phones and their cards; in a quarter, the backend polls
+#   --incidents N instead, so many histories of mistakes, after which a correct backend must get its cards
 #   --scenarios   instead, the long tests: more seeds, kills, a year of reused names, faults, sabotage, load,
 #                 retention, earlier releases' guides, generated requests and clients, Kubernetes, chores, packaging,
 #                 apps that depend on the package, the demo on a busy machine
@@ -55,13 +56,19 @@ if [[ $* =~ ^--stories\ [1-9][0-9]*$ ]]; then
     CARILLON_STORIES=$stories LD_PRELOAD=libjemalloc.so.2 \
         exec .build/stories/release/carillonPackageTests.xctest --testing-library swift-testing
 fi
+if [[ $* =~ ^--incidents\ [1-9][0-9]*$ ]]; then
+    build_asserting carillonPackageTests
+    CARILLON_INCIDENTS="$first..$((first + $2 - 1))" LD_PRELOAD=libjemalloc.so.2 \
+        exec .build/stories/release/carillonPackageTests.xctest --testing-library swift-testing --filter IncidentTests
+fi
 while [ $# -gt 0 ]; do
     case "$1 ${2:-}" in
     "--minutes "[1-9]*) minutes=$2 ;;
     "--seeds "[1-9]*) seeds=$2 ;;
     "--first "[0-9]*) first=$2 ;;
     *)
-        echo "usage: Tests/Scripts/soak.sh [--minutes N] [--seeds N] [--first N] | --stories N | --scenarios" >&2
+        echo "usage: Tests/Scripts/soak.sh [--minutes N] [--seeds N] [--first N]" \
+            "| --stories N | --incidents N | --scenarios" >&2
         exit 64
         ;;
     esac

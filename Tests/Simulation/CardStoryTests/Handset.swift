@@ -138,6 +138,16 @@ import Foundation
         onEvent(.started(card))
     }
 
+    /// The app starts a card, which needs no permission for its token.
+    func startInApp(_ attributes: Push.Content.Attributes) {
+        lastCard += 1
+        let card = Card(id: "card\(lastCard)", attributes, channel: nil, now: timeline.now)
+        card.token = issueToken()
+        cards.append(card)
+        timeline.trace("phone \(index) starts \(card.id), token \(card.token ?? "-")")
+        onEvent(.started(card))
+    }
+
     /// Returns false if the content is no newer than the card's.
     @discardableResult
     func change(_ card: Card, to number: Int?, timestamp: Double, isEnd: Bool, dismissalDate: Double?) -> Bool {

@@ -50,8 +50,8 @@ import Wire
 
     func receiveRequests(from listener: RequestSource, atMost count: Int, now: Moment) -> ReadStep {
         let (message, user) = member.inbox.requests.removeFirst()
-        let principal = Principal(user: user, credential: user, role: .producer)
-        let connection = Connection(number: user == "backend" ? 1 : 2)
+        let principal = Principal(user: user, credential: user, role: user == StoryNode.admin ? .admin : .producer)
+        let connection = Connection(number: user == "backend" ? 1 : user == StoryNode.admin ? 3 : 2)
         if pipeline.gateway.greet(principal, on: connection, client: "HTTP", sequence: message.sequence, now: now) {
             pipeline.gateway.receive(.success(message), from: connection, pipeline.core, now: now) { principal }
         }

@@ -68,6 +68,8 @@ import Wire
 
     func crash() { (pipeline, lanes, inbox) = (nil, [:], StoryIO.Inbox()) }
 
+    func loseDisk() { disk = [:] }
+
     func store(_ writes: [StoreWrite]) {
         for write in writes { disk[[write.kind.rawValue] + write.key] = write.value == nil ? nil : write }
     }
@@ -147,7 +149,8 @@ import Wire
         return GatewaySettings(
             node: name, software: "test", cluster: "story", apps: apps,
             access: AccessControl(
-                producers: ["backend": backend, ProducerProtocol.phoneCaller: phones], admins: [:], insecure: false),
+                producers: ["backend": backend, ProducerProtocol.phoneCaller: phones],
+                admins: [StoryNode.admin: backend], insecure: false),
             linters: AppLinters([[AppLinters.Rule(linter: PayloadLinter(inspector: PayloadInspector()))]]))
     }
 }

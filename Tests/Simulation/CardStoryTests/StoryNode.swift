@@ -17,6 +17,7 @@ import Wire
 /// when it has work or an activity's timer is due.
 @MainActor final class StoryNode {
     static let app = "shop"
+    static let admin = "ops"
     private static let sleepMax = 20 * Time.minute
     /// How often nodes probe their links while somebody may depend on it.
     private static let probeInterval: Int64 = 500
@@ -29,8 +30,8 @@ import Wire
     var isUp = false
     private(set) var crashCount = 0
     private let timeline: Timeline
-    private let shards: Set<UInt16>
-    private let members: [StoryMember]
+    let shards: Set<UInt16>
+    let members: [StoryMember]
     private var waiting: [Int64: (member: StoryMember, respond: (GatewayMessage?) -> Void)] = [:]
     /// Whether the cluster has served since the last crash.
     private var hasSettled = false
@@ -59,7 +60,7 @@ import Wire
     /// The rows on all disks.
     var storedRows: [StoreWrite] { members.flatMap(\.disk.values) }
 
-    private var now: Moment {
+    var now: Moment {
         Moment(wallMilliseconds: timeline.now, bootMilliseconds: timeline.now - Timeline.epoch + 1_000)
     }
 
@@ -136,13 +137,13 @@ import Wire
     // MARK: Requests
 
     /// Serves a backend's request as the HTTP API does.
-    func serve(_ request: HTTPRequest, respond: @escaping (HTTPResponse) -> Void) {
+    func serve(_ request: HTTPRequest, as caller: String = "backend", respond: @escaping (HTTPResponse) -> Void) {
         lastNumber += 1
         do {
             let call = try APIRequest.find(method: request.method, target: request.target).get()
             guard case .ask(let items) = try call.order(request, first: lastNumber, nowMilliseconds: timeline.now).get()
             else { return timeline.fail("\(request.target) is no request for the node") }
-            ask(try items[0].get(), as: "backend") { respond($0.map(call.response) ?? HTTPResponse(503, [])) }
+            ask(try items[0].get(), as: caller) { respond($0.map(call.response) ?? HTTPResponse(503, [])) }
         } catch {
             respond(error.response)
         }
@@ -174,12 +175,23 @@ import Wire
         }
     }
 
+    /// Sends an admin's request, which gets its sequence number, and waits for the response.
+    func administer(_ request: (Int64) -> ProducerMessage) async -> GatewayMessage? {
+        lastNumber += 1
+        var responses: [GatewayMessage?] = []
+        ask(request(lastNumber), as: Self.admin) { responses.append($0) }
+        await timeline.run(for: Time.minute) { !responses.isEmpty }
+        return responses.first ?? nil
+    }
+
     func ask(_ message: ProducerMessage, as user: String, respond: @escaping (GatewayMessage?) -> Void) {
         lastInputAt = timeline.now
         wake()
         guard let member = draw(from: members.filter { $0.core != nil }) else { return respond(nil) }
         waiting[message.sequence] = (member, respond)
-        if members.count > 1, user != "backend" { member.serveOtherPhones(before: message, now: now) }
+        if members.count > 1, user == ProducerProtocol.phoneCaller {
+            member.serveOtherPhones(before: message, now: now)
+        }
         member.inbox.requests.append((message, user))
         settle()
     }
@@ -264,6 +276,7 @@ import Wire
             var response = ChannelAnswer.listed([])
             if case .create = operation { response = .created(channelID: Array("C\(timeline.now)x\(intent)".utf8)) }
             if case .delete = operation { response = .deleted }
+            if case .read = operation { response = .policy(.mostRecent) }
             let input = NodeInput.channel(.answered(intent: intent, response: response))
             scheduleInput(input, to: member, core, after: timeline.draw(50...400))
         case .stop(let effect): timeline.fail("\(member.name) has stopped: \(effect)")
