@@ -149,7 +149,7 @@ let testLayers: [[Target]] = [
         tests("CarillonKit", ["CarillonKit"])),
     testFolder(
         "Simulation",
-        tests("APNsSimulator", ["APNsSimulator"]),
+        tests("APNsSimulator", ["APNsSimulator", "CarillonKit"]),
         tests("CardStory", ["CarillonKit", "Node", "SimulatedFCM"]),
         tests("SimulatedAPNs", ["SimulatedAPNs"]),
         tests("SimulatedCluster", ["SimulatedCluster"]),

@@ -13,7 +13,7 @@ import urllib.request
 from collections.abc import Callable
 from typing import Any
 
-__all__ = ["history", "new_phone", "start_in_app", "use"]
+__all__ = ["history", "new_phone", "start_in_app", "start_token", "update_token", "use"]
 
 URL: str = "http://127.0.0.1:7781"
 BUNDLE_ID: str = "com.example.cricket"
@@ -87,6 +87,21 @@ def start_in_app(user: str, activity: str, attributes_type: str, attributes: dic
         attributes={**attributes, "carillon": {"activity": activity, "generation": 0}}, state=state,
     )
     return use(user, "open")
+
+
+def start_token(user: str) -> str:
+    """The push-to-start token of a phone without the kit."""
+    return str(phone_of(user)["start_token"])
+
+
+def update_token(user: str) -> str:
+    """Waits for a card on a phone without the kit, and returns the token of the newest."""
+    deadline = time.monotonic() + 30
+    while not (cards := phone_of(user)["cards"]):
+        if time.monotonic() > deadline:
+            sys.exit(f"{user} has no card. Run `carillon why {user}`.")
+        time.sleep(0.1)
+    return str(cards[-1]["token"])
 
 
 def history(user: str) -> Any:

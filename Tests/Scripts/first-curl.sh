@@ -16,6 +16,7 @@ fi
 built=$SECONDS
 
 stage "carillon init, carillon node"
+export CARILLON_SIMULATOR_STRICT_PHONES=true
 new_cluster
 start_node
 
@@ -51,6 +52,10 @@ for shown in '' 'live active.*<bdi>0</bdi>.*Kick-off' 'live active.*<bdi>1</bdi>
     # A person is slower than the phone. An alert that is sent before the phone has registered its token does not ring.
     if [[ $shown == *Kick-off ]]; then await activity '"kind":"update"'; fi
 done
+
+stage "the call that init suggests"
+eval "$(sed -n '/TOKEN=/,/activities\/hello/p' init.log)"
+await phones 'Hello: Your first card'
 
 stage "done"
 echo "from git clone to the phone: ${SECONDS} s, of which $((SECONDS - built)) s after the build"

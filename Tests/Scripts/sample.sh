@@ -21,7 +21,7 @@ swift format lint --strict --recursive Docs/Examples/iOS
 
 # These mostly wait for phones, so they run side by side.
 pids=()
-if [ $# -eq 0 ]; then set -- backend check_passes check_fails check_is_fair; fi
+if [ $# -eq 0 ]; then set -- backend check_passes check_fails check_is_fair check_on_strict_phone; fi
 for name in "$@"; do
     "$libraries/python/bin/python" -m unittest discover --start-directory Tests/Mobile/Sample \
         --pattern "test_$name.py" &

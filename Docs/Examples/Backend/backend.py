@@ -25,31 +25,29 @@ class Match:
         self.name: str = f"match/{secrets.token_hex(4)}"
         self.state: dict[str, int | bool] = {"home": 0, "away": 0, "minute": 0, "cheers": 0, "isOver": False}
         self._carillon: Carillon = carillon
-        carillon.start(
-            self.name, self.state, topics=["team.red", "team.blue"], attributes_type="MatchAttributes",
-            attributes={"teams": TEAMS}, alert={"title": "Kick-off", "body": TEAMS}, end_after_idle_s=600,
-        )
+        self._put(Alert(title="Kick-off", body=TEAMS, sound="default"))
 
     def advance(self, minute: int) -> None:
         self.state["minute"] = minute
         if minute == 90:
             self.state["isOver"] = True
-            self._carillon.end(self.name, self.state, dismiss_after_s=300)
+            self._carillon.end(self.name, self.state, run=self.name, dismiss_after_s=300)
         elif minute in GOALS:
             self.state[GOALS[minute]] += 1
-            self._update(Alert(title="Goal", body=f"{self.state['home']}:{self.state['away']}", sound="default"))
+            self._put(Alert(title="Goal", body=f"{self.state['home']}:{self.state['away']}", sound="default"))
         else:
-            self._update()
+            self._put()
 
     def cheer(self) -> None:
         self.state["cheers"] += 1
-        self._update()
+        self._put()
 
-    def _update(self, alert: Alert | None = None) -> None:
+    def _put(self, alert: Alert | None = None) -> None:
         # Priority 10 shows each step at once. A real match would send its routine updates at 5, the default.
-        self._carillon.update(
-            self.name, self.state, alert=alert, important=alert is not None, priority=10, stale_after_s=60,
-            end_after_idle_s=600,
+        self._carillon.put(
+            self.name, self.state, alert=alert, run=self.name, topics=["team.red", "team.blue"],
+            attributes_type="MatchAttributes", attributes={"teams": TEAMS}, priority=10, stale_after_s=60,
+            start_expiration_s=60, end_after_idle_s=600,
         )
 
 

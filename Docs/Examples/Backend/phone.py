@@ -6,17 +6,24 @@ from collections.abc import Callable, Mapping
 from datetime import UTC, datetime, timedelta
 from typing import Any, Literal
 
-from carillon import Ack, Carillon, events
+from carillon import Ack, Alert, Carillon, events
 from lists import CardLists
 
 # Carillon repeats a lost start after 15 s unless it has expired, and repeats would spend the start budget of iOS.
 START_LIFETIME: timedelta = timedelta(seconds=14)
 APNS_WAIT_S: int = 30
+# The card that the app starts itself.
+OWN_CARD: int = 7
+ALERT: Alert = {"title": "Phone check", "body": "Did you hear this?", "sound": "default"}
 LIMITED: str = "Carillon held the start back, because the phone has reached limits.starts_per_device_hour."
 
 
 class Failed(Exception):
     """A step's assumption does not hold. The message goes into the report."""
+
+
+class Refuted(Exception):
+    """The phone is as strict as some senders report. That is no failure, because Carillon's guides allow for it."""
 
 
 class Untested(Exception):
@@ -45,10 +52,11 @@ class Phone:
         self._device: str = device
         self._wait_s: float = wait_s
         self._run: str = f"check-{secrets.token_hex(4)}"
+        self._own_run: str = ""
         self._running: set[int] = set()
         self._score: int = 0
 
-    def start(self, *cards: int, on_channel: bool = False) -> None:
+    def start(self, *cards: int, on_channel: bool = False, alert: Alert = ALERT) -> None:
         """Sends the starts at the same moment, and returns when APNs has accepted them."""
         audience: events.StartOptions = {"devices": [{"user": self._user, "device": self._device}]}
         if on_channel:
@@ -61,13 +69,52 @@ class Phone:
         batch = [
             events.start(
                 self._name(card), self._state(), attributes_type="MatchAttributes",
-                attributes={"teams": f"Card {card}"}, alert={"title": "Phone check", "body": f"Card {card}"}, **options,
+                attributes={"teams": f"Card {card}"}, alert=alert, **options,
             )
             for card in cards
         ]
         for card, ack in zip(cards, self._carillon.publish(batch), strict=True):
             self._confirm_start(card, ack)
             self.starts += 1
+
+    def start_by_put(self, card: int, *, stale_after_s: int = 0) -> None:
+        """Starts the card without an alert."""
+        self._running.add(card)
+        ack = self._carillon.put(
+            self._name(card), self._state(), devices=[{"user": self._user, "device": self._device}],
+            attributes_type="MatchAttributes", attributes={"teams": f"Card {card}"}, stale_after_s=stale_after_s,
+            start_expiration_s=600 if stale_after_s else START_LIFETIME, end_after_idle_s=0, priority=10,
+        )
+        self._confirm_start(card, ack)
+        self.starts += 1
+
+    def open_own_run(self) -> str:
+        """Opens a new run for the card that the app starts, and returns its score."""
+        self.end(OWN_CARD)
+        self._own_run = secrets.token_hex(4)
+        return self.put(OWN_CARD)
+
+    def put(self, card: int, alert: Alert | None = None) -> str:
+        """Gives a card that the app starts a new score, and returns it as the card shows it."""
+        self._score += 1
+        self._running.add(card)
+        self._carillon.put(self._name(card), self._state(), alert=alert, run=self._own_run, priority=10)
+        return f"{self._score}:0"
+
+    def notify(self) -> None:
+        """Sends an alert for an activity of which the phone has no card."""
+        self._running.add(0)
+        self._carillon.put(
+            self._name(0), self._state(), alert=ALERT, fallback=True,
+            devices=[{"user": self._user, "device": self._device}],
+        )
+
+    def update_once(self, card: int) -> str:
+        """Sends a new score at priority 5. It expires before Carillon would repeat it at priority 10."""
+        self._score += 1
+        expiry = datetime.now(UTC) + timedelta(seconds=9)
+        self._confirm(self._carillon.update(self._name(card), self._state(), priority=5, expires_at=expiry))
+        return f"{self._score}:0"
 
     def restart(self, card: int) -> None:
         """Replaces the card with a quiet start, as a renewal does."""
@@ -89,9 +136,10 @@ class Phone:
             self._confirm(ack)
         return f"{self._score}:0"
 
-    def end(self, card: int, *, dismiss_after_s: int = 0) -> None:
+    def end(self, card: int, *, dismiss_after_s: int = 0, alert: Alert | None = None, has_state: bool = True) -> None:
         if card in self._running:
-            self._carillon.end(self._name(card), self._state(is_over=True), dismiss_after_s=dismiss_after_s)
+            state = self._state(is_over=True) if has_state else None
+            self._carillon.end(self._name(card), state, alert=alert, dismiss_after_s=dismiss_after_s)
         self._running.discard(card)
 
     def clean_up(self) -> None:
@@ -155,7 +203,7 @@ class Phone:
             raise Failed(f"APNs did not accept the push, whose outcome is {outcome.outcome} ({reason}).")
 
     def _name(self, card: int) -> str:
-        return f"match/{self._run}-{card}"
+        return f"match/check-{self._device}" if card == OWN_CARD else f"match/{self._run}-{card}"
 
     def _state(self, *, is_over: bool = False) -> dict[str, int | bool]:
         return {"home": self._score, "away": 0, "minute": 0, "cheers": 0, "isOver": is_over}

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from carillon import Carillon, CarillonError
 from lists import CardLists
-from phone import Failed, Phone, Untested, find_device
+from phone import Failed, Phone, Refuted, Untested, find_device
 from steps import Steps
 
 # The IDs that Carillon's APNs simulator gives its phones.
@@ -22,9 +22,11 @@ SIMULATED_DEVICE: re.Pattern[str] = re.compile(r"iphone-\d+")
 
 def run(step: Callable[[], str | None]) -> tuple[str, str]:
     try:
-        return "passed", step() or ""
+        return "confirmed", step() or ""
+    except Refuted as refutation:
+        return "refuted", f"{refutation} The guides allow for that."
     except Failed as failure:
-        return "FAILED", str(failure)
+        return "refuted, FAILED", str(failure)
     except Untested as reason:
         return "not tested", str(reason)
 
@@ -46,7 +48,8 @@ def check(phone: Phone, steps: list[Callable[[], str | None]], path: Path) -> in
                 print(f"| {step.__doc__} | {result} | {note} |", file=report, flush=True)
         finally:
             is_complete = len(results) == len(steps)
-            passed, failed, untested = map(results.count, ("passed", "FAILED", "not tested"))
+            failed, untested = results.count("refuted, FAILED"), results.count("not tested")
+            passed = len(results) - failed - untested
             summary = f"{passed} of {len(steps)} passed, {failed} failed, {untested} not tested."
             if not is_complete:
                 summary = f"Interrupted in step {len(results) + 1}. {summary}"

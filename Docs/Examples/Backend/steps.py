@@ -4,6 +4,8 @@ import time
 from collections.abc import Callable
 from typing import NoReturn
 
+from dialog import ask, expect, instruct, rule_out_budget
+from doubts import Doubts
 from phone import Failed, Phone, Untested
 
 # The other cards have update tokens. One of cards 5 and 6 is too many.
@@ -11,30 +13,7 @@ CHANNEL_CARD: int = 4
 KIT_LIST_DELAY_S: int = 2
 # The kit's list comes with a card's token, or up to 12 s after the launch.
 LIST_WAIT_S: int = 15
-STARTS_PER_HOUR: int = 10
-
-
-def prompt(text: str, keys: list[str]) -> str:
-    """Returns one of `keys`, where "" is Enter. The person may skip the step instead."""
-    hint = "/".join(key or "Enter" for key in keys)
-    while (key := input(f"  {text} [{hint}, s to skip] ").strip().lower()[:1]) not in keys:
-        if key == "s":
-            raise Untested("Skipped.")
-        print("  Press Enter, or type s." if keys == [""] else f"  Type {', '.join(keys)} or s.")
-    return key
-
-
-def instruct(instruction: str) -> None:
-    prompt(instruction, [""])
-
-
-def ask(question: str) -> bool:
-    return prompt(question, ["y", "n"]) == "y"
-
-
-def expect(holds: bool, otherwise: str) -> None:
-    if not holds:
-        raise Failed(otherwise)
+PUT_CARD: int = 2
 
 
 class Steps:
@@ -47,11 +26,11 @@ class Steps:
         self._fifth: int = 5
 
     def in_order(self) -> list[Callable[[], str | None]]:
-        """They send eight starts, and iOS allows about ten in an hour."""
+        """They send ten starts, and iOS allows about ten in an hour."""
         return [
             self.backups, self.silence, self.locked, self.environment, self.force_quit, self.channel, self.sixth_card,
             self.priority_5, self.priority_10, self.order, self.swipe, self.end_by_push, self.renewal,
-            self.channel_renewal, self.end_by_app, self.switches,
+            self.channel_renewal, self.broadcast, self.end_by_app, *Doubts(self._phone).in_order(), self.switches,
         ]
 
     def backups(self) -> None:
@@ -78,9 +57,9 @@ class Steps:
         raise Failed(f"The app also listed its cards, as it does if it sees a start over 5 s late. {delay}")
 
     def locked(self) -> str:
-        """A start wakes the app on a locked phone, and it runs until its token is registered"""
+        """A put without an alert wakes the app on a locked phone, and it runs until its token is registered"""
         instruct("Go to the Home Screen, lock the phone and wait half a minute.")
-        return self._wake(2)
+        return self._wake(PUT_CARD)
 
     def environment(self) -> str:
         """The kit detects the build's APNs environment"""
@@ -189,6 +168,14 @@ class Steps:
             raise Untested(f"Card {CHANNEL_CARD} is not on a channel.")
         self._renew(CHANNEL_CARD)
 
+    def broadcast(self) -> None:
+        """A broadcast updates the card on a channel"""
+        if self._phone.record(CHANNEL_CARD)["state"] != "channel":
+            raise Untested(f"Card {CHANNEL_CARD} is not on a channel.")
+        instruct("Force-quit the app, so that it cannot fetch the state itself, and lock the phone.")
+        score = self._phone.update([CHANNEL_CARD], priority=10)
+        expect(ask(f"Wait ten seconds. Does card {CHANNEL_CARD} show {score}?"), "The broadcast did not arrive.")
+
     def end_by_app(self) -> None:
         """A card that the app ends is not taken for a swipe"""
         self._need([2])
@@ -210,7 +197,10 @@ class Steps:
 
     def _wake(self, card: int) -> str:
         began = time.monotonic()
-        self._phone.start(card)
+        if card == PUT_CARD:
+            self._phone.start_by_put(card)
+        else:
+            self._phone.start(card)
         if self._phone.reports(lambda: self._phone.is_shown(card)):
             return f"Reported after {time.monotonic() - began:.0f} s."
         if self._phone.record(card)["card"] == "no-update-token":
@@ -223,10 +213,7 @@ class Steps:
             self._fail_start(otherwise)
 
     def _fail_start(self, problem: str) -> NoReturn:
-        """iOS drops a start beyond its budget without a sign, so only the person can rule that out."""
-        spare = STARTS_PER_HOUR - self._phone.starts
-        if ask(f"Did the phone get more than {spare} starts in the hour before this check, such as kick-offs?"):
-            raise Untested(f"iOS has probably dropped the start. It allows about {STARTS_PER_HOUR} in an hour.")
+        rule_out_budget(self._phone.starts)
         raise Failed(problem)
 
     def _need(self, cards: list[int]) -> None:

@@ -38,7 +38,7 @@ func (cards Cards) Show(ctx context.Context, user, order string, eta time.Time) 
 	call.SetUsers([]string{user})
 	call.SetAttributesType("OrderAttributes")
 	call.SetAttributes(map[string]any{"order": order})
-	call.SetAlert(carillon.Alert{Title: "Your order is on the way"})
+	call.SetAlert(carillon.Alert{Title: "Your order", Body: "It is on the way", Sound: carillon.PtrString("default")})
 	// With a revision, an attempt that timed out cannot arrive late and undo a newer call.
 	call.SetRevision(time.Now().UnixMicro())
 	call.SetRevisionIsClock(true)

@@ -126,7 +126,7 @@ public import Foundation
         resume(isSpread: true)
     }
 
-    /// Calls `request` to start a card, unless the phone already shows one for that name and instance.
+    /// Calls `request` to start a card, unless the phone has one for that name and instance that gets updates.
     func start(_ card: CarillonCard, type: String, request: () throws -> Void) throws {
         guard let tracker, tracker.tracks(type) else {
             throw CarillonError("Cannot start \(card.activity). Pass \(type) to `launch` first.")
@@ -134,8 +134,11 @@ public import Foundation
         defer { synchronize() }
         tracker.read()
         let running = store.state.cards.current.first { $0.status == .running && $0.card.activity == card.activity }
-        if let running, card.instance == nil || card.instance == running.card.instance { return }
-        try request()
+        guard let running, card.instance == nil || card.instance == running.card.instance else { return try request() }
+        let count: Int = store.state.cards.entries.count { $0.status == .running && $0.card.activity == card.activity }
+        guard running.isUnreachable, count == 1, !card.channel else { return }
+        // If iOS refuses, as in the background, the pushed card stays, and the caller has what it asked for.
+        try? request()
     }
 
     func channelID(of name: String) async throws -> String {
@@ -267,7 +270,7 @@ public import Foundation
         // A silent phone must still find out what became of a card that iOS no longer lists, and whether a token comes.
         let isInDoubt: Bool = store.state.cards.hasMissing || store.state.expectsToken(now: phone.now)
         let needsList: Bool = isSilent ? isInDoubt : !store.state.outbox.contains(store.state.cardList(now: phone.now))
-        if tracker != nil, needsList { listCardsSoon() }
+        if tracker != nil, needsList || store.state.cards.mayPreferOwnCard { listCardsSoon() }
         hold.wait(for: store.state.awaited)
     }
 

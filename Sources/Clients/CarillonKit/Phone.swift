@@ -6,6 +6,8 @@ import Foundation
     var now: Date { get }
     /// Differs between phones, also after a restore. Nil before the first unlock.
     var identifier: String? { get }
+    /// Changes with each update of the app.
+    var appBuild: String? { get }
     func log(_ message: String)
     func random(in range: ClosedRange<Double>) -> Double
     func observe(foreground: @escaping @MainActor () -> Void, settings: @escaping @MainActor () -> Void)
@@ -16,6 +18,7 @@ import Foundation
 
 extension Phone {
     var identifier: String? { nil }
+    var appBuild: String? { nil }
 
     func log(_ message: String) {}
 

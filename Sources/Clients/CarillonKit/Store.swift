@@ -21,6 +21,8 @@ import Foundation
         var owner: String?
         /// The follows and mutes that are in force, oldest first, to repeat under a new device ID.
         var choices: [Report]?
+        /// The build of the app's last launch.
+        var appBuild: String?
     }
 
     var state: State = State()

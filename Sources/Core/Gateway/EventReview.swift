@@ -13,7 +13,7 @@ struct EventReview {
     }
 
     private let publish: Publish
-    private let report: PayloadReport
+    let report: PayloadReport
     /// For an event that names both a channel and an activity: the lint report for the activity. Otherwise nil.
     private let second: PayloadReport?
     private let localized: LocalizedStart?

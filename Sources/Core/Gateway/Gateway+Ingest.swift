@@ -295,6 +295,8 @@ extension Gateway {
                 warnings = [warning] + warnings.prefix(ProducerProtocol.findingsMax - 1)
             }
             if core.owner.pauses.isPaused(app) { warnings.insert(.pushesPaused, at: 0) }
+            warnings += settings.phoneNotes(app: app, nowMilliseconds: now.wallMilliseconds)
+                .findings(of: publish, review.report)
             let call = Call(
                 caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt,
                 subject: handled?.subject)

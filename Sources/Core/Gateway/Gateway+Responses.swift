@@ -2,6 +2,7 @@ package import CarillonActivityTypes
 import CarillonCoreTypes
 package import CarillonPrimitives
 package import Codes
+import LiveActivity
 import Wire
 
 /// Returns responses to callers and receipts to producers.
@@ -81,10 +82,17 @@ extension Gateway {
         }
     }
 
-    /// Adds warnings to an acknowledgement, and counts them unless the event is a duplicate.
-    private mutating func warn(of warnings: [WireFinding], in response: Response) -> Response {
-        guard !warnings.isEmpty, case .ack(var ack) = response.message else { return response }
+    /// Adds warnings and notes to an acknowledgement, and counts the warnings unless the event is a duplicate.
+    private mutating func warn(of findings: [WireFinding], in response: Response) -> Response {
+        guard !findings.isEmpty, case .ack(var ack) = response.message else { return response }
+        let warnings: [WireFinding] = findings.filter { $0.severity != .info }
         ack.warnings = Array((ack.warnings + warnings).prefix(ProducerProtocol.findingsMax))
+        // The default priority would otherwise lengthen nearly every ack.
+        let opensRun: Bool = ack.put?.result == .opened
+        let notes: [WireFinding] = findings.filter {
+            $0.severity == .info && (opensRun || $0.rule != PhoneDoubt.lowPriority.rawValue)
+        }
+        ack.notes = Array(notes.prefix(ProducerProtocol.findingsMax - ack.warnings.count))
         for warning in warnings where !ack.repeated { counters.warnings[warning.rule, default: 0] += 1 }
         return .message(.ack(ack))
     }

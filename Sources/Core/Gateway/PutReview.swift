@@ -62,6 +62,15 @@ struct PutReview {
         return warnings
     }
 
+    /// The start's alert is completed, and an `end` takes the latest state, so neither is in doubt.
+    func notes(_ notes: PhoneNotes) -> [WireFinding] {
+        var found: [WireFinding] = notes.findings(of: publish, event.report).filter {
+            $0.rule != PhoneDoubt.endWithoutState.rawValue
+        }
+        if let start, notes.mayArriveStale(publish, start.report) { found.append(WireFinding(note: .staleStart)) }
+        return found.map(Self.reworded).filter { !isUsual($0) }
+    }
+
     /// A poller states its whole plan in every call, past entries too, and an unset alert is never sent.
     private func isUsual(_ warning: WireFinding) -> Bool {
         warning.rule == Code.timelineInPast.slug || call.digest.hasBlankAlert && warning.path.hasPrefix("alert")

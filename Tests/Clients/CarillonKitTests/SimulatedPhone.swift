@@ -19,6 +19,9 @@ import Testing
     var startToken: String?
     /// Makes `pushToken` nil, as it is before iOS has issued one.
     var withholdsTokens: Bool = false
+    /// Until the user taps Allow, only the cards that the app starts get a token.
+    var isAllowed: Bool = true
+    var appBuild: String?
     /// Makes the list of activities empty, as it can be right after a launch.
     var withholdsActivities: Bool = false
     /// Takes ended cards out of the list of activities, although they are still on the screen.
@@ -151,6 +154,6 @@ import Testing
         let states: [String?: ActivitySnapshot.State] = ["ended": .ended, "dismissed": .dismissed]
         return ActivitySnapshot(
             id: "\(activity.activity.int ?? -1)", card: card, state: states[activity.status.string] ?? .running,
-            token: withholdsTokens ? nil : activity.token.string)
+            token: withholdsTokens || !isAllowed && card?.generation != 0 ? nil : activity.token.string)
     }
 }

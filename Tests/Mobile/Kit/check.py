@@ -115,7 +115,7 @@ def main() -> None:
     files = [file for file in [*KIT.glob("*.swift"), *KIT.glob("[A-Z]*/**/*.swift")] if file.name != "Package.swift"]
     features = [word for feature in FEATURES for word in ("-enable-upcoming-feature", feature)]
     compile_module("CarillonKit", sorted(files), features)
-    for framework in ["SwiftUI", "AppIntents", "WidgetKit"]:
+    for framework in ["SwiftUI", "AppIntents", "WidgetKit", "UserNotifications", "ExpoModulesCore"]:
         compile_module(framework, [HERE / f"{framework}.swift"], [])
     for page in OTHER_PAGES + GUIDES:
         check_page(page)

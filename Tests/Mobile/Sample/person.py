@@ -15,7 +15,7 @@ class Person:
         self.earlier_starts = len(self.history())
         self.before_renewal = (0, 0)
 
-    def run(self, *arguments, steps=range(1, 17), **variables):
+    def run(self, *arguments, steps=range(1, 28), **variables):
         """Skips all other steps, and returns the check's exit status and report."""
         user = self.look()["user"]
         report = self.node.directory / f"{user}.md"
@@ -41,8 +41,10 @@ class Person:
         if swipe := re.search(r"Swipe card (\d)", text):
             self.use("swipe", activity=self.cards(swipe[1])[0]["activity"])
         if "Remove all cards" in text:
-            for name in {card["activity"] for card in self.look()["cards"] if card["status"] != "ended"}:
+            for name in {card["activity"] for card in self.look()["cards"]}:
                 self.use("end", activity=name)
+        if "Start card 7" in text:
+            self.start_own_card()
         if "Turn the ringer on" in text:
             self.before_renewal = (self.alerts(), self.arrivals())
         if re.search(r"[Oo]pen the app|app open|return to the app", text):
@@ -51,6 +53,14 @@ class Person:
                 time.sleep(5)  # As instructed. The app's timer is then due, and `settle` sends its list of cards.
             self.node.settle(self.phone)
         return ""
+
+    def start_own_card(self):
+        label = {"activity": f"match/check-{self.look()['device_id']}", "generation": 0}
+        self.node.control(
+            "start-activity", device=self.look()["device"], app="com.example.cricket",
+            attributes_type="MatchAttributes", attributes={"teams": "Card 7", "carillon": label},
+            state={"home": 0, "away": 0, "minute": 0, "cheers": 0, "isOver": False},
+        )
 
     def answer(self, question):
         numbers = re.findall(r"(?<= )\d(?=[ ,?])", question)
@@ -62,6 +72,12 @@ class Person:
         if "a sound" in question:
             alerts, arrivals = self.before_renewal
             return self.sees(lambda: self.arrivals() > arrivals) and self.alerts() > alerts
+        if "Did it ring" in question:
+            return self.sees(lambda: self.alerts() > self.before_renewal[0])
+        if "appeared?" in question or "gone?" in question:
+            return self.sees(lambda: bool(self.cards(numbers[0])) == ("appeared?" in question))
+        if "a notification" in question:
+            return self.sees(lambda: self.look()["notification"])
         if "before this check" in question:
             return self.earlier_starts > int(numbers[0])
         if "exactly one" in question:

@@ -13,6 +13,7 @@ class BackendTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.node = cls.enterClassContext(Node())
+        cls.node.override("SIMULATOR_STRICT_PHONES", "true")
         cls.node.start()
         cls.backend = cls.launch()
 

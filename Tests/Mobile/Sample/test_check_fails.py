@@ -21,12 +21,12 @@ class FailingCheckTests(unittest.TestCase):
 
         self.assertEqual(status, 1, person.transcript)
         for row in [
-            "token is registered | FAILED | The card appeared, but the app did not report it.",
-            "after a force quit | FAILED | The card appeared, but the app did not report it.",
+            "token is registered | refuted, FAILED | The card appeared, but the app did not report it.",
+            "after a force quit | refuted, FAILED | The card appeared, but the app did not report it.",
             "may wake the app | not tested | Channels need iOS 18.",
-            "drops the sixth | FAILED | The sixth card appeared.",
-            "three cards all arrive | FAILED | An update was lost or late.",
-            "old card disappears | FAILED | The app did not report the new card.",
+            "drops the sixth | refuted, FAILED | The sixth card appeared.",
+            "three cards all arrive | refuted, FAILED | An update was lost or late.",
+            "old card disappears | refuted, FAILED | The app did not report the new card.",
         ]:
             self.assertIn(row, report)
         self.assertLess(len(person.history()), 10)
@@ -35,7 +35,7 @@ class FailingCheckTests(unittest.TestCase):
     def test_a_phone_that_shows_four_cards_fails(self):
         person = Person(self.node, self.node.add_phone("dara", ios=17, cards_max=4), patience_s=60)
         status, report = person.run("--wait", "2", steps=[7])
-        self.assertIn("drops the sixth | FAILED | The phone shows only four cards.", report, person.transcript)
+        self.assertIn("drops the sixth | refuted, FAILED | The phone shows only four cards.", report, person.transcript)
         self.assertEqual(status, 1)
         self.assertNotIn("Tap Allow if it asks", person.transcript)
 
@@ -55,8 +55,8 @@ class FailingCheckTests(unittest.TestCase):
         """Without the idle minute, the app's last request may have crossed the start, so it lists its cards."""
         person = Person(self.node, self.node.add_phone("emil", ios=18), patience_s=60)
         report = person.run("--wait", "60", "--idle", "0", steps=[2, 13])[1]
-        self.assertIn("no list | FAILED | The app also listed its cards", report)
-        self.assertIn("old card disappears | FAILED | It was noticeable.", report)
+        self.assertIn("no list | refuted, FAILED | The app also listed its cards", report)
+        self.assertIn("old card disappears | refuted, FAILED | It was noticeable.", report)
 
     def test_an_interrupted_check_keeps_its_results(self):
         self.node.add_phone("ben", ios=18)
@@ -68,7 +68,7 @@ class FailingCheckTests(unittest.TestCase):
         output, _ = check.communicate("\nn\ns\ns\n", timeout=120)
         self.assertEqual(check.returncode, 2, output)
         report = (self.node.directory / "ben.md").read_text()
-        self.assertIn("out of backups | FAILED", report)
+        self.assertIn("out of backups | refuted, FAILED", report)
         self.assertIn("registered | not tested | Skipped.", report)
         self.assertIn("Interrupted in step", report)
         self.assertIn("not a real phone", report)

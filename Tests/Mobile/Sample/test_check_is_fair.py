@@ -39,7 +39,7 @@ class FairCheckTests(unittest.TestCase):
         self.node.start()
         person = Person(self.node, self.node.add_phone("anna", start_wakes_app=False), patience_s=60)
         status, report = person.run("--wait", "1", steps=[6])
-        self.assertIn("may wake the app | passed | The app did not report it", report, person.transcript)
+        self.assertIn("may wake the app | confirmed | The app did not report it", report, person.transcript)
         self.assertEqual(status, 0)
 
     def test_names_the_start_budget_of_ios(self):

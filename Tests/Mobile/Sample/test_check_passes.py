@@ -15,11 +15,12 @@ class PassingCheckTests(unittest.TestCase):
         old = node.add_phone("anna", ios=18)
         person = Person(node, node.add_phone("anna", ios=18), patience_s=60)
         # test_check_in_real_time.py waits for the silence of step 2.
-        status, report = person.run("--wait", "60", steps=[1, *range(3, 17)])
+        status, report = person.run("--wait", "60", steps=[1, *range(3, 28)])
 
         self.assertEqual(status, 0, person.transcript)
-        self.assertIn("15 of 16 passed, 0 failed, 1 not tested. Starts sent: 8.", report, person.transcript)
-        self.assertEqual(len(person.history()) + person.look()["starts_dropped"], 8)
+        self.assertIn("26 of 27 passed, 0 failed, 1 not tested. Starts sent: 10.", report, person.transcript)
+        self.assertEqual(len(person.history()) + person.look()["starts_dropped"], 12)  # The app starts two.
+        self.assertNotIn("refuted", report)
         self.assertEqual(node.phone(old)["cards"], [])
         wait_for("an empty Lock Screen", lambda: not person.look()["cards"])
 

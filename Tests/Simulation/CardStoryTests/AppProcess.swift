@@ -5,6 +5,7 @@ import Foundation
 /// The kit's state as the app's container keeps it. It goes through JSON at each launch.
 @MainActor final class AppContainer {
     var state: Store.State
+    var build = 1
 
     init(device: String) { state = Store.State(device: device) }
 }
@@ -100,6 +101,7 @@ import Foundation
     // MARK: Phone
 
     var identifier: String? { "phone\(handset.index)" }
+    var appBuild: String? { "\(container.build)" }
 
     var now: Date {
         timeline.isKitBusy = true

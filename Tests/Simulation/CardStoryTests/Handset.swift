@@ -45,6 +45,7 @@ import Foundation
     let version: Int
     var onEvent: (Event) -> Void = { _ in }
     var isOnline = true
+    var isLocked = false
     private(set) var isEnabled = true
     private(set) var isAllowed = false
     private(set) var startToken = ""
@@ -85,6 +86,10 @@ import Foundation
 
     func receive(_ push: Push) {
         if push.address == startToken { return start(push) }
+        if isLocked, push.priority == 5, push.alert == nil {
+            for card in cards(at: push.address) { card.skippedAt = timeline.now }
+            return
+        }
         guard isIdle, push.priority == 5, cards(at: push.address).contains(where: { $0.token != nil }) else {
             return apply(push)
         }

@@ -130,6 +130,7 @@
             for match in backend.matches { match.changedAt = timeline.now }
             handset.rotateUpdateTokens()
         case .reinstall(let user, let keepsTokens): reinstall(for: user, keepsTokens: keepsTokens)
+        case .updateApp(let losesCards): updateApp(losesCards: losesCards)
         case .signOut where person.user?.isEmpty == false: await signOut()
         case .signIn(let user) where user != person.user: await signIn(user)
         case .signInByBackend(let user) where person.user ?? user != user: signInByBackend(user)
@@ -214,6 +215,15 @@
         handset.setEnabled(isOn)
         app.process?.hearSettings()
         if opensAfterwards { open() }
+    }
+
+    /// A swipe that the old build has not seen may be undone.
+    private func updateApp(losesCards: Bool) {
+        inspector.disturb(isChoice: true)
+        app.update()
+        for match in unobserved.keys { person.leaveOpen(match) }
+        for card in handset.cards where losesCards { handset.remove(card) }
+        open()
     }
 
     // MARK: Accounts

@@ -11,13 +11,30 @@ struct PinnedStory {
         (self.name, self.settings, self.steps) = (name, settings, steps)
     }
 
-    static let all = accounts + topics + limits + plans + coincidences
+    static let all = accounts + topics + limits + plans + coincidences + realPhones
 
     private static let guestWithCard =
         "phone 0 signs in as a guest; phone 0 taps Allow; phone 0 follows red; a1 starts for topic red"
     private static let aliceFollows = "phone 0 signs in as alice; phone 0 taps Allow; phone 0 follows red"
     private static let fullPhone = ([aliceFollows] + (1...5).map { "a\($0) starts for topic red" }).joined(
         separator: ";")
+
+    private static let realPhones = [
+        PinnedStory(
+            "an app update loses no card, and undoes no swipe that the app has seen", on: ["iOS 17", "iOS 18"],
+            """
+            \(aliceFollows); a1 starts for topic red; a2 starts for user alice; phone 0 swipes a2 away
+            phone 0 opens the app; phone 0 installs a new build and loses its cards; a1 updates
+            phone 0 installs a new build; phone 0 terminates the app; phone 0 swipes a1 away; phone 0 opens the app
+            """),
+        PinnedStory(
+            "a locked phone's only card gets the latest state",
+            on: ["iOS 17, phones are locked", "iOS 18, phones are locked", "iOS 17, split at 1, phones are locked"],
+            """
+            \(aliceFollows); a1 starts for topic red; a1 updates; after 10 min, a1 updates; after 3 s, a node crashes
+            after 10 min, nothing happens
+            """),
+    ]
 
     private static let plans = [
         PinnedStory(

@@ -99,6 +99,7 @@ extension PhoneAction {
         case .rotateUpdateTokens: "gets new update tokens"
         case .reinstall(let user, let keepsTokens):
             "reinstalls the app as \(user.isEmpty ? "a guest" : user)" + (keepsTokens ? " with the same tokens" : "")
+        case .updateApp(let losesCards): "installs a new build" + (losesCards ? " and loses its cards" : "")
         case .signOut: "signs out"
         case .signIn(let user): "signs in as \(user.isEmpty ? "a guest" : user)"
         case .signInByBackend(let user): "is given to \(user) by the backend"
@@ -115,7 +116,7 @@ extension PhoneAction {
             .restart(word), .switchActivities(on: true, opensAfterwards: flag),
             .switchActivities(on: false, opensAfterwards: flag), .allow, .rotateStartToken, .rotateUpdateTokens,
             .reinstall(user: word, keepsTokens: flag), .signOut, .signIn(word), .signInByBackend(word),
-            .signOutByBackend,
+            .signOutByBackend, .updateApp(losesCards: flag),
         ]
     }
 }

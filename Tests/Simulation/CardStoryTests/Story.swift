@@ -15,6 +15,8 @@ struct Story: Equatable {
         case slowPushes = "every push takes 3 s"
         /// Of priority-5 pushes that come together, only the last applies.
         case idlePhones = "phones are idle"
+        /// No priority-5 push applies, and the nodes have `repeat_priority_5`.
+        case lockedPhones = "phones are locked"
         case channelStartsDoNotWake = "channel starts do not wake the app"
         case shortDeviceIDs = "device IDs are short"
         case threeNodes = "three nodes"
@@ -75,6 +77,8 @@ enum PhoneAction: Equatable {
     case rotateStartToken
     case rotateUpdateTokens
     case reinstall(user: String, keepsTokens: Bool)
+    /// Installs a new build, and opens it.
+    case updateApp(losesCards: Bool)
     case signOut
     /// An empty name continues as a guest.
     case signIn(String)

@@ -55,6 +55,11 @@ import Foundation
         cachedUser = nil
     }
 
+    func update() {
+        terminate()
+        container.build += 1
+    }
+
     func reinstall(keepsTokens: Bool) {
         terminate()
         installations += 1

@@ -33,12 +33,13 @@ import Wire
     private let number: Int
     private let settings: NodeCoreSettings
 
-    init(number: Int, of count: Int, shards: Set<UInt16>, splitThreshold: Int?) {
+    init(number: Int, of count: Int, shards: Set<UInt16>, splitThreshold: Int?, repeatsPriority5: Bool) {
         let (name, names) = ("n\(number)", (1...count).map { "n\($0)" })
         var settings = NodeCoreSettings(
             core: Self.ownerSettings(splitThreshold: splitThreshold), clusterName: "story", voters: names,
             seeds: names.filter { $0 != name }.map { Seed(name: $0, control: $0) })
         (settings.coordinator.placedOnly, settings.coordinator.leaseMilliseconds) = (shards, Self.never)
+        settings.core.repeatsPriority5 = repeatsPriority5
         // The node's side of a lease lasts for a minute at most.
         settings.mutant = .sendWithoutLease
         settings.consensus.electionMilliseconds = Self.never...Self.never + 1

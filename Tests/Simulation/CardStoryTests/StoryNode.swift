@@ -44,14 +44,19 @@ import Wire
     private var campaignAt: Int64 = 0
 
     /// With three nodes, a split activity has a partition on each, and requests enter at random nodes.
-    init(_ timeline: Timeline, activities: Set<String>, splitThreshold: Int?, nodeCount: Int = 1) {
+    init(
+        _ timeline: Timeline, activities: Set<String>, splitThreshold: Int?, nodeCount: Int = 1,
+        repeatsPriority5: Bool = false
+    ) {
         let keys = activities.compactMap { Key(app: Self.app, kind: .activity, name: $0) }
         let seed: UInt64 = 0x0707_0707_0707_0707
         let spare: Range<UInt16> = splitThreshold == nil ? 0..<0 : 0..<UInt16(3 * nodeCount)
         let shards = Set(keys.map { Wire.shard(of: $0, seed: (seed, seed)) } + spare + [Shard.registry])
         (self.timeline, self.shards) = (timeline, shards)
         members = (1...nodeCount).map {
-            StoryMember(number: $0, of: nodeCount, shards: shards, splitThreshold: splitThreshold)
+            StoryMember(
+                number: $0, of: nodeCount, shards: shards, splitThreshold: splitThreshold,
+                repeatsPriority5: repeatsPriority5)
         }
     }
 

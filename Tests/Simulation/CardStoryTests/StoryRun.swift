@@ -47,11 +47,13 @@ import CarillonPrimitives
         let timeline = Timeline(seed: story.seed, isTraced: isTraced)
         let names = story.steps.compactMap { if case .backend(let name, _) = $0.action { name } else { nil } }
         let node = StoryNode(
-            timeline, activities: Set(names), splitThreshold: story.splitThreshold, nodeCount: story.nodeCount)
+            timeline, activities: Set(names), splitThreshold: story.splitThreshold, nodeCount: story.nodeCount,
+            repeatsPriority5: story.traits.contains(.lockedPhones))
         let backend = StoryBackend(timeline, node, polls: story.traits.contains(.polling))
         let handsets = story.phones.enumerated().map {
             Handset(timeline, index: $0, version: $1, isIdle: story.traits.contains(.idlePhones))
         }
+        for handset in handsets { handset.isLocked = story.traits.contains(.lockedPhones) }
         let holders: [any PhoneHolder] = handsets.map {
             guard $0.version == Story.android else { return Holder(timeline, story, $0, backend) }
             return AndroidHolder(timeline, story, index: $0.index, backend)

@@ -26,6 +26,7 @@ struct StoryWriter {
         var writer = StoryWriter(random: SplitMix64(seed: seed), story: Story(seed: seed), isCrowded: seed % 3 == 0)
         writer.writeSetting()
         if seed >= firstPollingSeed { writer.story.traits.insert(.polling) }
+        if seed % 1_000_000 % 17 == 2 { writer.story.traits.insert(.lockedPhones) }
         if seed % 4 == 3 { writer.split() }
         if isMatchDay(seed: seed) { return writer.matchDays() }
         writer.writeOpening()
@@ -186,7 +187,9 @@ struct StoryWriter {
         return switch random.below(100) {
         case 0..<14: [.goOffline(minutes: pick([2, 10, 45, 45, 900]), opensAfterwards: chance(75))]
         case 14..<22: [.open]
-        case 22..<29: [.terminate]
+        case 22..<26: [.terminate]
+        case 26..<28: [.updateApp(losesCards: true)]
+        case 28: [.updateApp(losesCards: false)]
         case 29..<35: [.follow(topic)]
         case 35..<43: [.unfollow(topic, endingCards: chance(60))] + follows
         case 43..<50: [.mute(topic: muted, true)]

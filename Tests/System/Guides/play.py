@@ -27,10 +27,12 @@ PAGES = Path(os.environ.get("CARILLON_PAGES", ROOT)).resolve()
 SETUP, README, LIBRARIES = (PAGES / name for name in ["Docs/Guides/Setup.md", "README.md", "Docs/Libraries.md"])
 DELIVERY = PAGES / "Docs/Guides/Delivery.md"
 # Releases up to 0.7 have Home in place of Poller and Events.
-LATER = ["Guides/Poller", "Guides/Sports", "Guides/Parking", "Guides/Home", "Events", "Guides/Flight"]
+LATER = ["Guides/Tokens", "Guides/Poller", "Guides/Sports", "Guides/Parking", "Guides/Home", "Events", "Guides/Flight"]
 OTHERS = [page for name in LATER if (page := PAGES / f"Docs/{name}.md").exists()]
 CLUSTER = PAGES / "Docs/Guides/Cluster.md"
 SECRETS = {"PRODUCER_TOKEN": "token", "PHONE_SECRET": "phone-secret", "CONSOLE_PASSWORD": "console-password"}
+# The pages of earlier releases were written for lenient phones.
+PHONES = {"CARILLON_SIMULATOR_STRICT_PHONES": "true"} if PAGES == ROOT else {}
 CARDS_ARE_CURRENT = """
 def cards_are_current():
     import time, delivery, phones
@@ -65,6 +67,7 @@ class Shell:
         (home / ".curlrc").write_text("silent\nshow-error\n")
         self.process = subprocess.Popen(
             [*prefix, "bash", "-e", "-o", "pipefail"], cwd=home, text=True, start_new_session=True,
+            env=os.environ | PHONES,
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
         )
         # A container engine does not keep the order of two streams.
@@ -112,7 +115,7 @@ class DebianNode:
 
     def start(self, variables=""):
         self.close()
-        environment = os.environ | dict(line.split("=", 1) for line in variables.splitlines())
+        environment = os.environ | PHONES | dict(line.split("=", 1) for line in variables.splitlines())
         with (self.home / "n1.log").open("a") as log:
             command = ["carillon", "node", "--end-with-parent"]
             self.process = subprocess.Popen(command, cwd=self.home, env=environment, stdout=log, stderr=log)
@@ -138,7 +141,7 @@ class ContainerNode:
         return subprocess.check_output([self.engine, *arguments], text=True).strip()
 
     def start(self, variables=""):
-        self.file.write_text(variables)
+        self.file.write_text("".join(f"{name}={value}\n" for name, value in PHONES.items()) + variables)
         options = ["--engine", self.engine, "--image", self.image, "--", "--env-file", self.file]
         subprocess.run([ROOT / "Deploy/start.sh", *options], check=True, stdout=subprocess.DEVNULL)
 

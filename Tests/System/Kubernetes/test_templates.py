@@ -148,7 +148,7 @@ class TemplateTests(unittest.TestCase):
         del expected["app"]["cricket"]["key_file"], expected["app"]["cricket"]["fcm_key_file"]
         del expected["producer"]["server"]["apps"]
         del expected["app"]["cricket"]["reserve_channels"]  # Only helm install knows that an installation is new.
-        del expected["cluster"]["event_log"]
+        del expected["cluster"]["event_log"], expected["budget"]["app"]["repeat_priority_5"]
 
         def subset(actual: Any, shape: Any) -> Any:
             if not isinstance(shape, dict):

@@ -84,6 +84,11 @@ cluster:
     - {{ $name }}-{{ . }}=tcp://{{ $name }}-{{ . }}.{{ $name }}-peers:7711
     {{- end }}
     - tcp://{{ $name }}-join:7711
+{{- if or (and .Release.IsInstall (include "carillon.isConnected" .)) (contains "repeat_priority_5 = true" (toString $former.data)) }}
+budget:
+  app:
+    repeat_priority_5: true
+{{- end }}
 keys:
   directory: /etc/carillon/keys
   shared_node_key: cluster

@@ -1,6 +1,7 @@
 import ActivityKit
 import CarillonKit
 import SwiftUI
+import UserNotifications
 
 /// The only screen. The kit does not list topics or mutes, so the app stores the user's choices.
 struct FanView: View {
@@ -29,6 +30,12 @@ struct FanView: View {
                     button("Kick off") { try await Backend.post("kickoff") }
                     button("Start the card in the app") { try await startCard() }
                     button("Remove all cards") { await removeCards() }
+                }
+                Section("Phone check") {
+                    button("Start card 7") { try startCheckCard() }
+                    button("Allow notifications") {
+                        _ = try await UNUserNotificationCenter.current().requestAuthorization(options: [.alert, .sound])
+                    }
                 }
                 button("Sign out") { await signOut() }
             } else {
@@ -66,6 +73,11 @@ struct FanView: View {
     private func startCard() async throws {
         let match = try JSONDecoder().decode(Match.self, from: await Backend.post("kickoff"))
         try carillon.start(MatchAttributes(teams: match.teams), state: match.state, activity: match.activity)
+    }
+
+    private func startCheckCard() throws {
+        let state = MatchAttributes.ContentState(home: 0, away: 0, minute: 0, cheers: 0, isOver: false)
+        try carillon.start(MatchAttributes(teams: "Card 7"), state: state, activity: "match/check-\(carillon.deviceID)")
     }
 
     private func removeCards() async {

@@ -15,7 +15,12 @@ final class AppDelegate: NSObject, UIApplicationDelegate {
     ) -> Bool {
         carillon.launch(MatchAttributes.self)
         if UserDefaults.standard.bool(forKey: "isSignedIn") { carillon.signIn(user: Backend.user) }
+        application.registerForRemoteNotifications()
         return true
+    }
+
+    func application(_: UIApplication, didRegisterForRemoteNotificationsWithDeviceToken token: Data) {
+        carillon.setNotificationToken(token)
     }
 }
 

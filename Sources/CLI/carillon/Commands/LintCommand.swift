@@ -171,7 +171,9 @@ struct LintRun {
                 return LintReport.Item(named, line: place.line, column: place.column)
             }
             let line: Int = file.location(of: 0, inEntry: index).line
-            report.add(LintReport.Payload(file: file.name, line: line, bytes: entry.payload.count, items: items))
+            let notes: [PhoneDoubt] = PhoneDoubt.all(in: entry.payload).filter { $0 != .endWithoutState }
+            report.add(
+                LintReport.Payload(file: file.name, line: line, bytes: entry.payload.count, items: items, notes: notes))
         }
     }
 
@@ -188,6 +190,7 @@ struct LintRun {
         }
         report.add(
             LintReport.Payload(
-                file: file, line: line, bytes: bytes.count, items: items + about.map { LintReport.Item($0) }))
+                file: file, line: line, bytes: bytes.count, items: items + about.map { LintReport.Item($0) },
+                notes: PhoneDoubt.all(in: bytes, result, nowMilliseconds: nowMilliseconds)))
     }
 }

@@ -25,6 +25,7 @@ struct LintReport {
         let line: Int?
         let bytes: Int
         let items: [Item]
+        var notes: [PhoneDoubt] = []
 
         var verdict: String {
             switch items.map(\.finding.severity).max() {
@@ -54,12 +55,22 @@ struct LintReport {
     func show(_ console: Console) {
         if console.format == .table {
             for payload in payloads { for item in payload.items { console.write(line(item, payload, console)) } }
+            showNotes(console)
         } else {
             console.show(table, json: json)
         }
         console.say(
             "\(total) \(total == 1 ? "payload" : "payloads"): \(count(.error)) errors, \(count(.warning)) warnings, "
                 + "\(count(.info)) infos" + (leftOut > 0 ? "; \(leftOut) payloads are counted but not shown" : ""))
+    }
+
+    /// Names the first payload with each doubt. Standard output stays empty for payloads without findings.
+    private func showNotes(_ console: Console) {
+        for note in PhoneDoubt.allCases {
+            guard let first = payloads.first(where: { $0.notes.contains(note) }) else { continue }
+            let place: String = Printable.text(first.file) + (first.line.map { ":\($0)" } ?? "")
+            console.say("\(place): note: \(note.text) (\(note.rawValue))")
+        }
     }
 
     /// As compilers write it, so that editors and CI find the place: `goal.json:1:8: error: aps.timestamp: …`.
@@ -122,7 +133,7 @@ struct LintReport {
         [
             "file": .string(payload.file), "line": payload.line.map { .count($0) } ?? .null,
             "bytes": .count(payload.bytes), "verdict": .string(payload.verdict),
-            "findings": .array(payload.items.map(document)),
+            "findings": .array(payload.items.map(document)), "notes": .array(payload.notes.map(\.json)),
         ]
     }
 

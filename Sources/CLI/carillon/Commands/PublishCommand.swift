@@ -141,12 +141,15 @@ enum PublishCommand {
         (event.user, event.device) = (invocation.text("user") ?? "", invocation.text("device") ?? "")
     }
 
-    /// Prints the ack's warnings, and returns the field that holds them in JSON output, if there are any.
+    /// Prints the ack's warnings and notes, and returns the fields that hold them in JSON output.
     static func reportWarnings(of ack: Ack, _ program: Program) -> [JSONValue.Member] {
         for warning in ack.warnings {
             program.console.warn(Fault(Code.named(warning.rule) ?? .lintFailed, warning.text, at: warning.path))
         }
-        return ack.warnings.isEmpty ? [] : [.init("warnings", .array(ack.warnings.map(json)))]
+        // Scripts may take any line on standard error for a warning.
+        for note in ack.notes where program.console.diagnosticsAreTerminal { program.console.say("note: \(note.text)") }
+        let fields: [(name: String, findings: [WireFinding])] = [("warnings", ack.warnings), ("notes", ack.notes)]
+        return fields.filter { !$0.findings.isEmpty }.map { .init($0.name, .array($0.findings.map(json))) }
     }
 
     private static func json(_ warning: WireFinding) -> JSONValue {

@@ -232,6 +232,7 @@ extension SimulatorSettings {
             equalIsShown: own.timestampReading == .equal,
             ageSecondsMax: own.pastLimitSeconds == 0 ? nil : Int64(own.pastLimitSeconds))
         rules.phones.isRealistic = own.realisticPhones
+        rules.phones.isStrict = own.strictPhones
         rules.phones.timeScale = own.timeScale
         rules.phones.lowPriorityDelaySeconds = own.lowPriorityDelaySeconds
         rules.phones.updateBudget = own.updateBudget

@@ -127,7 +127,7 @@ final class Commentary: Sendable {
         guard let id = EventID("ball-\(ball)") else { return false }
         let now = Clock.monotonicNanoseconds()
         let event = Publish(
-            target: activity, id: id, payload: payload, important: important, revision: Int64(ball))
+            target: activity, id: id, payload: payload, important: important, priority: 10, revision: Int64(ball))
         ledger.withLock { ledger in
             ledger.sentAt[UInt64(ball)] = now
             ledger.published += 1

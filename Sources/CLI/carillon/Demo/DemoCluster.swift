@@ -36,6 +36,9 @@ final class DemoCluster {
         var options = LocalCluster.Options(program: program)
         options.nodes = count
         options.schemas = MatchPayload.schemas
+        options.variables["CARILLON_SIMULATOR_STRICT_PHONES"] = "true"
+        // The match's hours pass in a minute, so an hourly allowance does not fit it.
+        options.variables["CARILLON_BUDGET_APP_PRIORITY_10_PER_HOUR"] = "0"
         options.variables["CARILLON_READER_\(Self.reader.uppercased())_PAYLOADS"] = "true"
         options.variables["CARILLON_APP_\(LocalCluster.app.uppercased())_FCM_KEY_FILE"] =
             "data/simulator/service-account.json"

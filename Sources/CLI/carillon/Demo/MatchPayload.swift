@@ -23,7 +23,7 @@ enum MatchPayload {
     }
 
     static func end(_ board: Scoreboard) -> [UInt8] {
-        payload(board, event: "end", alert: board.result)
+        payload(board, event: "end", alert: nil)
     }
 
     private static func payload(_ board: Scoreboard, event: String, alert: String?) -> [UInt8] {

@@ -34,7 +34,7 @@ struct Promises {
         output.printLine(
             "\(ledger.published) events published, \(ledger.acknowledged) acknowledged, "
                 + "\(state.counter("accepted")) requests accepted by APNs, \(state.counter("delivered")) deliveries, "
-                + "\(state.counter("rings")) alerts for the start, \(wickets) wickets and the result.")
+                + "\(state.counter("rings")) alerts for the start and \(wickets) wickets.")
         let verdicts =
             [
                 verdict(

@@ -91,6 +91,7 @@ struct NewCluster {
 
             [budget.app]
             priority_10_per_hour = 60   # per activity; further plain updates go at priority 5
+            repeat_priority_5 = true    # a locked phone may hold those back, so repeat the latest at 10
 
             # Your backend. Its HTTP token is in \(Self.tokenFile).
             [producer.\(Self.producer)]
@@ -155,7 +156,8 @@ struct NewCluster {
                 \(phone)TOKEN=$(cat \(place)\(Self.tokenFile))
                 curl -X PUT -H "Authorization: Bearer $TOKEN" \\
                      --json '{"users":["anna"],"attributes_type":"Match","attributes":{"title":"Reds v Blues"},
-                              "state":{"home":1,"away":0},"alert":{"title":"Hello"}}' \\
+                              "state":{"home":1,"away":0},"priority":10,
+                              "alert":{"title":"Hello","body":"Your first card","sound":"default"}}' \\
                      '\(Self.address)/v1/apps/\(app)/activities/hello'
 
             Repeat that call with another state to update the card.

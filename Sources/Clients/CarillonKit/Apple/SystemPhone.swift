@@ -23,6 +23,11 @@
 
         var identifier: String? { UIDevice.current.identifierForVendor?.uuidString }
 
+        var appBuild: String? {
+            ["CFBundleShortVersionString", "CFBundleVersion"]
+                .compactMap { Bundle.main.object(forInfoDictionaryKey: $0) as? String }.joined(separator: " ")
+        }
+
         var settings: PhoneSettings {
             let version = ProcessInfo.processInfo.operatingSystemVersion
             return PhoneSettings(

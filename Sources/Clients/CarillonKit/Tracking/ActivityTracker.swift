@@ -20,6 +20,10 @@ import Foundation
         self.onChange = onChange
         self.onError = onError
         store.state.startTokens = store.state.startTokens.filter { tracks($0.key) }
+        if store.state.appBuild != phone.appBuild {
+            store.state.appBuild = phone.appBuild
+            store.state.cards.noteAppUpdate()
+        }
         for source in sources {
             source.observe(newActivity: onChange) { [type = source.attributesType] token in
                 store.state.startTokens[type] = token
@@ -52,6 +56,7 @@ import Foundation
         store.state.cards.noteRunning(Set(states.filter { $0.value == .running }.keys))
         let absent: ActivitySnapshot.State = phone.settings.activitiesEnabled ? .running : .dismissed
         for entry in store.state.cards.entries { apply(.state(states[entry.id] ?? absent), to: entry.id) }
+        store.state.cards.preferOwnCards(now: phone.now)
     }
 
     /// Finds cards that disappeared unobserved. Call it only when the streams have nothing left to deliver.
@@ -59,6 +64,7 @@ import Foundation
         read()
         let shown = sources.flatMap { $0.activities }.filter { $0.state != .dismissed }.map(\.id)
         store.state.cards.reconcile(shown: Set(shown), now: phone.now)
+
     }
 
     /// Does what the server's check says about a card, unless that has stopped meanwhile.

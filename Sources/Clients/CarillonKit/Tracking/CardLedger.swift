@@ -6,7 +6,7 @@ struct CardLedger: Codable, Equatable {
         case running, ended, dismissed
         /// The app has called `end`.
         case closed
-        /// Went with the eight-hour limit or a setting, or at the server's request. It may come back.
+        /// Went with the eight-hour limit, a setting or an app update, or at the server's request. It may come back.
         case removed
         /// Disappeared while nothing observed it, so the cause is unknown.
         case vanished
@@ -21,7 +21,8 @@ struct CardLedger: Codable, Equatable {
 
     struct Entry: Codable, Equatable {
         let id: String
-        let card: CarillonCard
+        /// The card's label, or that of the pushed card whose place it has taken.
+        var card: CarillonCard
         let firstSeen: Date
         var token: String?
         var status: Status = .running
@@ -35,6 +36,11 @@ struct CardLedger: Codable, Equatable {
         var hadSuccessor: Bool?
         /// When the server learned that it has stopped.
         var reportedAt: Date?
+        /// Whether only an earlier build of the app has seen it. Installing a build can remove running cards.
+        var isOfEarlierBuild: Bool?
+
+        /// Whether it was started by push and gets no updates, as before the user taps Allow.
+        var isUnreachable: Bool { status == .running && card.generation > 0 && !card.channel && token == nil }
 
         /// Whether the server has known of its end for so long that a repeated report could hit the name's next card.
         func isLongOver(now: Date) -> Bool {
@@ -45,6 +51,8 @@ struct CardLedger: Codable, Equatable {
     /// A little less than eight hours, because the kit sees a card only after its start.
     private static let systemLimit: TimeInterval = 8 * 3600 - 300
     private static let serverMargin: TimeInterval = 600
+    /// A first start that arrives this soon after the app's own card is for the same run.
+    private static let crossingTime: TimeInterval = 600
     /// How long a stopped card stays in the list once the server has it. Its name may be used again after that.
     private static let listingTime: TimeInterval = 3600
     private static let retention: TimeInterval = 24 * 3600
@@ -103,12 +111,17 @@ struct CardLedger: Codable, Equatable {
         }
     }
 
+    mutating func noteAppUpdate() {
+        for index in entries.indices where entries[index].status == .running { entries[index].isOfEarlierBuild = true }
+    }
+
     /// Notes which cards iOS lists as running.
     mutating func noteRunning(_ ids: Set<String>) {
         var names: Set<String> = []
         for index in entries.indices.reversed() where entries[index].status == .running {
             entries[index].isMissing = !ids.contains(entries[index].id)
             guard entries[index].isMissing == false else { continue }
+            entries[index].isOfEarlierBuild = nil
             if !names.insert(entries[index].card.activity).inserted { entries[index].hadSuccessor = true }
         }
     }
@@ -172,7 +185,9 @@ struct CardLedger: Codable, Equatable {
         } else if entry.hadSuccessor == true && hasSuccessor(index) || hasPredecessor {
             entries[index].status = .replaced
         } else {
-            entries[index].status = now.timeIntervalSince(entry.firstSeen) >= Self.systemLimit ? .removed : cause
+            let hasExpired: Bool = now.timeIntervalSince(entry.firstSeen) >= Self.systemLimit
+            let wentWithUpdate: Bool = entry.isOfEarlierBuild == true && entry.isMissing == true && cause != .ended
+            entries[index].status = hasExpired || wentWithUpdate ? .removed : cause
         }
         entries[index].stoppedAt = now
     }
@@ -195,8 +210,33 @@ struct CardLedger: Codable, Equatable {
                 && $0.isMissing != true
         }
         remove(as: .replaced, now: now) {
-            $0.id != kept.id && !(sparingOldest && $0.id == oldest?.id) && $0.card.activity == kept.card.activity
+            // The app's own card may get its token a moment later, and then takes the place of an unreachable one.
+            let isSpared: Bool = sparingOldest && $0.id == oldest?.id || kept.isUnreachable && $0.card.generation == 0
+            return $0.id != kept.id && !isSpared && $0.card.activity == kept.card.activity
                 && ($0.status == .running ? $0.isMissing != true : $0.card.instance == kept.card.instance)
+        }
+    }
+
+    /// Removes each unreachable card beside which the app has started its own. That one takes over the label, so the
+    /// server gets the token that it is waiting for.
+    mutating func preferOwnCards(now: Date) {
+        for pushed in current where pushed.isUnreachable {
+            // The wait also lets the end arrive, if the app's card is of a run that this start has replaced.
+            guard now >= pushed.firstSeen + Store.State.tokenWait, var own = ownCard(beside: pushed) else { continue }
+            (own.card, own.hadSuccessor) = (pushed.card, nil)
+            entries = entries.filter { $0.id != own.id }.flatMap { $0.id == pushed.id ? [$0, own] : [$0] }
+            remove(as: .replaced, now: now) { $0.id == pushed.id }
+        }
+    }
+
+    var mayPreferOwnCard: Bool { current.contains { $0.isUnreachable && ownCard(beside: $0) != nil } }
+
+    private func ownCard(beside pushed: Entry) -> Entry? {
+        let earliest: Date = pushed.firstSeen - (pushed.card.generation == 1 ? Self.crossingTime : 0)
+        return entries.last {
+            let isReachable: Bool = $0.status == .running && $0.isMissing != true && $0.token != nil
+            let isOfRun: Bool = [nil, pushed.card.instance].contains($0.card.instance) && $0.firstSeen >= earliest
+            return $0.card.activity == pushed.card.activity && $0.card.generation == 0 && isReachable && isOfRun
         }
     }
 

@@ -1,7 +1,7 @@
 """What a node reports about an event."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from .events import Channel, Event
@@ -36,6 +36,8 @@ class Ack:
     """An upper bound on the cards that show the activity. It comes with `result`."""
     watched: bool | None = None
     """Whether a card exists or may soon. A poller may stop once it is False. It comes with `result`."""
+    notes: tuple[Finding, ...] = field(default=(), compare=False)
+    """What a real iPhone may drop, delay or play silently. They are not logged."""
 
 
 @dataclass(frozen=True)
@@ -97,6 +99,7 @@ def read_ack(event: Event, fields: Mapping[str, Any]) -> Ack:
     return Ack(
         event.target, fields["id"] if "result" in fields else event.id, fields["instance"],
         fields.get("repeated", False), warnings, fields.get("result"), fields.get("cards"), fields.get("watched"),
+        read_findings(fields.get("notes", [])),
     )
 
 

@@ -69,13 +69,16 @@ class NodeProcess:
         )
         if result.returncode != 0:
             raise NodeError(f"carillon init exited with status {result.returncode}:\n{result.stderr}")
+        # Repeats would make a test depend on its timing. A node of 0.8 would refuse a variable that turns them off.
+        file = self._directory / "cluster.toml"
+        file.write_text(file.read_text().replace("repeat_priority_5 = true", "repeat_priority_5 = false"))
 
     def _start(self, settings: Mapping[str, str]) -> str:
         listeners = _free_listeners()
         log = self._directory / "node.log"
         with log.open("wb") as output:
             process = self._process = subprocess.Popen(
-                [self._program, "node"], cwd=self._directory,
+                [self._program, "node", "--end-with-parent"], cwd=self._directory,
                 env={**self._environment, **_DEFAULTS, **settings, **listeners},
                 stdin=subprocess.DEVNULL, stdout=output, stderr=output,
             )

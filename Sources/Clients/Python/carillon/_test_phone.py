@@ -26,12 +26,40 @@ class Card:
     alert: Any
 
 
+class _UnnamedCards:
+    """Finds the activity of a card whose attributes do not name it, by the token that the backend has registered."""
+
+    def __init__(self, control: Control, device: int | None, activities_of: Callable[[str], set[str]]) -> None:
+        self._control: Control = control
+        self._device: int | None = device
+        self._activities_of: Callable[[str], set[str]] = activities_of
+        self._known: dict[str, set[str]] = {}
+
+    def names(self, card: Mapping[str, Any]) -> set[str]:
+        """Empty if the card could be of any activity."""
+        if card["activity"] is not None:
+            return {card["activity"]}
+        for shown in self._control({"command": "device", "device": self._device})["activities"]:
+            is_asked = str(shown["activity"]) == card["card"] and shown.get("token")
+            if is_asked and (names := self._activities_of(shown["token"])):
+                self._known[card["card"]] = names  # A node drops the token with the activity's end.
+        return self._known.get(card["card"], set())
+
+
 class Phone:
     """A simulated phone whose app behaves like one with CarillonKit. `Node.add_phone` creates it."""
 
-    def __init__(self, control: Control, bundle_id: str, report: Mapping[str, Any]) -> None:
+    def __init__(
+        self, control: Control, bundle_id: str, report: Mapping[str, Any],
+        activities_of: Callable[[str], set[str]] = lambda _: set(),
+    ) -> None:
         self.user: str = report["user"]
         self.device: str = report["device_id"]
+        self.start_token: str | None = report.get("start_token")
+        """With `kit=False`, the push-to-start token."""
+        self.ordinary_token: str | None = report.get("ordinary_token")
+        """With `kit=False`, the token for fallback notifications."""
+        self._unnamed: _UnnamedCards = _UnnamedCards(control, report["device"], activities_of)
         self._control: Control = control
         self._bundle_id: str = bundle_id
         self._number: int = report["phone"]
@@ -39,7 +67,18 @@ class Phone:
 
     def cards(self) -> list[Card]:
         """Returns the cards that the phone shows now, including ended ones that have not been dismissed."""
-        return [Card(**{field.name: card[field.name] for field in fields(Card)}) for card in self._report()["cards"]]
+        return [_card(card) for card in self._report()["cards"]]
+
+    def wait_for_token(self, activity: str, *, timeout_s: float = 10) -> str:
+        """With `kit=False`, waits for the activity's card, and returns the update token of the newest."""
+        __tracebackhide__ = True
+
+        def tokens() -> list[str]:
+            cards = [card for card in self._report()["cards"] if card["status"] != "ended" and "token" in card]
+            return [card["token"] for card in cards if activity in self._unnamed.names(card)]
+
+        self._expect(lambda: bool(tokens()), f"reveals no update token of {activity}", timeout_s)
+        return tokens()[-1]
 
     def wait_for_card(
         self, activity: str | None = None, *, state: _Fields | None = None, attributes: _Fields | None = None,
@@ -55,19 +94,27 @@ class Phone:
         found: list[Card] = []
 
         def is_shown() -> bool:
-            found.extend(card for card in self.cards() if all(_has(getattr(card, n), v) for n, v in wanted.items()))
+            for card in self._report()["cards"]:
+                named = {**card, "activity": activity} if activity in self._unnamed.names(card) else card
+                if all(_has(named[name], value) for name, value in wanted.items()):
+                    found.append(_card(card))
             return bool(found)
 
         self._expect(is_shown, f"shows no card with {wanted}" if wanted else "shows no card", timeout_s)
         return found[0]
 
     def wait_for_no_card(self, activity: str | None = None, *, timeout_s: float = 10) -> None:
-        """Waits until this activity's card, or every card, is gone. It does not wait for a card that is on its way."""
+        """Waits until this activity's card, or every card, is gone. It does not wait for a card that is on its way.
+
+        A card of an unknown activity counts, because it may be this one's.
+        """
         __tracebackhide__ = True
-        self._expect(
-            lambda: not any(activity in (None, card.activity) for card in self.cards()),
-            f"still shows {activity or 'a card'}", timeout_s,
-        )
+
+        def is_gone() -> bool:
+            shown = [self._unnamed.names(card) for card in self._report()["cards"]]
+            return all(activity is not None and names and activity not in names for names in shown)
+
+        self._expect(is_gone, f"still shows {activity or 'a card'}", timeout_s)
 
     def wait_for_notification(self, alert: _Fields | None = None, *, timeout_s: float = 10) -> None:
         """Waits until the iPhone's last ordinary notification, such as a fallback, has these fields in its alert."""
@@ -131,7 +178,12 @@ class Phone:
             lines.append(f"the notification {report['notification']['alert']}")
         if report["error"]:
             lines.append(f"the error {report['error']}")
+        lines += [f"the note: {note}" for note in report.get("notes", [])]
         raise AssertionError("\n  ".join([f"After {timeout_s:g} s, {self.user}'s phone {failure}. It has:", *lines]))
+
+
+def _card(report: Mapping[str, Any]) -> Card:
+    return Card(**{field.name: report[field.name] for field in fields(Card)})
 
 
 def _as_sent(values: _Fields) -> dict[str, Any]:

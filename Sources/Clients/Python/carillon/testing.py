@@ -52,6 +52,7 @@ class Node:
         """Gives the user a new phone, and returns when it has registered.
 
         `settings` are further fields of the simulator's `add-phone`, such as `platform="android"` or `ios=17`.
+        `strict=True` drops what a real iPhone may drop. With `kit=False`, the backend has to register its tokens.
         """
         if isinstance(topics, str):
             raise TypeError("topics must be a list of names")
@@ -61,7 +62,7 @@ class Node:
             # Otherwise the phone drops one of two cards' updates or shows both, depending on the test's timing.
             settings.setdefault("keeps_last_low_priority", False)
         report = self._control({"command": "add-phone", **order, **settings})
-        return Phone(self._control, self._bundle_ids[self.app], report)
+        return Phone(self._control, self._bundle_ids[self.app], report, self._activities_of)
 
     def reset(self) -> None:
         """Deletes all phones, devices, activities and channels of the app, so that any name and ID can be reused."""
@@ -118,6 +119,15 @@ class Node:
             raise NodeError(f"The phones of {self.url} have not signed out after {_SIGN_OUT_S:g} s.")
         for phone in old:
             self._control({"command": "use-phone", "phone": phone["phone"], "action": "remove"})
+
+    def _activities_of(self, token: str) -> set[str]:
+        """The activities for which an update token is registered. A node shows only its first and last digits."""
+        names: set[str] = set()
+        for listed in self._listed("activities"):
+            tokens = self._api("GET", f"activities/{quote(listed['activity'], safe='')}")["tokens"]
+            if any(entry["token"] == f"{token[:4]}…{token[-2:]}" for entry in tokens):
+                names.add(listed["activity"])
+        return names
 
     def _listed(self, kind: str) -> Iterator[dict[str, Any]]:
         query: dict[str, str] = {}

@@ -288,7 +288,8 @@ export class Carillon {
   #acknowledge({ target, id }: CarillonEvent, fields: Partial<Ack>): Ack {
     const { instance = 0, repeated = false, warnings, result, cards, watched } = fields;
     const report = result && { id: fields.id ?? id, result, cards, watched };
-    const ack = { target, id, instance, repeated, warnings: readFindings(warnings), ...report };
+    const notes = fields.notes ? { notes: readFindings(fields.notes) } : {};
+    const ack = { target, id, instance, repeated, warnings: readFindings(warnings), ...notes, ...report };
     for (const warning of ack.warnings) this.#onWarning(warning, ack);
     return ack;
   }

@@ -16,6 +16,8 @@ export interface Ack {
   /** The ID was already known, so nothing new is sent. */
   repeated: boolean;
   warnings: Finding[];
+  /** What a real iPhone may drop, delay or play silently, if anything. They are not logged. */
+  notes?: Finding[];
   /** Only `put`, and `end` with `run` or `missing_ok`, report it. */
   result?: "opened" | "updated" | "refreshed" | "unchanged" | "ended";
   /** An upper bound on the cards that show the activity. It comes with `result`. */

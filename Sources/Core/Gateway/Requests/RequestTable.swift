@@ -45,7 +45,7 @@ struct Call {
     var hops: UInt8 = 0
     /// The command to write to the audit log once the response is known.
     var audited: AuditedCommand?
-    /// Lint warnings to add to the event's ack. They stay on the producer's node when the event is forwarded.
+    /// Warnings and notes to add to the event's ack. They stay on the producer's node when the event is forwarded.
     var warnings: [WireFinding] = []
 
     /// The shard of the partition that the request is addressed to, or `Shard.registry` for the split activity itself.

@@ -37,6 +37,11 @@ extension HTTPResponse {
             json.endObject()
         }
         json.endArray()
+        let notes: [PhoneDoubt] = PhoneDoubt.all(in: payload, report, nowMilliseconds: nowMilliseconds)
+        if !notes.isEmpty {
+            json.name("notes")
+            json.value(.array(notes.map(\.json)))
+        }
         json.endObject()
         self.init(200, json.bytes)
     }

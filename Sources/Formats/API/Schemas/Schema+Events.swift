@@ -27,7 +27,8 @@ extension Schema {
     static let finding: Schema = .object(
         "Finding", ["rule": .text, "severity": .text],
         optional: ["path": .text, "text": .text, "action": .text, "line": .integer, "column": .integer])
-    static let lintReport: Schema = .object("LintReport", ["verdict": .text, "findings": .list(finding)])
+    static let lintReport: Schema = .object(
+        "LintReport", ["verdict": .text, "findings": .list(finding)], optional: ["notes": .list(finding)])
     static let problem: Schema = .object(
         "Problem",
         [
@@ -44,6 +45,7 @@ extension Schema {
         "Ack", ["instance": .integer, "epoch": .integer, "version": .integer, "copies": .integer],
         optional: [
             "repeated": .flag, "warnings": .list(finding).meaning("Why the accepted event may not do what you intend."),
+            "notes": .list(finding).meaning("What a real iPhone may drop, delay or play silently."),
             "outcome": outcome.meaning("The final outcome, if `Prefer: wait` was sent and it was known in time."),
             "reason": .text, "destinations": .integer, "reached": .integer, "superseded": .integer, "expired": .integer,
             "failed": .integer, "gone": .integer, "unknown": .integer, "fallbacks": .integer,

@@ -74,6 +74,7 @@ extension Schema {
         ],
         optional: [
             "repeated": .flag, "warnings": .list(finding).meaning("Why the call may not do what you intend."),
+            "notes": .list(finding).meaning("What a real iPhone may drop, delay or play silently."),
             "outcome": outcome.meaning("The final outcome, if `Prefer: wait` was sent and it was known in time."),
             "reason": .text, "destinations": .integer, "reached": .integer, "superseded": .integer, "expired": .integer,
             "failed": .integer, "gone": .integer, "unknown": .integer, "fallbacks": .integer,

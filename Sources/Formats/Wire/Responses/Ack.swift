@@ -20,6 +20,8 @@ public struct Ack: Hashable, Sendable, HeaderCoded {
     public var repeated: Bool
     /// Why the accepted event may not do what was intended, such as a misspelled key or a stale date in the past.
     public var warnings: [WireFinding] = []
+    /// What a real iPhone may drop, delay or play silently although the event is valid, each with its remedy.
+    public var notes: [WireFinding] = []
     /// What a `put` or an `end` did; nil for a `publish`.
     public var put: PutReport? { putReports.first }
     /// Empty or one report. An array keeps the ack of a `publish` small.
@@ -68,6 +70,7 @@ public struct Ack: Hashable, Sendable, HeaderCoded {
         copies = Int(try header.count("copies"))
         repeated = try header.flag("repeated")
         warnings = try header.objects("warnings", entries: ProducerProtocol.findingsMax, WireFinding.init)
+        notes = try header.objects("notes", entries: ProducerProtocol.findingsMax, WireFinding.init)
         if let report = try PutReport(&header) { putReports = [report] }
         activity = nil
         guard let instance = try header.integer("activity_instance", in: 0...Int64(UInt32.max)) else { return }
@@ -85,6 +88,7 @@ public struct Ack: Hashable, Sendable, HeaderCoded {
         header.flag("repeated", repeated)
         put?.write(&header)
         if !warnings.isEmpty { header.objects("warnings", warnings) { $1.write(&$0) } }
+        if !notes.isEmpty { header.objects("notes", notes) { $1.write(&$0) } }
         guard let activity else { return }
         header.integer("activity_instance", Int64(activity.instance))
         header.integer("activity_epoch", activity.epoch)

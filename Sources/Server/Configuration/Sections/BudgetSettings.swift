@@ -10,6 +10,7 @@ public struct BudgetSettings: Sendable, Hashable {
     public var clusterPerSecond: Double = 0
     /// The priority-10 events that a key may send per hour before its plain updates drop to priority 5; 0: no limit.
     public var priority10PerHour: Int = 0
+    package var repeatsPriority5: Bool = false
 
     /// Creates the default settings.
     public init() {}
@@ -40,6 +41,12 @@ extension BudgetSettings: SettingsSection {
             Events of priority 10 that a channel or activity may send in an hour. Beyond that, plain updates go at \
             priority 5. Alerts, important events, starts and ends are never demoted. Devices with frequent updates off \
             get a quarter of it. 0 turns demotion off.
+            """),
+        .boolean(
+            "repeat_priority_5", \.repeatsPriority5,
+            """
+            Repeat a state of priority 5 at priority 10 to channels and to a phone's only card, up to 27 times an \
+            hour, because a locked iPhone may hold it back. New installations turn it on.
             """),
     ]
 

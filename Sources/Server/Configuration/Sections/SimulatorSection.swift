@@ -33,6 +33,7 @@ public struct SimulatorSection: Sendable, Hashable {
     public var startsWithNode = false
     /// Whether phones have time limits, delays and budgets, which the following properties set.
     package var realisticPhones: Bool = false
+    package var strictPhones: Bool = false
     package var timeScale: Int = 1
     package var lowPriorityDelaySeconds: Int = 60
     package var updateBudget: Int = 240
@@ -81,6 +82,9 @@ extension SimulatorSection: SettingsSection {
         .boolean(
             "realistic_phones", \.realisticPhones,
             "Phones apply the 8 and 12 hour limits, delay priority 5, and silently drop pushes over their budgets."),
+        .boolean(
+            "strict_phones", \.strictPhones,
+            "iPhones drop, hold back or silence every push that a real one reportedly may (Docs/APNs.md 4.10)."),
         .integer(
             "time_scale", \.timeScale, 1...86_400,
             "Simulated seconds per real second, for the limits, delay and budgets of realistic phones."),

@@ -44,6 +44,7 @@ extension KeyDetails {
         (isChannelLost, noChannelReason) = (diagnosis.hasLostChannel, diagnosis.noChannel?.rawValue)
         idOfEarlierRun = diagnosis.silencedEventID.map { String(decoding: $0, as: UTF8.self) }
         (staleAt, timeline) = (diagnosis.staleAt, diagnosis.timeline)
+        notes = diagnosis.doubts.map(\.rawValue)
         priority10Count = Int64(diagnosis.priorityUse.count)
         priority10PerHour = diagnosis.priorityUse.limit.map { Int64($0) }
     }

@@ -39,6 +39,7 @@ extension OwnerSettings {
                 attribute: app.cardAttribute.isEmpty ? nil : app.cardAttribute)
         }
         activityKeepMilliseconds = Int64(settings.storage.activityKeepMilliseconds)
+        repeatsPriority5 = settings.budgets.app.repeatsPriority5
         for (index, app) in settings.apps.enumerated() where !app.lifecycleValues.isEmpty {
             lifecycles[UInt16(index)] = LifecycleOptions(
                 staleAfterSeconds: Int32(app.staleAfterSeconds), dismissAfterSeconds: Int32(app.dismissAfterSeconds),
@@ -165,7 +166,11 @@ extension GatewaySettings {
         credit = settings.limits.credit
         appEnvironments = OwnerSettings(settings).appEnvironments
         androidApps = OwnerSettings(settings).androidApps
-        linkAttributes = OwnerSettings(settings).cardPolicies.compactMapValues(\.attribute)
+        let owner = OwnerSettings(settings)
+        linkAttributes = owner.cardPolicies.compactMapValues(\.attribute)
+        lifecycles = owner.lifecycles
+        storedSeconds = owner.storedSeconds
+        repeatsPriority5 = owner.repeatsPriority5
         gatherMilliseconds = Int64(settings.delivery.gatherMilliseconds)
         if settings.limits.frameBytes < LimitSettings().frameBytes {
             let curveBytes: Int = settings.cluster.insecure ? 0 : 33

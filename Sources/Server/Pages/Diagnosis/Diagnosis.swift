@@ -1,5 +1,6 @@
 internal import CarillonAPI
 internal import Codes
+import LiveActivity
 internal import Wire
 
 /// What all nodes know about a token, user, device or key, and the one finding that answers the question best.
@@ -198,6 +199,13 @@ struct Diagnosis {
         }
         return silence
             + (silence.isEmpty ? "No problem was found in the part that was searched." : "Try again shortly.")
+    }
+
+    /// What a real iPhone may do differently with the pushes of these keys. None of it changes the verdict.
+    var notes: [PhoneDoubt] {
+        let devices: [Platform] = groups.compactMap { $0.report?.device.platform }
+        guard devices.isEmpty || devices.contains(where: { $0 != .android }) else { return [] }
+        return PhoneDoubt.allCases.filter { doubt in keys.contains { $0.details.notes.contains(doubt.rawValue) } }
     }
 
     /// What can go wrong after APNs or FCM has accepted a push.

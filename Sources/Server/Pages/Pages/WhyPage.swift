@@ -1,3 +1,5 @@
+import LiveActivity
+
 /// Explains why a phone is not updating: takes a token, a user, a device or an activity, and answers in words.
 struct WhyPage {
     let found: Diagnosis
@@ -37,8 +39,9 @@ struct WhyPage {
             return .section(group.title, "<ul class=\"findings\">\(items)\(group.contents.map(\.html))</ul>")
         }
         let caveats: [HTML] = found.caveats.map { "<li>\(.prose($0))</li>" }
+        let notes: [HTML] = found.notes.map { "<p class=\"after\">Note: \(.prose($0.text))</p>" }
         return """
-            \(Self.verdict(of: found))\(groups)
+            \(Self.verdict(of: found))\(groups)\(notes)
             <details><summary>Causes that Carillon cannot see</summary><ul class="findings">\(caveats)</ul></details>
             """
     }

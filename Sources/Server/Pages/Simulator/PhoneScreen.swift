@@ -79,7 +79,8 @@ struct PhoneScreen {
         }
         let lines: [HTML] =
             causes.prefix(2).map { "\($0.fact)<small>\(.prose($0.advice))</small>" } + problems.map { .prose($0) }
-        return "<p class=\"after\">\(facts)</p>\(lines.map { "<p class=\"problem\">\($0)</p>" as HTML })"
+        let doubts: [HTML] = phone.notes.map { "<p class=\"after\">Note: \(.prose($0))</p>" }
+        return "<p class=\"after\">\(facts)</p>\(lines.map { "<p class=\"problem\">\($0)</p>" as HTML })\(doubts)"
     }
 
     private func card(_ card: SimulatedPhoneReport.Card) -> HTML {

@@ -22,9 +22,10 @@ struct SampleCard {
         let score: JSONValue = ["home": .integer(step), "away": 0]
         let attributes: JSONValue = type.map { value(.structure($0.attributes), 1) } ?? ["title": "Reds v Blues"]
         let title: String = type != nil ? "Sample \(event)" : isStart ? "Kick-off" : "Goal!"
+        let alert: JSONValue = ["title": .string(title), "body": "From the console", "sound": "default"]
         let aps: JSONValue = [
             "event": .string(event), "attributes-type": isStart ? .string(type?.name ?? "Match") : .null,
-            "attributes": isStart ? attributes : .null, "alert": event == "end" ? .null : ["title": .string(title)],
+            "attributes": isStart ? attributes : .null, "alert": event == "end" ? .null : alert,
             "content-state": type.map { value(.structure($0.contentState), step) } ?? score,
         ]
         return ["aps": .object((aps.object ?? []).filter { $0.value != .null })]

@@ -37,7 +37,7 @@ public enum PlainAnswer {
             "is_well": .bool(isWell), "verdict": .string(fact.plain), "advice": .string(advice),
             "is_whole": .bool(found.isWhole), "findings": .array(findings),
             "cards": .array(found.groups.flatMap { group in group.contents.map { $0.json(on: group.report?.device) } }),
-            "not_applied": .array(found.disputed.map(\.json)),
+            "not_applied": .array(found.disputed.map(\.json)), "notes": .array(found.notes.map(\.json)),
         ]
         return (isWell, lines(of: found, isWide: isWide).joined(separator: "\n") + "\n", json)
     }
@@ -55,6 +55,7 @@ public enum PlainAnswer {
             lines += group.contents.map { "- " + $0.line }
             if isWide { lines += group.details.map { "- \($0.about.plain): \($0.fact.plain)" } }
         }
+        if !found.notes.isEmpty { lines += [""] + found.notes.map { "Note: " + $0.text } }
         if !found.isWhole { lines += ["", Diagnosis.partly] }
         if isWide {
             lines += [""] + found.caveats

@@ -6,7 +6,7 @@ enum AppCommand {
     /// A phone to be added.
     struct Order {
         static let fields: [String] = [
-            "app", "user", "topics", "platform", "device_id", "attributes_type", "url", "token",
+            "app", "user", "topics", "platform", "device_id", "attributes_type", "url", "token", "kit",
         ]
 
         let app: String?
@@ -17,6 +17,7 @@ enum AppCommand {
         let attributesType: String?
         let url: String?
         let token: String?
+        let hasKit: Bool
 
         fileprivate init(_ members: ControlMembers) throws(Fault) {
             let platform: String = try members.stringIfGiven("platform") ?? "ios"
@@ -35,6 +36,10 @@ enum AppCommand {
             attributesType = try members.stringIfGiven("attributes_type")
             url = try members.stringIfGiven("url")
             token = try members.stringIfGiven("token")
+            hasKit = try members.boolIfGiven("kit") ?? true
+            guard hasKit || !isAndroid && topics.isEmpty else {
+                throw Fault(.simulatorCommand, "can be false only for an iPhone without topics", at: "kit")
+            }
         }
     }
 

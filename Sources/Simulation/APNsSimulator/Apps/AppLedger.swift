@@ -13,7 +13,8 @@ struct AppLedger {
     struct Entry {
         /// The simulator's index of the card.
         let index: Int
-        let card: CardIdentity
+        var card: CardIdentity
+        let firstSeen: Int64
         var token: String?
         var status: Status = .running
         var stoppedAt: Int64?
@@ -21,6 +22,8 @@ struct AppLedger {
 
     private static let listingMilliseconds: Int64 = 3_600_000
     private static let listedMax: Int = 64
+    private static let tokenWaitMilliseconds: Int64 = 10_000
+    private static let crossingMilliseconds: Int64 = 600_000
 
     /// Ordered by instance, then generation, then arrival.
     private(set) var entries: [Entry] = []
@@ -39,7 +42,24 @@ struct AppLedger {
         return .cards(listed.prefix(Self.listedMax).map(\.listing))
     }
 
-    mutating func add(_ card: CardIdentity, index: Int) {
+    /// Lets the app's own card take the place of a pushed one without a token. Returns the cards to remove.
+    mutating func preferOwnCards(now: Int64) -> [Int] {
+        var replaced: [Int] = []
+        for pushed in current where pushed.status == .running && pushed.token == nil && !pushed.card.isOnChannel {
+            let earliest: Int64 = pushed.firstSeen - (pushed.card.generation == 1 ? Self.crossingMilliseconds : 0)
+            let twin: Entry? = running.last {
+                $0.card.activity == pushed.card.activity && $0.card.generation == 0 && $0.token != nil
+                    && [nil, pushed.card.instance].contains($0.card.instance) && $0.firstSeen >= earliest
+            }
+            guard now >= pushed.firstSeen + Self.tokenWaitMilliseconds, var own = twin else { continue }
+            own.card = pushed.card
+            entries = entries.filter { $0.index != own.index }.flatMap { $0.index == pushed.index ? [$0, own] : [$0] }
+            replaced.append(pushed.index)
+        }
+        return replaced
+    }
+
+    mutating func add(_ card: CardIdentity, index: Int, now: Int64) {
         for (place, old) in entries.enumerated() where old.card.activity == card.activity && old.status != .running {
             // The server may have sent this card before it learned of the refusal.
             let stands: Bool =
@@ -49,7 +69,7 @@ struct AppLedger {
         let next: Int? = entries.firstIndex {
             ($0.card.instance ?? 0, $0.card.generation) > (card.instance ?? 0, card.generation)
         }
-        entries.insert(Entry(index: index, card: card), at: next ?? entries.count)
+        entries.insert(Entry(index: index, card: card, firstSeen: now), at: next ?? entries.count)
     }
 
     mutating func setToken(_ token: String?, of index: Int) {

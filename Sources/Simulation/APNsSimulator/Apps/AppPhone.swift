@@ -4,7 +4,7 @@ internal import CarillonSimulatedFCM
 internal import Codes
 internal import LiveActivity
 
-/// A simulated phone whose app uses the kit, with one user signed in.
+/// A simulated phone with an app, and one user signed in.
 struct AppPhone {
     enum Kit {
         case ios(IPhoneKit)
@@ -15,6 +15,8 @@ struct AppPhone {
     let user: String
     let deviceID: String
     let link: NodeLink
+    /// An app without the kit makes no requests, and leaves its tokens to the backend.
+    let hasKit: Bool
     private(set) var kit: Kit
     private(set) var topics: [String] = []
     private(set) var mutedTopics: [String] = []
@@ -23,7 +25,8 @@ struct AppPhone {
     private(set) var isRemoved: Bool = false
     var outbox: AppOutbox = AppOutbox()
 
-    init(app: String, user: String, deviceID: String, link: NodeLink, kit: Kit) {
+    init(app: String, user: String, deviceID: String, link: NodeLink, kit: Kit, hasKit: Bool) {
+        self.hasKit = hasKit
         (self.app, self.user, self.deviceID, self.link, self.kit) = (app, user, deviceID, link, kit)
     }
 
@@ -38,7 +41,8 @@ struct AppPhone {
     mutating func run(_ world: inout SimulatedAPNs, _ fcm: SimulatedFCM, isOpened: Bool = false, now: Int64) {
         switch kit {
         case .ios(var iPhone) where isSignedIn:
-            iPhone.run(&world, &outbox, isOpened: isOpened, now: now)
+            if isOpened { world.unlock(device: iPhone.device, now: now) }
+            if hasKit { iPhone.run(&world, &outbox, isOpened: isOpened, now: now) }
             kit = .ios(iPhone)
         case .ios(let iPhone):
             // The server starts cards for the former user until it learns of the sign-out.
@@ -87,6 +91,9 @@ struct AppPhone {
         guard isSignedIn || isRemoved else {
             throw Fault(.simulatorCommand, "the user has signed out; add a phone", at: "phone")
         }
+        guard hasKit || !action.needsKit else {
+            throw Fault(.simulatorCommand, "needs the kit; have the backend make this call", at: "action")
+        }
         if case .ios(var iPhone) = kit, !action.isSwipe {
             iPhone.wake(now: now)
             kit = .ios(iPhone)
@@ -107,7 +114,7 @@ struct AppPhone {
         case .signOut:
             (isSignedIn, topics) = (false, [])
             outbox.removeAll()
-            outbox.put(.signOut)
+            if hasKit { outbox.put(.signOut) }
         case .remove(let field, let value, let isSwipe):
             let cards: [AppReport.Card] = AppReport(world: world, fcm: fcm, now: now).cards(of: self)
             let chosen: [String] = cards.filter { (field == "card" ? $0.id : $0.activity) == value }.map(\.id)
@@ -129,6 +136,13 @@ struct AppPhone {
 }
 
 extension AppCommand.Action {
+    fileprivate var needsKit: Bool {
+        switch self {
+        case .follow, .request, .mute: true
+        case .open, .remove, .signOut: false
+        }
+    }
+
     /// All other actions happen in the app.
     fileprivate var isSwipe: Bool { if case .remove(_, _, let isSwipe) = self { isSwipe } else { false } }
 }

@@ -120,8 +120,9 @@ struct AppPhones {
         // The IDs repeat after a restart, so that the node keeps no devices whose tokens the simulator has forgotten.
         let number: Int = phones.count { $0.app == app.name && $0.user == order.user } + 1
         let deviceID: String = order.deviceID ?? "\(order.isAndroid ? "android" : "iphone")-\(number)"
-        var phone = AppPhone(app: app.name, user: order.user, deviceID: deviceID, link: link, kit: kit)
-        if order.deviceID == nil { phone.outbox.put(.removePredecessor) }
+        var phone = AppPhone(
+            app: app.name, user: order.user, deviceID: deviceID, link: link, kit: kit, hasKit: order.hasKit)
+        if order.deviceID == nil, order.hasKit { phone.outbox.put(.removePredecessor) }
         return phone
     }
 }

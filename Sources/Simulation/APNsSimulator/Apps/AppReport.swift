@@ -27,6 +27,11 @@ struct AppReport {
             return notification
         }
         report.cards = cards(of: phone)
+        report.notes = device.map { world.doubts(on: $0, now: now).map(\.text) } ?? []
+        if case .ios(let iPhone) = phone.kit, !phone.hasKit {
+            report.startToken = iPhone.token("start_token")
+            report.ordinaryToken = iPhone.token("ordinary_token")
+        }
         return report
     }
 
@@ -36,14 +41,14 @@ struct AppReport {
         case .ios(let iPhone):
             let all: [Int] = world.device(iPhone.device)?.activities ?? []
             return all.compactMap(world.report(ofActivity:)).filter { $0.lifetime.status(at: now) != .dismissed }
-                .map(card)
+                .map { card($0, revealsToken: !phone.hasKit && iPhone.behavior.givesUpdateTokens) }
         case .android(let android):
             guard let screen: AndroidPhone = (try? fcm.installation(android.token))?.phone else { return [] }
             return screen.shade(at: now).map { card($0, alerts: screen.alerts) }
         }
     }
 
-    private func card(_ report: SimulatedActivityReport) -> Card {
+    private func card(_ report: SimulatedActivityReport, revealsToken: Bool) -> Card {
         let identity: CardIdentity? = CardIdentity(report.attributes)
         let alerted: Message? = world.lastAlert(ofActivity: report.index)
         var card: Card = Card()
@@ -52,6 +57,7 @@ struct AppReport {
         card.attributes = ControlReport.state(report.attributes?.json ?? [])
         (card.state, card.shownAt) = (ControlReport.state(report.state), report.shownAtMilliseconds)
         card.alertCount = Int64(report.alerts)
+        if revealsToken { card.token = report.token }
         if let alerted { (card.alert, card.alertedAt) = (Self.alert(of: alerted), alerted.acceptedAtMilliseconds) }
         return card
     }
@@ -70,7 +76,8 @@ struct AppReport {
 
     /// A message keeps an alert that is a string without its quotes.
     private static func alert(of message: Message) -> JSONValue {
-        let (object, quote): (JSONValue, [UInt8]) = (ControlReport.state(message.alert), [UInt8(ascii: "\"")])
+        let object: JSONValue = ControlReport.state(AlertCompletion.original(ofAlert: message.alert))
+        let quote: [UInt8] = [UInt8(ascii: "\"")]
         return object.object == nil ? ControlReport.state(quote + message.alert + quote) : object
     }
 }

@@ -68,6 +68,7 @@ struct IPhoneKit {
         let known: Int = seen
         if isOpened || behavior.startWakesApp && now < awakeUntil { addNewCards(of: phone, world, now: now) }
         observeCards(of: phone, world, isOpened: isOpened, now: now)
+        for index in ledger.preferOwnCards(now: now) { remove(index, as: .replaced, &world, now: now) }
         let profile: JSONValue = [
             "os_version": .string("\(phone.profile.ios).2"), "language": "en",
             "activities_enabled": .bool(phone.profile.activitiesEnabled),
@@ -98,6 +99,9 @@ struct IPhoneKit {
         }
     }
 
+    /// The token that the app registers in this field.
+    func token(_ field: String) -> String? { tokens.lazy.compactMap { $0.fields[field]?.string }.first }
+
     mutating func wake(now: Int64) { awakeUntil = now + Self.awakeMilliseconds }
 
     private func isWoken(byNewCardsOf phone: Device, _ world: SimulatedAPNs, now: Int64) -> Bool {
@@ -110,16 +114,20 @@ struct IPhoneKit {
     private mutating func addNewCards(of phone: Device, _ world: SimulatedAPNs, now: Int64) {
         for report in phone.activities.dropFirst(seen).compactMap(world.report(ofActivity:)) {
             let cameAndWent: Bool = !behavior.startWakesApp && report.lifetime.status(at: now) == .dismissed
-            if !cameAndWent, let card = CardIdentity(report.attributes) { ledger.add(card, index: report.index) }
+            if !cameAndWent, let card = CardIdentity(report.attributes) {
+                ledger.add(card, index: report.index, now: now)
+            }
         }
         seen = phone.activities.count
     }
 
     private mutating func observeCards(of phone: Device, _ world: SimulatedAPNs, isOpened: Bool, now: Int64) {
         ledger.forgetOld(now: now)
-        for report in ledger.running.compactMap({ world.report(ofActivity: $0.index) }) {
+        for entry in ledger.running {
+            guard let report = world.report(ofActivity: entry.index) else { continue }
+            let hasToken: Bool = behavior.givesUpdateTokens || entry.card.generation == 0
             switch report.lifetime.end(by: now)?.cause {
-            case nil: if behavior.givesUpdateTokens { ledger.setToken(report.token, of: report.index) }
+            case nil: if hasToken { ledger.setToken(report.token, of: report.index) }
             case .push: ledger.stop(report.index, as: .ended, now: now)
             case .app: ledger.stop(report.index, as: .closed, now: now)
             case .timeLimit: ledger.stop(report.index, as: .removed, now: now)

@@ -61,7 +61,7 @@ enum PhoneCommand {
 /// The parts of a phone's profile that a command names.
 struct ProfileChange {
     static let fields: [String] = [
-        "ios", "activities_enabled", "frequent_updates", "cards_max", "keeps_last_low_priority",
+        "ios", "activities_enabled", "frequent_updates", "cards_max", "keeps_last_low_priority", "strict",
     ]
 
     private var ios: Int?
@@ -69,6 +69,7 @@ struct ProfileChange {
     private var frequentUpdates: Bool?
     private var runningCardsMax: Int?
     private var keepsLastLowPriority: Bool?
+    private var isStrict: Bool?
 
     init(_ members: ControlMembers) throws(Fault) {
         if members.has("ios") {
@@ -80,6 +81,7 @@ struct ProfileChange {
         activitiesEnabled = try members.boolIfGiven("activities_enabled")
         frequentUpdates = try members.boolIfGiven("frequent_updates")
         keepsLastLowPriority = try members.boolIfGiven("keeps_last_low_priority")
+        isStrict = try members.boolIfGiven("strict")
         if members.has("cards_max") { runningCardsMax = try members.count("cards_max") }
     }
 
@@ -90,6 +92,7 @@ struct ProfileChange {
         profile.frequentUpdates = frequentUpdates ?? profile.frequentUpdates
         profile.runningCardsMax = runningCardsMax ?? profile.runningCardsMax
         profile.keepsLastLowPriority = keepsLastLowPriority ?? profile.keepsLastLowPriority
+        profile.isStrict = isStrict ?? profile.isStrict
         try world.setProfile(profile, device: device, now: now)
     }
 }

@@ -69,6 +69,7 @@ public enum SwitchRule: String, Sendable, Hashable, CaseIterable {
     case endedTokensAreUnregistered = "ended_tokens_are_unregistered"
     case lateJoinersGetStoredMessage = "late_joiners_get_stored_message"
     case realisticPhones = "realistic_phones"
+    case strictPhones = "strict_phones"
     case quietStartsAlert = "quiet_starts_alert"
 
     private var path: WritableKeyPath<Rules, Bool> {
@@ -82,6 +83,7 @@ public enum SwitchRule: String, Sendable, Hashable, CaseIterable {
         case .endedTokensAreUnregistered: \.readings.endedTokensAreUnregistered
         case .lateJoinersGetStoredMessage: \.readings.lateJoinersGetStoredMessage
         case .realisticPhones: \.phones.isRealistic
+        case .strictPhones: \.phones.isStrict
         case .quietStartsAlert: \.phones.quietStartsAlert
         }
     }

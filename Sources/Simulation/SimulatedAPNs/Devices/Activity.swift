@@ -61,6 +61,10 @@ public struct Activity: Sendable {
     var offered: UInt64 = 0
     /// Message withheld by sabotage.
     var held: Message?
+    /// The latest message of low priority that a strict phone has not applied.
+    var awaitingUnlock: Message?
+    /// Those about the latest update or end that has arrived.
+    var doubts: [PhoneDoubt] = []
 
     init(device: Int, bundleID: String, way: Way, schema: Int?) {
         self.device = device

@@ -1,3 +1,5 @@
+import LiveActivity
+
 /// A simulated iPhone: reachable or not, with activities and what APNs keeps for it.
 public struct Device: Sendable {
     /// Whether messages reach it.
@@ -9,6 +11,8 @@ public struct Device: Sendable {
     package internal(set) var lastBanner: Message?
     /// Starts that reached the phone and showed no card.
     package internal(set) var droppedStarts: Int = 0
+    /// Those about the latest start that has arrived.
+    var doubts: [PhoneDoubt] = []
     /// The latest low-priority message and its card, if the phone keeps only that.
     var lastLowPriority: (sequence: UInt64, activity: Int)?
     /// APNs keeps one device push per bundle ID (Docs/APNs.md section 6).

@@ -22,6 +22,7 @@ public final class Message: Sendable {
     /// Whether the content state decodes, for each schema that the receivers use.
     let verdicts: [Verdict]
     let timing: Timing
+    let doubts: [PhoneDoubt]
 
     /// The priority and the dates of a message, in milliseconds since 1970.
     struct Timing: Sendable {
@@ -53,6 +54,10 @@ public final class Message: Sendable {
         self.acceptedAtMilliseconds = acceptedAtMilliseconds
         self.verdicts = verdicts
         self.timing = timing
+        let mayBeHeld: Bool = timing.isLowPriority && event != .start && alert.isEmpty
+        doubts =
+            PhoneDoubt.all(isEnd: event == .end, alert: alert, hasState: !state.isEmpty)
+            + (mayBeHeld ? [.lowPriority] : [])
     }
 
     /// A copy of the message with the verdict of one more schema.

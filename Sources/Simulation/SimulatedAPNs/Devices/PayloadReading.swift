@@ -83,7 +83,9 @@ struct PayloadReading {
     }
 
     /// Identity of what would ring: the alert together with the content.
-    var alertIdentity: UInt64? { alert.isEmpty ? nil : FNV1a.hash(state, from: FNV1a.hash(alert)) }
+    var alertIdentity: UInt64? {
+        alert.isEmpty ? nil : FNV1a.hash(state, from: FNV1a.hash(AlertCompletion.original(ofAlert: alert)))
+    }
 }
 
 private func copy(_ bytes: borrowing Span<UInt8>, _ range: Range<Int>) -> [UInt8] {

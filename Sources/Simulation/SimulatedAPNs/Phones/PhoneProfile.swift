@@ -14,6 +14,8 @@ package struct PhoneProfile: Hashable, Sendable {
     package var keepsLastLowPriority: Bool?
     /// Whether the start budget applies even without `SimulatedPhoneRules.isRealistic`.
     package var hasStartBudget: Bool = false
+    /// Nil follows `SimulatedPhoneRules.isStrict`.
+    package var isStrict: Bool?
 
     /// How long a push waits with `keepsLastLowPriority`.
     static let lowPriorityWaitMilliseconds: Int64 = 2_000

@@ -1,4 +1,4 @@
-internal import LiveActivity
+package import LiveActivity
 
 /// The fixed part of a card, as the app reads it from `Activity.attributes`.
 package struct CardAttributes: Hashable, Sendable {
@@ -99,6 +99,12 @@ extension SimulatedAPNs {
         let token = try addStartToken(bundleID: bundleID, device: device, attributesType: attributesType)
         for old in earlier.keys { tokens[old]?.isReplaced = true }
         return token
+    }
+
+    /// Where a real phone may differ, for the latest start and the latest push to each visible card.
+    package func doubts(on device: Device, now: Int64) -> [PhoneDoubt] {
+        let visible: [Int] = device.activities.filter { activities[$0].lifetime.status(at: now) != .dismissed }
+        return PhoneDoubt.allCases.filter((device.doubts + visible.flatMap { activities[$0].doubts }).contains)
     }
 
     /// The phone's record up to the last `advance`.

@@ -3,6 +3,8 @@
 package struct SimulatedPhoneRules: Hashable, Sendable {
     /// Whether the time limits, the delay and the budgets apply.
     package var isRealistic: Bool = false
+    /// Whether phones take the worse reading of each `PhoneDoubt`.
+    package var isStrict: Bool = false
     /// Simulated seconds per real second. Dates in payloads are not scaled.
     package var timeScale: Int = 1
     /// How long a phone holds back a push of priority 5 or 1.

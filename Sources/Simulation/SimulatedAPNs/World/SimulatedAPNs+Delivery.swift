@@ -101,6 +101,31 @@ extension SimulatedAPNs {
 
     private mutating func arrive(_ message: Message, atActivity index: Int, _ now: Int64) {
         guard admit(message, toActivity: index, now) else { return }
+        activities[index].doubts = message.doubts
+        switch reading(of: message, on: activities[index].device, now) {
+        case .shows: apply(message, toActivity: index, now)
+        case .showsSilently: apply(message.silenced, toActivity: index, now)
+        case .holds: activities[index].awaitingUnlock = message
+        case .drops: counters.lost += 1
+        }
+    }
+
+    /// Applies what a strict phone has held back.
+    package mutating func unlock(device: Int, now: Int64) {
+        for index in devices[device].activities {
+            guard let message = activities[index].awaitingUnlock.take(),
+                message.sequence > activities[index].shown?.sequence ?? 0
+            else { continue }
+            apply(message, toActivity: index, now)
+        }
+    }
+
+    private func reading(of message: Message, on device: Int, _ now: Int64) -> StrictReading {
+        guard devices[device].profile.isStrict ?? rules.phones.isStrict else { return .shows }
+        return StrictReading(message.doubts(onArrivalAt: now), isStart: message.event == .start)
+    }
+
+    private mutating func apply(_ message: Message, toActivity index: Int, _ now: Int64) {
         let reading: TimestampReading? = faults.sabotage == .reorder ? nil : rules.readings.timestamps
         let alertsBefore = activities[index].alerts
         activities[index].receive(message, obeying: reading, nowMilliseconds: now, counting: &counters)
@@ -113,19 +138,23 @@ extension SimulatedAPNs {
     /// A push-to-start arrives: a new activity, if the device can have one.
     private mutating func begin(_ delivery: Delivery, _ token: String, _ now: Int64) {
         counters.delivered += 1
+        guard case .start(let device, _)? = tokens[token]?.kind else { return counters.startsDropped += 1 }
+        devices[device].doubts = delivery.message.doubts(onArrivalAt: now)
+        let reading: StrictReading = reading(of: delivery.message, on: device, now)
         guard let order = delivery.start, let timestamp = delivery.message.timestampSeconds,
-            case .start(let device, _)? = tokens[token]?.kind, admitStart(on: device, now),
+            admitStart(on: device, now), reading != .drops,
             delivery.message.verdict(for: order.schema).decodes, let way = way(of: order),
             let index = add(
                 Activity(device: device, bundleID: order.bundleID, way: way, schema: order.schema), now)
         else {
             counters.startsDropped += 1
-            if case .start(let device, _)? = tokens[token]?.kind { devices[device].droppedStarts += 1 }
+            devices[device].droppedStarts += 1
             return
         }
         counters.started += 1
         activities[index].attributes = order.attributes
-        activities[index].begin(delivery.message, timestamp: timestamp, nowMilliseconds: now, counting: &counters)
+        let message: Message = reading == .shows ? delivery.message : delivery.message.silenced
+        activities[index].begin(message, timestamp: timestamp, nowMilliseconds: now, counting: &counters)
     }
 
     /// How the new activity gets its updates; nil when its channel does not exist.

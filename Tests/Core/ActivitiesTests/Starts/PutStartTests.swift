@@ -2,6 +2,7 @@ import CarillonActivityTypes
 import CarillonCoreFixtures
 import CarillonDelivery
 import Codes
+import LiveActivity
 import Testing
 
 /// The cards that repeated calls of `put` start, and their attributes.
@@ -51,6 +52,24 @@ import Testing
         #expect(stadium.started.isEmpty)
         stadium.run(after: 7_000)
         #expect(stadium.started == ["ann"] && stadium.starts.allSatisfy { $0.has("input-push-channel") })
+    }
+
+    @Test(arguments: [
+        (#"{"title":"Go"}"#, #"{"title":"Go","body":"\u0020"}"#),
+        (#"{"body":"Go"}"#, #"{"body":"Go","title":"\u0020"}"#),
+        (#"{"title":"Go","body":""}"#, #"{"title":"Go","body":""}"#),
+    ])
+    mutating func aStartsAlertIsCompleted(given: String, sent: String) throws {
+        try stadium.put(#"{"state":{},"users":["ann"],"attributes_type":"Score","alert":\#(given)}"#)
+        #expect(stadium.starts.map { $0.has(sent) } == [true])
+        #expect(AlertCompletion.original(ofAlert: Array(sent.utf8)) == Array(given.utf8))
+    }
+
+    @Test mutating func anEventsAlertStaysAsItIs() {
+        var start = Stadium.start("s", user: "ann")
+        start.payload = Array(String(decoding: start.payload, as: UTF8.self).replacing(#","body":"b""#, with: "").utf8)
+        stadium.deliver(start)
+        #expect(stadium.starts.map { $0.has(#""alert":{"title":"Go"}"#) } == [true])
     }
 
     @Test mutating func onlyANewRunChangesTheAttributesType() throws {

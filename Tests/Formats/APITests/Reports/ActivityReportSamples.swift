@@ -52,7 +52,7 @@ enum ActivityReportSamples {
         "platform":"s5", "token_faults":{"a":6}, "start_refusals":{"a":7}, "type_mismatch":{\(typeMismatch)},
         "is_channel_lost":true, "no_channel":"s8", "id_of_earlier_run":"s9", "stale_at_ms":10, "priority_10_count":11,
         "priority_10_per_hour":12, "timeline":{"id":"t", "entries":[{"id":"e", "at_ms":1, "event":"end", "alert":true,
-        "result":"sent", "handled_at_ms":2}]}, "quarantine":"s13", "is_input_channel_unknown":true,
+        "result":"sent", "handled_at_ms":2}]}, "notes":["s17"], "quarantine":"s13", "is_input_channel_unknown":true,
         "has_automatic_channel":true, "is_start_superseded":true, "type":"s14", "undecodable":"s15",
         "content_state":"s16"
         """
@@ -85,7 +85,9 @@ enum ActivityReportSamples {
         "waits_for":"s9", "awaits":"s10", "deferral":"s11", "new_channel_id":"s12", "is_tokenless":true,
         "is_simulated":true, "tokens":13, "on_channel":14, "refused":15, "turned_off":16, "next_entry_at_ms":17,
         "late_token_instance":18, "late_token_at_ms":19, "waiting_cards_end_at_ms":20, "notifies_users":true,
-        "is_app_paused":true, "is_cancelled":true, \(lostPlans), "starts_at_ms":21, "ends_at_ms":22, "outcome":"s23",
+        "is_app_paused":true, "not_applied":{"cause":"revision", "repair":"reset", "is_late":true, "count":2,
+        "last_at_ms":3}, "ended_by":"s25",
+        "is_cancelled":true, \(lostPlans), "starts_at_ms":21, "ends_at_ms":22, "outcome":"s23",
         "reason":"s24", "is_partial":true, \(keyDetails)
         """
     private static let lostPlans: String = """
@@ -135,14 +137,14 @@ enum ActivityReportSamples {
         "phone":2, "app":"s3", "user":"s4", "device_id":"s5", "platform":"s6", "device":7, "topics":["s8"],
         "online":true, "signed_in":false, "pending":9, "error":"s10", "starts_dropped":11,
         "notification":{\(simulatedPhoneNotification)}, "cards":[{\(simulatedPhoneCard)}], "muted":true,
-        "muted_topics":["s12"]
+        "muted_topics":["s12"], "notes":["s13"], "start_token":"s14", "ordinary_token":"s15"
         """
     private static let simulatedPhoneNotification: String = """
         "alert":{"a":2}, "at_ms":3
         """
     private static let simulatedPhoneCard: String = """
         "card":"s2", "activity":"s3", "generation":4, "status":"s5", "channel":true, "attributes":{"a":6},
-        "state":{"a":7}, "alerts":8, "alert":{"a":9}, "alert_at_ms":10, "shown_at_ms":11
+        "state":{"a":7}, "alerts":8, "alert":{"a":9}, "alert_at_ms":10, "shown_at_ms":11, "token":"s12"
         """
     private static let simulatedPhoneList: String = """
         "count":2, "phones":[{\(simulatedPhone)}]
@@ -171,7 +173,8 @@ enum ActivityReportSamples {
         """
     private static let waiting: String = """
         "node":"s2", "names":[{\(key)}], "missed_count":3, "missed_earlier_count":4, "missed":[{\(key)}],
-        "tokenless_count":5, "tokenless":[{\(key)}], "busiest":[{\(waitingBusyKey)}], "traffic":[[1,2,3,4,5]],
+        "tokenless_count":5, "tokenless":[{\(key)}], "refusing_count":6, "refusing":[{\(key)}],
+        "busiest":[{\(waitingBusyKey)}], "traffic":[[1,2,3,4,5]],
         "stages":{"a":[[6]]}
         """
     private static let waitingBusyKey: String = """

@@ -1,5 +1,6 @@
 import CLinux
 import Codes
+import SwiftGlibc
 
 /// A TCP client that sends bytes which are no TLS.
 final class GarbageClient {

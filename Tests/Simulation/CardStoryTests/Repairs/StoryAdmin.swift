@@ -55,7 +55,8 @@ import Wire
             fields =
                 #"\#(cards),"action":"\#(verb == "end" ? "end-all" : verb)","remove":\#(words.contains("--remove"))"#
         case ("card", let verb):
-            fields = #"\#(cards),"action":"\#(verb)","user":"\#(option("user"))","device":"\#(option("device"))""#
+            let device = option("device").isEmpty ? "" : #","device":"\#(option("device"))""#
+            fields = #"\#(cards),"action":"\#(verb)","user":"\#(option("user"))"\#(device)"#
         default: return timeline.fail("`\(command)` changes nothing")
         }
         func message(_ number: Int64) -> ProducerMessage? {

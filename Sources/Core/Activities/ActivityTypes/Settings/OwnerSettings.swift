@@ -87,6 +87,8 @@ package struct OwnerSettings: Hashable, Sendable {
     package var lifecycles: [UInt16: LifecycleOptions] = [:]
     /// How long APNs may store a message that has no `expires_at`, in seconds; 8 h is its own limit for channels.
     package var storedSeconds: Int64 = 8 * 3600
+    /// Whether `PriorityRepeats` also serves channels, and phones with one card.
+    package var repeatsPriority5: Bool = false
     /// How long the writing of outcomes may be delayed so that they share a batch with other rows, in milliseconds.
     package var settlementMilliseconds: Int64 = 20
     /// Pause before a failed batch is written again, in milliseconds.

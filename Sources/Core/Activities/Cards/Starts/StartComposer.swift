@@ -107,7 +107,8 @@ struct StartComposer {
             payload(variant, update: StaleDate.refreshed(in: $0.record, now: now) ?? Array($0.record.payload))
         }
         let built = merged ?? payload(variant, update: nil)
-        var item = item(built?.bytes ?? Array(record.payload), built?.layout ?? record.layout, variant)
+        let sent: StartPayload? = completed(built?.bytes ?? Array(record.payload), variant) ?? built
+        var item = item(sent?.bytes ?? Array(record.payload), sent?.layout ?? record.layout, variant)
         // Have the sender strip the alert if the silent payload could not be built. It must not be shown again, even if
         // APNs then refuses the start.
         item.quiet = variant.isQuiet && (built == nil || variant.provider.deduplicates)
@@ -118,6 +119,14 @@ struct StartComposer {
         if variant.subscription == .token || variant.subscription == .neither { return (item, state, false) }
         guard case .channel = variant.subscription else { return (item, state, request.options.followsChannel) }
         return (item, state, built != nil)
+    }
+
+    /// The start of a `put` with a complete alert. Nil if it has one already, or would become too large.
+    private func completed(_ start: [UInt8], _ variant: Variant) -> StartPayload? {
+        guard request.options.isLasting, variant.provider == .apns, !variant.isQuiet else { return nil }
+        return AlertCompletion.completing(start: start).flatMap {
+            StartPayload(start: $0, update: nil, alert: nil, subscription: .unchanged)
+        }
     }
 
     /// The ordinary notification that stands in for the start; nil if the start has no alert.

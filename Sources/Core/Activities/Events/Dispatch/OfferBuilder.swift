@@ -42,8 +42,8 @@ final class OfferBuilder {
         var all: [(treatment: Treatment, destinations: [Destination])] { cards.isEmpty ? others : others + cards }
         var hasCards: Bool { !cards.isEmpty }
 
-        func hasLowPriorityTokens(for event: StoredEvent) -> Bool {
-            others.contains { !$0.treatment.isChannel && $0.treatment.priority(of: event) != 10 }
+        func hasLowPriority(for event: StoredEvent) -> Bool {
+            others.contains { $0.treatment.priority(of: event) != 10 }
         }
 
         mutating func add(_ destination: Destination, _ treatment: Treatment) {
@@ -166,7 +166,7 @@ final class OfferBuilder {
             subscriber.noteOffer(of: event, number: keyState.offerCount, sharing: &flight)
             if context.mutant == .importantNotHeld { subscriber.giveWay() }
         }
-        if groups.hasLowPriorityTokens(for: event) { repeats.noteOffer(of: event, keyState, to: subscribers) }
+        if groups.hasLowPriority(for: event) { repeats.noteOffer(of: event, keyState, to: subscribers) }
         return groups
     }
 

@@ -10,12 +10,14 @@ import Wire
 ///
 /// An event counts once when it is released, because each phone gets it once. A key's hour begins with its first such
 /// event. Only keys that use priority 10 have an entry. The allowance is Apple's, so Android devices neither count
-/// nor lose their priority. `PriorityRepeats` count only for the devices that get them.
+/// nor lose their priority. `PriorityRepeats` count only for devices with several cards.
 package struct PriorityAllowance {
     /// How many events and repeats of priority 10 a key has sent in its current hour.
     struct Spending {
         let events: Int
         let repeats: Int
+        /// Those of `repeats` that went to a device with several cards.
+        fileprivate let chargedRepeats: Int
         fileprivate let perHour: Int?
 
         /// How many more pushes of priority 10 the token's device may get from the key in this hour; negative if it has
@@ -24,14 +26,14 @@ package struct PriorityAllowance {
             let (parts, app) = (token.deviceParts, token.destination.app)
             return room(
                 isInfrequent: table.hasInfrequentDevices && table.isInfrequent(parts, app: app),
-                getsRepeats: repeats > 0 && table.hasSeveralCards(parts, app: app))
+                getsRepeats: chargedRepeats > 0 && table.hasSeveralCards(parts, app: app))
         }
 
         /// How many more pushes of priority 10 a device may get from the key in this hour. One that has frequent
         /// updates turned off (`isInfrequent`) has a quarter of the allowance.
         func room(isInfrequent: Bool, getsRepeats: Bool) -> Int {
             guard let perHour else { return .max }
-            return (isInfrequent ? (perHour + 3) / 4 : perHour) - events - (getsRepeats ? repeats : 0)
+            return (isInfrequent ? (perHour + 3) / 4 : perHour) - events - (getsRepeats ? chargedRepeats : 0)
         }
     }
 
@@ -40,6 +42,7 @@ package struct PriorityAllowance {
         var instance: UInt32 = 0
         var count: Int32 = 0
         var repeats: Int32 = 0
+        var chargedRepeats: Int32 = 0
         var resends: Int32 = 0
 
         var pushes: Int { Int(count) + Int(repeats) + Int(resends) }
@@ -86,9 +89,10 @@ package struct PriorityAllowance {
         (apps[app].busiest, apps[app].use.busiestName) = (hour, keyState.key.name)
     }
 
-    mutating func chargeRepeat(of keyState: KeyState, now: Int64) {
+    mutating func countRepeat(of keyState: KeyState, isCharged: Bool, now: Int64) {
         var hour: Hour = hour(of: keyState, instance: keyState.instance, now: now)
         hour.repeats += 1
+        if isCharged { hour.chargedRepeats += 1 }
         store(hour, of: keyState, now: now)
     }
 
@@ -100,7 +104,9 @@ package struct PriorityAllowance {
 
     func spending(of keyState: KeyState, now: Int64) -> Spending {
         let hour: Hour = hour(of: keyState, instance: keyState.instance, now: now)
-        return Spending(events: Int(hour.count), repeats: Int(hour.repeats), perHour: perHour)
+        return Spending(
+            events: Int(hour.count), repeats: Int(hour.repeats), chargedRepeats: Int(hour.chargedRepeats),
+            perHour: perHour)
     }
 
     /// Returns the key's spending if this plain update of priority 10 may exceed some devices' allowance, so that the

@@ -6,11 +6,20 @@ import CarillonPrimitives
 import CarillonRows
 
 /// Repeats a state of priority 5 at priority 10 to the phones that list several running cards, because an idle phone
-/// applies only its last priority-5 push, whichever card that is for (Docs/APNs.md 5.1).
+/// applies only its last priority-5 push, whichever card that is for (Docs/APNs.md 5.1). With `repeat_priority_5`, it
+/// also serves channels and phones with one card, because a locked phone may hold back any such push.
 ///
 /// The pause before a repeat grows with each one in the key's hour. A quiet activity is thus repaired within seconds,
 /// and a busy one needs at most 27 repeats an hour. Times are in milliseconds since boot.
 package final class PriorityRepeats {
+    /// Why a subscriber gets a repeat.
+    private enum Need {
+        /// The repeat counts against the device's hourly allowance.
+        case severalCards(TokenEntry)
+        /// The repeat does not count, so that it cannot cause the demotion of an update.
+        case lockedPhone
+    }
+
     private static let pause: Int64 = 10_000
     /// A loaded state that is older than this gets no repeat at priority 10. Its former owner has already sent one,
     /// unless the hourly allowance was used up.
@@ -36,6 +45,8 @@ package final class PriorityRepeats {
 
     private var now: Int64 { context.now.bootMilliseconds }
 
+    private var isInUse: Bool { context.settings.repeatsPriority5 || registry.table.hasDevicesWithSeveralCards }
+
     package var deadline: Int64 {
         if !adopted.isEmpty, context.knowsDevices { return now + 1 }
         return checks.first.map { max($0.milliseconds, now + 1) } ?? .max
@@ -44,8 +55,7 @@ package final class PriorityRepeats {
     /// Schedules a repeat at priority 10, if one may be needed, for an event that some of `subscribers` get at priority
     /// 5.
     func noteOffer(of event: StoredEvent, _ keyState: KeyState, to subscribers: [Subscriber]) {
-        guard registry.table.hasDevicesWithSeveralCards,
-            subscribers.count > Self.lookupsMax || subscribers.contains(where: { tokenToRepeat($0) != nil }),
+        guard isInUse, subscribers.count > Self.lookupsMax || subscribers.contains(where: { need(of: $0) != nil }),
             offered.updateValue(event.originalSequence, forKey: keyState) == nil
         else { return }
         scheduleCheck(of: keyState)
@@ -65,7 +75,7 @@ package final class PriorityRepeats {
     /// Considers a loaded key for a repeat, because no row says whether its former owner has repeated a recent state.
     func noteAdoption(of keyState: KeyState) {
         guard let state = keyState.current, state.record.priority != 10,
-            keyState.subscribers.tokenCount(of: state.record.instance) > 0,
+            context.settings.repeatsPriority5 || keyState.subscribers.tokenCount(of: state.record.instance) > 0,
             context.now.isWithin(Self.adoptionAgeMax, ofStored: state.record.dueAtMilliseconds)
         else { return }
         adopted.append(keyState)
@@ -88,7 +98,7 @@ package final class PriorityRepeats {
     }
 
     private func watchAdopted() {
-        guard registry.table.hasDevicesWithSeveralCards else { return adopted = [] }
+        guard isInUse else { return adopted = [] }
         for _ in 0..<context.settings.releasesPerTurn {
             guard let keyState = adopted.popLast() else { return }
             guard keyState.isUsed, let state = keyState.current, state.record.priority != 10 else { continue }
@@ -98,7 +108,7 @@ package final class PriorityRepeats {
         }
     }
 
-    /// Has the state offered again, at priority 10, to the tokens that need that. Returns false if some have to wait,
+    /// Has the state offered again, at priority 10, to those that need that. Returns false if some have to wait,
     /// because the first push is unfinished, their hourly allowance is used up, or the shard is moving.
     private func repeatState(_ state: StoredEvent, of keyState: KeyState) -> Bool {
         // Until the event is settled, a second offer would count in its receipt.
@@ -106,25 +116,33 @@ package final class PriorityRepeats {
             return false
         }
         let spending: PriorityAllowance.Spending = scheduler.priorities.spending(of: keyState, now: now)
-        var (isComplete, repeats): (Bool, Bool) = (true, false)
+        var (isComplete, repeats, isCharged): (Bool, Bool, Bool) = (true, false, false)
         for subscriber in keyState.audience(of: state) {
-            guard let token = tokenToRepeat(subscriber) else { continue }
-            if token.lacks(state) || spending.room(for: token, in: registry.table) <= 0 {
+            guard let need = need(of: subscriber) else { continue }
+            let payer: TokenEntry? = if case .severalCards(let token) = need { token } else { nil }
+            let hasRoom: Bool = payer.map { spending.room(for: $0, in: registry.table) > 0 } ?? true
+            guard hasRoom, !subscriber.lacks(state) else {
                 isComplete = false
-            } else {
-                keyState.oweAgain(state, to: token, now: context.now)
-                repeats = true
+                continue
             }
+            keyState.oweAgain(state, to: subscriber, now: context.now)
+            repeats = true
+            isCharged = isCharged || payer != nil
         }
-        if repeats { scheduler.requestRepeat(keyState) }
+        if repeats { scheduler.requestRepeat(keyState, isCharged: isCharged) }
         return isComplete
     }
 
-    private func tokenToRepeat(_ subscriber: Subscriber) -> TokenEntry? {
-        guard subscriber.hadLowPriority, subscriber.destination.provider == .apns,
-            let token = subscriber as? TokenEntry,
-            registry.table.hasSeveralCards(token.deviceParts, app: token.destination.app)
-        else { return nil }
-        return token
+    private func need(of subscriber: Subscriber) -> Need? {
+        guard subscriber.hadLowPriority, subscriber.destination.provider == .apns else { return nil }
+        if let token = subscriber as? TokenEntry {
+            let app: UInt16 = token.destination.app
+            if registry.table.hasSeveralCards(token.deviceParts, app: app) { return .severalCards(token) }
+            // Without frequent updates, the repeats alone could use up the phone's budget.
+            if registry.table.hasInfrequentDevices, registry.table.isInfrequent(token.deviceParts, app: app) {
+                return nil
+            }
+        }
+        return context.settings.repeatsPriority5 ? .lockedPhone : nil
     }
 }

@@ -123,9 +123,9 @@ package final class SendScheduler {
         priorities.charge(event, of: keyState, now: now.bootMilliseconds)
     }
 
-    /// Counts a repeat at priority 10 against the key's hourly allowance, and asks `Admission` to let the key send it.
-    func requestRepeat(_ keyState: KeyState) {
-        priorities.chargeRepeat(of: keyState, now: now.bootMilliseconds)
+    /// Counts a repeat at priority 10, and asks `Admission` to let the key send it.
+    func requestRepeat(_ keyState: KeyState, isCharged: Bool) {
+        priorities.countRepeat(of: keyState, isCharged: isCharged, now: now.bootMilliseconds)
         requestTurn(keyState)
     }
 

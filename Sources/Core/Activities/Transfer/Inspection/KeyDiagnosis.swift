@@ -1,5 +1,6 @@
 package import CarillonActivityTypes
 package import CarillonPrimitives
+package import LiveActivity
 package import Wire
 
 /// Facts beyond the outcomes of its events that help to explain why an activity's cards are missing or wrong.
@@ -18,6 +19,7 @@ package struct KeyDiagnosis: Sendable {
     /// The `stale-date` of the activity's current state, in milliseconds since 1970; nil if it has none.
     package var staleAt: Int64?
     package var timeline: TimelineView?
+    package var doubts: [PhoneDoubt] = []
     /// How many events of priority 10 the activity has sent in its current hour, and `priority_10_per_hour` if that is
     /// set.
     package var priorityUse: (count: Int, limit: Int?) = (0, nil)

@@ -353,6 +353,7 @@ package final class KeyInspector {
             if state == .tokenless { found.typeMismatch = found.typeMismatch ?? starts.typeMismatch(in: keyState) }
         }
         (found.provider, found.timeline) = (onlyProvider(of: keyState), keyState.timeline?.view)
+        if found.provider != .fcm { found.doubts = cards.doubts(about: keyState) }
         return found
     }
 

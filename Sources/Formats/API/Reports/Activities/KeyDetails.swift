@@ -22,6 +22,8 @@ package struct KeyDetails: TypedReport {
     package var priority10Count: Int64?
     package var priority10PerHour: Int64?
     package var timeline: TimelineView?
+    /// The names of `PhoneDoubt`s.
+    package var notes: [String] = []
     /// One of `tokenFaults`, for releases that lack those.
     package var quarantine: String = ""
     package var isInputChannelUnknown: Bool = false
@@ -53,6 +55,7 @@ package struct KeyDetails: TypedReport {
         fields.field("priority_10_count", &priority10Count)
         fields.field("priority_10_per_hour", &priority10PerHour)
         fields.field("timeline", &timeline)
+        fields.field("notes", &notes, omitting: [])
         fields.field("quarantine", &quarantine, omitting: "")
         fields.field("is_input_channel_unknown", &isInputChannelUnknown, omitting: false)
         fields.field("has_automatic_channel", &hasAutomaticChannel, omitting: false)

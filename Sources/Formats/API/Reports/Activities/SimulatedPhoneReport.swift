@@ -29,6 +29,8 @@ package struct SimulatedPhoneReport: TypedReport {
         package var alert: JSONValue = .null
         package var alertedAt: Int64?
         package var shownAt: Int64 = 0
+        /// The update token, on an iPhone without the kit.
+        package var token: String?
 
         package init() {}
 
@@ -44,6 +46,7 @@ package struct SimulatedPhoneReport: TypedReport {
             fields.field("alert", &alert)
             fields.nullable("alert_at_ms", &alertedAt)
             fields.field("shown_at_ms", &shownAt)
+            fields.field("token", &token)
         }
     }
 
@@ -65,6 +68,11 @@ package struct SimulatedPhoneReport: TypedReport {
     package var cards: [Card] = []
     package var isMuted: Bool = false
     package var mutedTopics: [String] = []
+    /// Where a real iPhone may differ, as sentences.
+    package var notes: [String] = []
+    /// Only an iPhone without the kit reveals its tokens.
+    package var startToken: String?
+    package var ordinaryToken: String?
 
     package init() {}
 
@@ -88,6 +96,9 @@ package struct SimulatedPhoneReport: TypedReport {
         fields.field("cards", &cards)
         fields.field("muted", &isMuted)
         fields.field("muted_topics", &mutedTopics)
+        fields.field("notes", &notes, omitting: [])
+        fields.field("start_token", &startToken)
+        fields.field("ordinary_token", &ordinaryToken)
     }
 }
 

@@ -1,0 +1,61 @@
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonDelivery
+import Testing
+import Wire
+
+@testable import CarillonOwner
+
+/// `repeat_priority_5`. Ann and Bob have one card each, and Bob has turned frequent updates off.
+@Suite struct LockedPhoneTests {
+    private func stadium(repeats: Bool = true, onChannel: Bool = false) -> Stadium {
+        var (settings, admission) = (OwnerSettings(apps: ["shop"]), AdmissionSettings())
+        settings.repeatsPriority5 = repeats
+        admission.priority10PerHour = 4
+        var stadium = Stadium(driver: CoreDriver(settings: settings, admission: admission))
+        var bob = Stadium.fan("bob")
+        bob.traits.frequentUpdates = false
+        stadium.add([Stadium.fan("ann"), bob])
+        if onChannel { stadium.deliver(Stadium.start()) } else { stadium.reportToken(of: "ann") }
+        stadium.reportToken(of: "bob")
+        for pause in [60_000, 600_000, Stadium.hour] { stadium.run(after: pause) }
+        return stadium
+    }
+
+    private func update(_ id: String, priority: UInt8 = 5) -> PublishInput {
+        var event = Stadium.event("u" + id)
+        event.priority = priority
+        return event
+    }
+
+    private func priorities(_ stadium: Stadium, _ address: String) -> [UInt8] {
+        stadium.arrived.filter { $0.address == address && $0.has("state-u") }.map(\.item.priority)
+    }
+
+    @Test(arguments: [false, true], [false, true]) func theLatestStateIsRepeatedOnce(repeats: Bool, onChannel: Bool) {
+        var stadium = stadium(repeats: repeats, onChannel: onChannel)
+        stadium.deliver(update("1"))
+        for pause in [15_000, 600_000] as [Int64] { stadium.run(after: pause) }
+        #expect(priorities(stadium, onChannel ? "Q0g=" : "tann") == (repeats ? [5, 10] : [5]))
+        #expect(priorities(stadium, "tbob") == [5])
+    }
+
+    @Test(arguments: [false, true]) func aPhoneWithASmallBudgetStaysOffTheChannel(repeats: Bool) {
+        let onChannel = stadium(repeats: repeats, onChannel: true).starts.filter { $0.has("input-push-channel") }
+        #expect(onChannel.map(\.address).sorted() == (repeats ? ["ann"] : ["ann", "bob"]))
+    }
+
+    @Test func repeatsAreFewAndDemoteNothing() {
+        var stadium = stadium()
+        for number in 0..<350 {
+            stadium.publish(update("\(number)"))
+            for _ in 0..<2 {
+                stadium.respond()
+                stadium.wait(5_000)
+            }
+        }
+        #expect((20...27).contains(priorities(stadium, "tann").count { $0 == 10 }))
+        for number in 0..<4 { stadium.deliver(update("urgent\(number)", priority: 10)) }
+        #expect(priorities(stadium, "tann").suffix(4) == [10, 10, 10, 10])
+    }
+}

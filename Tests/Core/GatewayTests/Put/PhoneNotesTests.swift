@@ -1,0 +1,30 @@
+import Testing
+import Wire
+
+@Suite struct PhoneNotesTests {
+    private static let alert = #""alert":{"title":"t","body":"b","sound":"default"}"#
+    private static let start = #""users":["u1"],"attributes_type":"T","stale_after_s":600"#
+
+    @Test(arguments: [
+        (alert, []), (#""alert":{}"#, []), (#""alert":{"title":"t","body":"b"}"#, ["alert-without-sound"]),
+        (#""alert":{"sound":"default"}"#, ["alert-without-title", "alert-without-body"]),
+        (start + #","start_expiration_s":601"#, ["start-may-be-stale"]), (start + #","start_expiration_s":600"#, []),
+    ])
+    func aPutIsNoted(fields: String, notes: [String]) throws {
+        let poller = try Poller()
+        try poller.put(1, fields, #""priority":10"#)
+        #expect(poller.ack?.notes.map(\.rule) == notes)
+        #expect(poller.warnings.allSatisfy { $0 == "no-devices" })
+    }
+
+    @Test func theDefaultPriorityIsNotedOnceAndAnEndOnlyForItsAlert() throws {
+        let poller = try Poller()
+        var notes: [[String]?] = []
+        for state in 1...2 {
+            try poller.put(state)
+            notes.append(poller.ack?.notes.map(\.rule))
+        }
+        try poller.end(Self.alert)
+        #expect(notes == [["priority-5"], []] && poller.ack?.notes.map(\.path) == ["alert"])
+    }
+}

@@ -1,0 +1,70 @@
+"""The fixture's strict phones, and those of a backend that forwards tokens."""
+
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from unittest import mock
+
+import carillon
+from carillon._test_requests import is_ready
+from carillon.testing import Node
+from harness import BINARY, wait_for
+
+CARD = {"attributes_type": "Order", "attributes": {}}
+
+
+class FixturePhoneTests(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.enterClassContext(mock.patch.dict(os.environ, CARILLON_BINARY=str(BINARY.resolve())))
+        cls.node = cls.enterClassContext(Node.start())
+        cls.client = cls.node.client
+
+    def setUp(self):
+        self.node.reset()
+
+    def test_a_completed_alert_starts_a_strict_phone_and_is_reported_as_given(self):
+        strict, ordinary = self.node.add_phone("anna", strict=True), self.node.add_phone("anna")
+        with self.assertNoLogs("carillon"):
+            ack = self.client.put("a", {"n": 1}, users=["anna"], alert={"title": "Go"}, **CARD)
+        self.assertEqual([note.rule for note in ack.notes], ["alert-without-body", "alert-without-sound", "priority-5"])
+        self.assertEqual(strict.wait_for_card("a").alerts, 0)
+        self.assertEqual(json.dumps(ordinary.wait_for_card("a").alert), '{"title": "Go"}')
+
+        self.client.put("a", {"n": 2})
+        ordinary.wait_for_card("a", state={"n": 2})
+        with self.assertRaisesRegex(AssertionError, "may hold back"):
+            strict.wait_for_card("a", state={"n": 2}, timeout_s=1)
+        strict.use("open")
+        strict.wait_for_card("a", state={"n": 2})
+
+    def test_a_backend_forwards_the_tokens(self):
+        anna = self.node.add_phone("anna", kit=False)
+        self.assertEqual(self.client.list_devices()["total"], 0)
+        self.client.register_devices([{"user": "anna", "device": anna.device, "start_token": anna.start_token}])
+        self.client.put("a", {"n": 1}, users=["anna"], **CARD)
+        self.client.register_token("a", anna.wait_for_token("a"), user="anna", device=anna.device)
+        self.client.put("a", {"n": 2})
+        anna.wait_for_card("a", state={"n": 2})
+
+    def test_a_card_without_a_name_is_not_taken_for_gone(self):
+        anna = self.node.add_phone("anna")
+        for name in ("a", "b"):
+            self.client.register_token(name, anna.start_card(None, {}, **CARD))
+            self.client.put(name, {"of": name})
+            self.assertEqual(anna.wait_for_card(name, state={"of": name}).activity, None)
+        with self.assertRaisesRegex(AssertionError, "still shows a"):
+            anna.wait_for_no_card("a", timeout_s=0.2)
+        self.client.end("a", missing_ok=True, dismiss_after_s=0)
+        anna.wait_for_no_card("a")
+
+    def test_a_killed_test_run_leaves_no_node(self):
+        script = "import os; from carillon.testing import Node; print(Node.start().url, flush=True); os._exit(0)"
+        scratch = self.enterContext(tempfile.TemporaryDirectory())
+        variables = os.environ | {"TMPDIR": scratch, "PYTHONPATH": str(Path(carillon.__file__).parents[1])}
+        url = subprocess.check_output([sys.executable, "-c", script], env=variables, text=True).strip()
+        wait_for("the node's exit", lambda: not is_ready(url))
