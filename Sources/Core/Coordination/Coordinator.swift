@@ -242,7 +242,8 @@ package final class Coordinator {
             MemberWatch.Sighting(
                 node: node, isAlive: situation.isAlive(node), mayAct: situation.has(node, .mayAct),
                 hasLapsed: countsAsLapsed(node, situation),
-                isDrained: situation.state.members[node]?.override.isDrained == true)
+                isDrained: situation.state.members[node]?.override.isDrained == true,
+                isStopping: situation.has(node, .stops))
         }
         watch.observe(sightings, me: me, now: now)
         for node in watch.takeFlapping() {

@@ -12,6 +12,7 @@ struct MemberWatch: Sendable {
         /// Whether the member's last lease has certainly expired.
         let hasLapsed: Bool
         var isDrained: Bool = false
+        var isStopping: Bool = false
     }
 
     private static let flapsMax = 16
@@ -27,6 +28,10 @@ struct MemberWatch: Sendable {
         /// The member is down and was drained, so its absence is no failure and its return no flap.
         var isExcused: Bool = false
         var flaps: [Int64] = []
+        /// The member has announced a stop, and is not back at work yet.
+        var isRestarting: Bool = false
+        /// The times in `flaps` and `lapses` that followed such a stop. They delay its shards, but are no fault.
+        var restarts: Set<Int64> = []
         /// The member's lease lapsed while it was alive, and has not been renewed yet.
         var isWithoutLease = false
         /// The recent times at which the member regained a lease that had lapsed while it was alive.
@@ -54,6 +59,7 @@ struct MemberWatch: Sendable {
             guard var row = rows[member.node] else {
                 seen[member.node] = Row(isAlive: member.isAlive, since: member.isAlive ? nil : now)
                 seen[member.node]?.isExcused = !member.isAlive && member.isDrained
+                seen[member.node]?.isRestarting = member.isStopping
                 continue
             }
             if row.isAlive != member.isAlive {
@@ -66,6 +72,9 @@ struct MemberWatch: Sendable {
             watchLease(member, &row, now: now)
             row.flaps.removeAll { now - $0 > settings.flapMilliseconds }
             row.lapses.removeAll { now - $0 > settings.flapMilliseconds }
+            if row.isRestarting { row.restarts.insert(now) }
+            row.restarts.formIntersection(row.flaps + row.lapses)
+            row.isRestarting = member.isStopping || row.isRestarting && !(member.isAlive && member.mayAct)
             seen[member.node] = row
         }
         rows = seen
@@ -131,7 +140,9 @@ struct MemberWatch: Sendable {
 
     /// Whether the member should be reported as flapping. A single return is just a restart.
     func isFlapping(_ node: NodeID) -> Bool {
-        rows[node].map { $0.flaps.count > 1 || $0.lapses.count > Self.lapsesFree } ?? false
+        guard let row = rows[node] else { return false }
+        func unplanned(_ times: [Int64]) -> Int { times.count { !row.restarts.contains($0) } }
+        return unplanned(row.flaps) > 1 || unplanned(row.lapses) > Self.lapsesFree
     }
 
     private func settles(_ row: Row) -> Int64 {

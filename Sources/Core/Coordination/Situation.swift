@@ -32,6 +32,8 @@ struct Situation {
         static let copiesRegistry: Ability = Ability(rawValue: 2048)
         /// The member is one of the `Outliers`.
         static let outlier: Ability = Ability(rawValue: 4096)
+        /// The member has announced that it stops.
+        static let stops = Ability(rawValue: 8192)
         /// The member is alive and was not removed, so its replicas count towards a quorum.
         static let living: Ability = [.alive, .present]
     }
@@ -93,6 +95,7 @@ extension Coordinator {
         let asks = isAsking(node, now)
         let responses = node == me || seen == .alive || seen == .suspect
         if responses || holdsLease { ability.insert(.alive) }
+        if seen == .left || member.member.isDraining { ability.insert(.stops) }
         if self.asks[node]?.isRefused == true { ability.insert(.barred) }
         if !member.isRemoved {
             ability.insert(.present)

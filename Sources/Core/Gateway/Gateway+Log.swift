@@ -14,7 +14,7 @@ extension Gateway {
         guard feedsEventLog else { return }
         switch message {
         case .success(let request): handled = (RequestSubject.of(request), user)
-        case .failure: handled = (RequestSubject(), user)
+        case .failure(let fault): handled = (fault.subject ?? RequestSubject(), user)
         }
     }
 

@@ -77,8 +77,8 @@ extension Code {
     /// No response arrived in time.
     public static let noAnswer = Code(
         "CRL-P117", "no-answer", "The node did not respond in time.",
-        "Check that the node is running and reachable. The request may have been accepted, so retry an event "
-            + "with the same ID.",
+        "Check that the node is running and reachable. A change may still have been applied, so repeat the "
+            + "request unchanged.",
         retryable: true, exit: .unavailable)
     /// The handshake was refused or no node speaks ZeroMQ with the expected key at the endpoint.
     public static let refusedConnection = Code(

@@ -2,7 +2,8 @@ extension Code {
     /// No token came with the request.
     public static let tokenMissing = Code(
         "CRL-W100", "token-missing", "The request has no token.",
-        "Send `Authorization: Bearer TOKEN`. Create a token with carillon keys new --role producer --http NAME.",
+        "Send `Authorization: Bearer TOKEN`: a producer's token to publish, or an admin's for the admin commands. "
+            + "Docs/Security.md says how to create them, also for containers.",
         exit: .permission
     )
     /// No token file matches the token.

@@ -11,6 +11,8 @@ public struct WireFault: Error, Hashable, Sendable {
     public let field: String
     /// The sequence number of the request, when it could still be read.
     public var sequence: Int64?
+    /// What the event log may record of the request, if that could still be read.
+    package var subject: RequestSubject?
 
     /// Makes a fault from its parts.
     public init(_ code: Code, _ detail: String = "", field: String = "", sequence: Int64? = nil) {

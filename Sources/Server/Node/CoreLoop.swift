@@ -83,7 +83,7 @@ actor CoreLoop {
         audit = parts.audit
         reloader = Reloader(
             settings: parts.settings, schemas: parts.schemas, nodeName: parts.nodeName, rules: parts.rules,
-            apns: parts.apns, log: parts.log, readSettings: parts.readSettings)
+            apns: parts.apns, log: parts.log, credentials: parts.credentials, readSettings: parts.readSettings)
         pipeline = Pipeline(
             core: parts.core, gateway: Gateway(reloader.gatewaySettings),
             gatherMilliseconds: Int64(parts.settings.delivery.gatherMilliseconds))

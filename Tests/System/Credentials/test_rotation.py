@@ -51,10 +51,7 @@ class Traffic(contextlib.ExitStack):
             member.wait_until_ready()
             self._absent = None
             member.wait_until_healthy()
-            # The simulator's Android side has only one key, so that check fails during the switch.
-            report = self._members[-1].run("doctor --skip cluster", statuses=(0, 1))
-            if "The simulator accepts key" not in report:
-                raise AssertionError(report)
+            self._members[-1].run("doctor --skip cluster")
 
     def _run(self):
         while not self._done.wait(0.2):
@@ -99,7 +96,7 @@ class RotationTests(unittest.TestCase):
         for member in self.members:
             self.assertEqual(member.statuses(self.old), [401, 401, 401])
             self.assertNotEqual(member.credentials()[KEY], self.old[KEY])
-        self.assertNotIn("Finish the rotation", self.members[0].run("status --exit-when-healthy"))
+        self.assertNotRegex(self.members[0].run("status --exit-when-healthy"), "Finish the rotation|flapping")
 
     def test_the_callers_credentials_take_two_rolls(self):
         new = {name: secrets.token_hex(20) for name in (TOKEN, KEY, PASSWORD, PHONE_SECRET)}

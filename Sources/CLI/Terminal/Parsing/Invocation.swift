@@ -51,6 +51,15 @@ public struct Invocation: Sendable, Hashable {
         return texts
     }
 
+    /// The same command as if the option had been given this value, or none.
+    package func setting(_ option: String, to text: String?) -> Invocation {
+        var changed: [String: Value] = options
+        changed[option] = text.map { Value(texts: [$0], origin: .commandLine) } ?? Value()
+        return Invocation(command: command, options: changed, positionals: positionals)
+    }
+
+    package func declares(_ option: String) -> Bool { options[option] != nil }
+
     private func value(_ option: String) -> Value {
         guard let value = options[option] else { preconditionFailure("\(command) declares no option --\(option)") }
         return value

@@ -17,6 +17,7 @@ enum LogCommand {
         .flag("counts", "Show totals by producer and reason, for whole hours, instead of entries."),
         .word("kind", LogQuery.Kind.allCases.map(\.rawValue), "Show only this kind of entry."),
         .text("app", "APP", "Hide the entries of other apps.").variable("CARILLON_APP"),
+        AppCoverage.option,
         .text("producer", "NAME", "Show only this producer or admin."),
         .text("prefix", "TEXT", "Show only activities and channels whose names start with this."),
         .text("user", "USER", "Show only entries that name this user."),
@@ -48,7 +49,7 @@ enum LogCommand {
         _ = try responses.documents()
         let report: LogReport = LogReport(query, merging: responses.map { ($0.name, $0.result) })
         let console: Console = program.console
-        for gap in report.missing { console.say(gap.sentence) }
+        for sentence in report.omissions(time: { TimeText.utc(milliseconds: $0) }) { console.say(sentence) }
         if invocation.flag("follow") { return follow(query, from: report, connections, console) }
         let wantsCounts: Bool = invocation.flag("counts")
         let table: Table = wantsCounts ? LogTable.totals(report.totals) : LogTable.entries(report.entries)

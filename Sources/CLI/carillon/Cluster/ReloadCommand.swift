@@ -11,7 +11,8 @@ enum ReloadCommand {
     static let command = Command(
         "reload", "Reload the configuration on all nodes without a restart.",
         details: """
-            New apps, bundle IDs, permissions, limits, schemas and provider keys (.p8) take effect immediately. \
+            New apps, bundle IDs, permissions, limits, schemas, provider keys (.p8) and a container's token files take \
+            effect immediately. \
             Settings that require a restart are listed. Every node validates its file first; if any finds an error, \
             nothing changes. SIGHUP reloads a single node. Exits with status 78 if a node rejects its file, or 69 if \
             a node does not respond. A stopped node reads its file at startup.

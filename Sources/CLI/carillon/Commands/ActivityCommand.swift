@@ -38,8 +38,8 @@ enum ActivityCommand {
         let tokens: String = report.tokenCount == 1 ? "1 token" : "\(report.tokenCount) tokens"
         var rows: [[Table.Cell]] = [
             [
-                .init("activity"), .init(report.key.description), .init(""), .init(report.state), .init(""),
-                .init(tokens + (report.event.isEmpty ? "" : ", latest event \(report.event)")),
+                .init("activity"), .init(""), .init(""), .init(report.state), .init(""),
+                .init("\(report.key): " + tokens + (report.event.isEmpty ? "" : ", latest event \(report.event)")),
             ]
         ]
         func cell(_ text: String) -> Table.Cell { Table.Cell(text) }
@@ -89,7 +89,7 @@ enum ActivityCommand {
         if !funnel.channelID.isEmpty { rows.append(row("channel", "automatic", funnel.channelID)) }
         if !funnel.noChannel.isEmpty { rows.append(row("no channel", funnel.noChannel, "iPhones got update tokens")) }
         if funnel.isInProgress { rows.append(row("funnel", "in progress", "a start is scheduled or being sent")) }
-        return rows + funnel.steps.map { row("funnel", $0.label, "\($0.count)") }
+        return rows + funnel.steps.map { row("funnel", $0.label, $0.count == 1 ? "1 device" : "\($0.count) devices") }
     }
 
     private static func json(_ report: ActivityReport) -> JSONValue {

@@ -26,7 +26,7 @@ enum ActivityListCommand {
 
     static let command: Command = Command(
         "activity list", "List activities and their scheduled starts.",
-        options: [Program.appOption] + filters + Program.askingOptions,
+        options: [Program.appOption, AppCoverage.option] + filters + Program.askingOptions,
         examples: [
             CommandExample("carillon activity list --status scheduled", "Lists the starts that are not due yet."),
             CommandExample("carillon activity list --status lost", "Lists the plans that a recovery has dropped."),

@@ -29,7 +29,7 @@ enum ChannelCommands {
                 "Adopts a channel that another system created."),
         ])
     static let list = Command(
-        "channel list", "List the channels of an app.", options: [app] + Program.askingOptions,
+        "channel list", "List the channels of an app.", options: [app, AppCoverage.option] + Program.askingOptions,
         examples: [CommandExample("carillon channel list --app cricket -o json", "Lists the channels as JSON.")])
     static let show = Command(
         "channel show", "Show one channel.", arguments: [name], options: [app] + Program.askingOptions,

@@ -52,7 +52,7 @@ enum DeviceCommands {
         ])
     static let list: Command = Command(
         "device list", "List devices by user or topic.",
-        options: [[Program.appOption], identity, paging, Program.askingOptions].flatMap { $0 },
+        options: [[Program.appOption, AppCoverage.option], identity, paging, Program.askingOptions].flatMap { $0 },
         examples: [
             CommandExample("carillon device list --app cricket --user u1", "Lists a user's devices."),
             CommandExample("carillon device list --app cricket --topic team.red -o json", "Lists a topic's devices."),
@@ -67,7 +67,7 @@ enum DeviceCommands {
         ])
     static let topic: Command = Command(
         "topic show", "Show how many devices follow a topic.", arguments: [CommandArgument("TOPIC", "The topic.")],
-        options: [Program.appOption] + Program.askingOptions,
+        options: [Program.appOption, AppCoverage.option] + Program.askingOptions,
         examples: [
             CommandExample("carillon topic show team.red --app cricket", "Shows the topic's size."),
             CommandExample("carillon topic show team.red --app cricket -o json", "Prints it as JSON."),

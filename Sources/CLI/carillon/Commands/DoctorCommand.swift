@@ -19,6 +19,7 @@ enum DoctorCommand {
             """,
         options: [
             .text("app", "APP", "Check only this app.").variable("CARILLON_APP"),
+            AppCoverage.option,
             .text("token", "HEX", "Send one test update to this Live Activity push token, and print the response."),
             .path("payload", "FILE", "With --token: the update, or - for standard input. Default: an empty state."),
             .word("skip", ["broadcast", "cluster"], "Leave out a check.").repeatable(),
@@ -96,7 +97,9 @@ enum DoctorCommand {
             case .failure(let problems): (nil, problems.faults, problems.warnings)
             }
         var found = faults.map { DoctorDiagnosis(.configuration, .failed, $0) }
-        found += warnings.map { DoctorDiagnosis(.configuration, .warning, $0) }
+        found += (SetupMistakes(program.environment).warnings + warnings).map {
+            DoctorDiagnosis(.configuration, .warning, $0)
+        }
         if found.isEmpty { found = [DoctorDiagnosis(.configuration, .ok, "\(program.configPath) is valid")] }
         return (faults.isEmpty ? settings : nil, found)
     }

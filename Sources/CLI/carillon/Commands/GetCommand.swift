@@ -9,11 +9,17 @@ enum GetCommand {
     static let command = Command(
         "get", "Print the latest payload of a channel or activity.",
         details: "Prints the payload as published. Use -o wide or -o json for its version, timestamp and outcome.",
+        arguments: [CommandArgument("NAME", "The activity, instead of --activity.", optional: true)],
         options: Naming.options + Program.askingOptions,
-        examples: [CommandExample("carillon get --app cricket --channel match/7", "Prints the latest payload.")])
+        examples: [
+            CommandExample("carillon get order/4711", "Prints an activity's latest payload."),
+            CommandExample("carillon get --app cricket --channel match/7", "Prints a channel's."),
+        ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let target = try Naming.target(program, invocation)
+        let name: String? = invocation.argument("NAME")
+        if name != nil { try invocation.refuse(["activity", "channel"], because: "cannot be combined with NAME") }
+        let target = try Naming.target(program, name == nil ? invocation : invocation.setting("activity", to: name))
         let state = try program.ask(invocation) { client throws(Refusal) in try await client.get(target) }
         let payload = String(decoding: state.payload, as: UTF8.self)
         if program.console.format != .table { show(state, payload, program.console) }

@@ -1,4 +1,5 @@
 internal import CarillonClient
+import CarillonConfiguration
 internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
@@ -123,7 +124,8 @@ enum IncidentCommands {
         if let unknown = names.subtracting(found.map(\.activity)).min() {
             throw Fault(
                 .unknownKey,
-                "\(app) has no activity \(Printable.text(unknown)), so nothing was \(change.done.lowercased())")
+                "\(app) has no activity \(Printable.text(unknown)), so nothing was \(change.done.lowercased())"
+            ).naming(StrayText(inArgument: unknown))
         }
         return names.isEmpty ? found : found.filter { names.contains($0.activity) }
     }

@@ -17,7 +17,9 @@ struct ClusterSecret {
 
     /// The second secret of a rotation, or nil.
     static func next(_ variables: ContainerVariables) throws(Fault) -> ClusterSecret? {
-        guard variables[nextVariable] != nil || variables[nextVariable + "_FILE"] != nil else { return nil }
+        if variables[nextVariable] == nil, try variables.secondSecret(inFileOf: nextVariable + "_FILE") == nil {
+            return nil
+        }
         return try ClusterSecret(variables, variable: nextVariable)
     }
 

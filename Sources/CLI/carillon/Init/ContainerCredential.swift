@@ -31,17 +31,20 @@ struct ContainerCredential: Hashable {
     /// Whose key a `producerKey` is.
     var keyOwner: String = NewCluster.producer
 
-    /// The value that its variable gives, or nil.
+    /// The value that its variable or its file gives, or nil.
     func given(in variables: ContainerVariables) throws(Fault) -> String? {
-        guard let text = variables[variable] else { return nil }
-        return try checked(text, of: variable, variables)
+        if let text = variables[variable] { return try checked(text, of: variable, variables) }
+        guard let text = try variables.secret(inFileOf: variable + "_FILE") else { return nil }
+        // An empty file must not leave an earlier or a derived value in force unnoticed.
+        guard !text.isEmpty else { throw Fault(variable: variable + "_FILE", "the secret is empty") }
+        return try checked(text, of: variable + "_FILE", variables)
     }
 
     /// The second value of a rotation, or nil.
     func next(in variables: ContainerVariables) throws(Fault) -> String? {
         let name: String = variable + NextCredentials.suffix
         if let text = variables[name] { return try checked(text, of: name, variables) }
-        guard !Self.all.contains(self), let text = try variables.secret(inFileOf: name + "_FILE") else { return nil }
+        guard let text = try variables.secondSecret(inFileOf: name + "_FILE") else { return nil }
         return try checked(text, of: name + "_FILE", variables)
     }
 
@@ -53,19 +56,13 @@ struct ContainerCredential: Hashable {
         case .producerKey:
             guard (try? certificate(text)) != nil else {
                 throw Fault(variable: variable, "must have 40 letters and digits; create it with openssl rand -hex 20")
+                    .naming(StrayText(inArgument: text))
             }
         }
         if let twin = Self.all.first(where: { $0 != self && variables[$0.variable] == text }) {
             throw Fault(variable: variable, "must differ from \(twin.variable)")
         }
         return text
-    }
-
-    func warning(in variables: ContainerVariables) -> Fault? {
-        guard let text = variables[variable], ["\"", "'"].contains(where: { text.first == $0 && text.last == $0 })
-        else { return nil }
-        return Fault(
-            variable: variable, "the quotes around the value are part of the secret; remove them unless intended")
     }
 
     func derived(from secret: ClusterSecret) throws(Fault) -> String {

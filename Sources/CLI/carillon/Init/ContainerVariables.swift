@@ -6,8 +6,9 @@ internal import Codes
 struct ContainerVariables {
     /// The variables that are not settings.
     static let own: [String] =
-        ContainerCredential.variables
-        + [ClusterSecret.variable, ClusterSecret.nextVariable].flatMap { [$0, $0 + "_FILE"] }
+        (ContainerCredential.variables + [ClusterSecret.variable, ClusterSecret.nextVariable]).flatMap {
+            [$0, $0 + "_FILE"]
+        }
         + [ContainerPeers.variable]
 
     private let values: [String: String]
@@ -44,6 +45,15 @@ struct ContainerVariables {
         let lines: [Substring] = SavedText(bytes).string.split(whereSeparator: \.isNewline)
         let words: [String] = lines.map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }
         return words.joined()
+    }
+
+    /// Between rotations, the file of a second value is empty or absent. Its directory must exist.
+    func secondSecret(inFileOf variable: String) throws(Fault) -> String? {
+        guard let path = values[variable] else { return nil }
+        let isInDirectory: Bool =
+            path.contains("/") && VolumeFile(InitPlace(configuration: path).directory + "/.").exists
+        if isInDirectory, !VolumeFile(path).exists { return nil }
+        return try secret(inFileOf: variable).flatMap { $0.isEmpty ? nil : $0 }
     }
 
     /// Whether the variable `name`, or `name_FILE`, gives a key that is not the simulator's.

@@ -31,7 +31,6 @@ struct ContainerVolume {
         var given: [ContainerCredential: String] = [:]
         for credential in ContainerCredential.all {
             given[credential] = try credential.given(in: variables)
-            if let warning = credential.warning(in: variables) { program.console.warn(warning) }
         }
         let secret: ClusterSecret? = try clusterSecret()
         let file: VolumeFile = VolumeFile(place.configuration)

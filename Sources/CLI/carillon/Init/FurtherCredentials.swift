@@ -2,7 +2,7 @@ internal import CLinux
 internal import CarillonConfiguration
 internal import Codes
 
-/// The credentials of the extra configuration's producers, readers and apps. They are never generated, and last only as
+/// The credentials of the extra configuration's callers and apps. They are never generated, and last only as
 /// long as their variables, so an old volume accepts the same callers as a new one.
 struct FurtherCredentials {
     /// Lists the files that were written for them.
@@ -17,7 +17,9 @@ struct FurtherCredentials {
         for name in ContainerVariables.own { holders[variables[name] ?? ""] = name }
         for secret in settings.furtherSecrets {
             let credential: ContainerCredential = try ContainerCredential(secret)
-            let text: String = try Self.value(of: credential, in: variables)
+            guard let text = try credential.given(in: variables) else {
+                throw Fault(variable: credential.variable, "the secret is empty")
+            }
             if let twin = holders.updateValue(credential.variable, forKey: text) {
                 throw Fault(variable: credential.variable, "must differ from \(twin)")
             }
@@ -56,19 +58,6 @@ struct FurtherCredentials {
         }
     }
 
-    private static func value(of credential: ContainerCredential, in variables: ContainerVariables) throws(Fault)
-        -> String
-    {
-        if let text = try credential.given(in: variables) { return text }
-        let variable: String = credential.variable + "_FILE"
-        let saved: String = try variables.secret(inFileOf: variable) ?? ""
-        let fromFile: ContainerCredential = ContainerCredential(
-            variable: variable, file: credential.file, kind: credential.kind)
-        guard let text = try fromFile.given(in: ContainerVariables([variable: saved])) else {
-            throw Fault(variable: variables[variable] == nil ? credential.variable : variable, "the secret is empty")
-        }
-        return text
-    }
 }
 
 extension ContainerCredential {
@@ -78,6 +67,7 @@ extension ContainerCredential {
             switch secret.kind {
             case .producerToken: .httpToken(.producer, owner: secret.owner, lengthMin: 32)
             case .readerToken: .httpToken(.reader, owner: secret.owner, lengthMin: 16)
+            case .adminToken: .httpToken(.admin, owner: secret.owner, lengthMin: 32)
             case .producerKey: .producerKey
             case .phoneSecret: .phoneSecret
             }

@@ -3,6 +3,7 @@ internal import CarillonNode
 internal import CarillonOverview
 internal import CarillonWeb
 internal import Codes
+import Loops
 internal import Messaging
 
 /// The second values that `…_NEXT` variables give during a rotation. They stay in memory, so each ends with its
@@ -11,57 +12,72 @@ struct NextCredentials {
     static let suffix: String = "_NEXT"
 
     let secret: ClusterSecret?
-    private var given: [ContainerCredential: String] = [:]
+    private var given: GivenCredentials
+    private let variables: ContainerVariables
     private let keys: KeySettings
     private let volume: VolumeCredentials
 
     init(_ settings: Settings, _ variables: ContainerVariables) throws(Fault) {
         (keys, volume) = (settings.keys, VolumeCredentials(InitPlace(configuration: settings.file), settings.keys))
         secret = keys.sharedNodeKey.isEmpty ? nil : try ClusterSecret.next(variables)
-        var taken: [ContainerCredential: String] = try FurtherCredentials(settings, variables).given
-        let credentials: [ContainerCredential] = ContainerCredential.all + taken.keys
-        for credential in ContainerCredential.all { taken[credential] = variables[credential.variable] }
-        for credential in credentials {
-            guard let text = try credential.next(in: variables) else { continue }
-            if let twin = credentials.first(where: { $0 != credential && [taken[$0], given[$0]].contains(text) }) {
-                throw Fault(variable: credential.variable + Self.suffix, "must differ from \(twin.variable)")
-            }
-            given[credential] = text
-        }
+        given = try GivenCredentials(settings, variables)
+        self.variables = variables
     }
 
     /// The ZeroMQ key that a producer is to use from now on; nil unless it is being rotated.
     func key(of producer: String) throws(Fault) -> Certificate? {
         guard
-            let (credential, text) = given.first(where: { $0.key.kind == .producerKey && $0.key.keyOwner == producer })
+            let (credential, text) = given.second.first(where: {
+                $0.key.kind == .producerKey && $0.key.keyOwner == producer
+            })
         else { return nil }
         return try credential.certificate(text)
     }
 
     /// What the node needs besides the files of its prepared volume.
     func forNode() throws(Fault) -> NodeCredentials {
-        var (tokens, certificates): ([CallerCredential], [Certificate]) = ([], [])
-        var phoneKeys: [CredentialDigest: [PhoneKey]] = [:]
-        if let secret { certificates.append(try secret.nodeKey(keys)) }
-        for (credential, text) in try values() {
+        let running = Lock(self)
+        let unconfirmed: [NodeCredentials.Unconfirmed] =
+            try volume.unconfirmed().map(question) + volume.derived().map(questionOnNext).compactMap { $0 }
+        return NodeCredentials(seconds: try seconds(values()), unconfirmed: unconfirmed) {
+            settings, node throws(Fault) in
+            try running.withLock { own in Result { () throws(Fault) in try own.reread(settings, for: node) } }.get()
+        }
+    }
+
+    /// Stores only what has changed, so that a reload does not undo a revocation on the volume.
+    private mutating func reread(_ settings: Settings, for node: NodeCredentials?) throws(Fault) -> [String] {
+        let current: GivenCredentials = try given.reread(settings, variables)
+        let changes: [String] = current.changes(since: given)
+        guard let node, !changes.isEmpty else { return changes }
+        // A value that moves between first and second must be accepted at every moment.
+        try node.use(seconds(values() + current.second.map { ($0.key, $0.value) }))
+        try volume.replace(current.first.filter { given.first[$0.key] != $0.value })
+        given = current
+        try node.use(seconds(values()))
+        return changes
+    }
+
+    private func seconds(_ values: [(ContainerCredential, String)]) throws(Fault) -> NodeCredentials.Seconds {
+        var seconds = NodeCredentials.Seconds()
+        if let secret { seconds.keys.append(try secret.nodeKey(keys)) }
+        for (credential, text) in values {
             switch credential.kind {
             case .httpToken(let role, let owner, _):
-                tokens.append(CallerCredential(role: role.rawValue, name: owner, digest: CredentialDigest(of: text)))
-            case .producerKey: certificates.append(try credential.certificate(text))
+                seconds.tokens.append(
+                    CallerCredential(role: role.rawValue, name: owner, digest: CredentialDigest(of: text)))
+            case .producerKey: seconds.keys.append(try credential.certificate(text))
             case .phoneSecret:
                 guard let current = try volume.storedText(of: credential) else { continue }
-                phoneKeys[CredentialDigest(of: current), default: []].append(try PhoneKey(secret: text))
+                seconds.phoneKeys[CredentialDigest(of: current), default: []].append(try PhoneKey(secret: text))
             }
         }
-        return NodeCredentials(
-            gate: CredentialGate(nextTokens: tokens, nextPhoneKeys: phoneKeys), nextKeys: certificates,
-            unconfirmed: try volume.unconfirmed().map(question) + volume.derived().map(questionOnNext).compactMap { $0 }
-        )
+        return seconds
     }
 
     /// Those of the variables, and those of the next secret for the credentials that follow the secret.
     func values() throws(Fault) -> [(ContainerCredential, String)] {
-        var values: [(ContainerCredential, String)] = given.map { ($0.key, $0.value) }
+        var values: [(ContainerCredential, String)] = given.second.map { ($0.key, $0.value) }
         guard let secret else { return values }
         for credential in try volume.derived() { values.append((credential, try credential.derived(from: secret))) }
         return values
@@ -113,7 +129,8 @@ extension Program {
     /// The public keys with which a node may be listening. There are two during a rotation.
     func serverKeys(of node: String, _ settings: Settings) throws(Fault) -> [PublicKey] {
         let stored: [PublicKey] = try CertificateFiles(settings, .node, node).publicKeys()
-        guard peers != nil, let next = try ClusterSecret.next(ContainerVariables(environment)) else { return stored }
+        // The file may have changed since the node read it, which must not keep a command from its own node.
+        guard peers != nil, let next = try? ClusterSecret.next(ContainerVariables(environment)) else { return stored }
         return stored + [try next.nodeKey(settings.keys).publicKey].filter { !stored.contains($0) }
     }
 }

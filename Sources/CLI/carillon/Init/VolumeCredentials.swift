@@ -67,12 +67,16 @@ struct VolumeCredentials {
             own.removeAll(where: derived.contains)
             notes = try derive(derived, from: secret, hasNewKeys: hasNewKeys) + self.notes(onKept: own)
         }
-        for (credential, text) in given { try store(text, as: credential, until: Self.lastingTokenEnd) }
+        try replace(given)
         for credential in own where hasNewKeys {
             guard let text = try storedText(of: credential) ?? credential.generated() else { continue }
             try store(text, as: credential, until: Clock.expiry(afterMilliseconds: InitPlace.tokenMilliseconds))
         }
         return notes
+    }
+
+    func replace(_ given: [ContainerCredential: String]) throws(Fault) {
+        for (credential, text) in given { try store(text, as: credential, until: Self.lastingTokenEnd) }
     }
 
     /// The credentials that follow the cluster secret.

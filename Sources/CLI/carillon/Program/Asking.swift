@@ -92,10 +92,9 @@ extension Program {
     func explain(_ refusal: Refusal) -> Fault {
         guard let nack = refusal.nack else { return refusal.fault }
         for finding in nack.findings {
-            console.say(
-                "\(finding.line):\(finding.column): \(finding.severity.rawValue): "
-                    + "\(finding.path): \(finding.text) (\(finding.rule))"
-            )
+            let place: String = finding.line == 0 ? "" : "\(finding.line):\(finding.column)"
+            let parts: [String] = [place, finding.severity.rawValue, finding.path, "\(finding.text) (\(finding.rule))"]
+            console.say(parts.filter { !$0.isEmpty }.joined(separator: ": "))
         }
         let code = nack.known ?? refusal.fault.code
         var detail = nack.text

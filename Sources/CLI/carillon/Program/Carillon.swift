@@ -17,7 +17,7 @@ struct Carillon {
         let (environment, warnings): ([String: String], [Fault]) = ProcessEnvironment.unquoted(environment)
         let console: Console = Console(format: format(arguments, environment), environment: environment)
         if let fault = misplacedSecret(arguments, environment) { return console.fail(fault) }
-        for warning in warnings { console.warn(warning) }
+        for warning in warnings + strayText(in: arguments) { console.warn(warning) }
         switch Grammar.carillon.parse(arguments, environment: environment) {
         case .success(.help(let text)):
             let program = Program(environment: environment, invocation: nil)
@@ -27,13 +27,35 @@ struct Carillon {
             let program = Program(environment: environment, invocation: nil)
             return program.end(VersionCommand.run(program))
         case .success(.run(let invocation)):
+            let mistakes = SetupMistakes(environment)
+            if ["node", "config check"].contains(invocation.command) { mistakes.warnings.forEach(console.warn) }
+            if invocation.command == "status" { mistakes.portWarnings.forEach(console.warn) }
             StartingContainer.awaitConfiguration(for: invocation)
             return perform(invocation, Program(environment: environment, invocation: invocation))
         case .failure(let fault):
             let status = console.fail(fault.namingStrayText(in: environment))
-            if console.format != .json { console.say("Try 'carillon --help'.") }
+            if console.format != .json, !fault.code.action.contains("--help") {
+                console.say("Try '\(helpCommand(for: arguments))'.")
+            }
             return status
         }
+    }
+
+    /// Names that come from a file, as through xargs, may bring its invisible bytes along. JSON may have them.
+    private static func strayText(in arguments: [String]) -> [Fault] {
+        for (index, word) in arguments.enumerated() where !word.contains("{") {
+            guard let stray = StrayText(inArgument: word),
+                [.carriageReturn, .byteOrderMark, .escapedLineBreak, .quotes].contains(stray)
+            else { continue }
+            return [Fault(.badOptionValue, stray.rawValue, at: "argument \(index + 1)")]
+        }
+        return []
+    }
+
+    private static func helpCommand(for arguments: [String]) -> String {
+        let names: [String] = Grammar.carillon.commands.map(\.name)
+        let name: String? = [2, 1].map { arguments.prefix($0).joined(separator: " ") }.first(where: names.contains)
+        return "carillon \(name.map { $0 + " " } ?? "")--help"
     }
 
     /// The output format of a command line that may not parse.
@@ -57,7 +79,8 @@ struct Carillon {
 
     private static func perform(_ invocation: Invocation, _ program: Program) -> ExitStatus {
         do throws(Fault) {
-            return program.end(try CommandTable.body(of: invocation.command)(program, invocation))
+            let coverage = AppCoverage(program: program, invocation: invocation)
+            return program.end(try coverage.run(CommandTable.body(of: invocation.command)))
         } catch {
             return program.console.fail(error.namingStrayText(in: program.environment))
         }

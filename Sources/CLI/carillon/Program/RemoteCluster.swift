@@ -19,6 +19,10 @@ struct RemoteCluster: Sendable {
         RequestHeaderList.option,
     ]
 
+    private static let missingTokenAdvice: String =
+        "set \(tokenVariable) or pass --token-file. Containers get an admin from [admin.NAME] in "
+        + "CARILLON_EXTRA_CONFIG with CARILLON_ADMIN_NAME_TOKEN, and other nodes from carillon keys new --role admin "
+        + "--http NAME"
     private static let retryMilliseconds: Int64 = 200
     /// The URL that has responded last, so that a command waits for a silent node only once.
     private static let preferred: Lock<String> = Lock("")
@@ -42,7 +46,7 @@ struct RemoteCluster: Sendable {
         }
         let token: String = try Self.token(program, invocation)
         if token.isEmpty {
-            tokenFault = Fault(.tokenMissing, "set \(Self.tokenVariable) or pass --token-file")
+            tokenFault = Fault(.tokenMissing, Self.missingTokenAdvice)
         } else {
             tokenFault = Quotes.inside(token).map { _ in Fault(.tokenUnknown, "the token is in quotes; remove them") }
         }

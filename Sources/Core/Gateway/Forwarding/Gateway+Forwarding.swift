@@ -83,7 +83,7 @@ extension Gateway {
                 core.shard(of: $0.name)
             }
                 ?? Shard.registry
-        case .session, .channels, .cluster, .localNode: nil
+        case .session, .channels, .app, .cluster, .localNode: nil
         }
     }
 
@@ -244,6 +244,8 @@ extension Gateway {
         let traits: RequestTraits = request.traits
         switch traits.scope {
         case .key(let key): return mayUse(key, user)
+        case .app(let app):
+            return settings.access.isAdmin(forwarded: user) && !settings.access.confines(admin: user, from: app)
         case .deviceToken(let app, let owner):
             return settings.access.allowsForwarded(user: user, app: app, devicesOf: Array(owner.utf8))
         case .channels where traits.right == .administer: return settings.access.isAdmin(forwarded: user)

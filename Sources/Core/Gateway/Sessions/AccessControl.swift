@@ -183,6 +183,9 @@ package struct AccessControl: CallerRights {
             || [Role.producer, .admin].contains { allows(user, $0, app, \.managedTopics, of: topic) }
     }
 
+    /// Whether an admin's section leaves out the app. One without a section is not confined to any.
+    func confines(admin user: String, from app: String) -> Bool { !insecure && admins[user]?.covers(app: app) == false }
+
     /// Whether the caller of a forwarded request is configured as an admin on this node. Always true if `insecure`.
     func isAdmin(forwarded user: String) -> Bool { insecure || admins[user] != nil }
 

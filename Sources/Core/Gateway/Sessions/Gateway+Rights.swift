@@ -26,8 +26,12 @@ extension Gateway {
         case .deviceToken(let app, let user): refusal(ofDeviceTokenOf: user, app: app, session, request.sequence)
         case .channels(let channel): refusal(of: channel, session)
         case .devices(let devices): refusal(ofDevices: devices, session)
+        case .app(let app) where settings.access.confines(admin: session.user, from: app):
+            Nack(
+                .notAllowed, sequence: request.sequence,
+                detail: "\(session.user) may not use the app \(app): add it to `apps`", field: "app")
         // These need only the role's rights, which Gateway+Ingest.swift has checked.
-        case .cluster, .report, .localNode: nil
+        case .app, .cluster, .report, .localNode: nil
         case .session, .event: Nack(.unknownCommand, sequence: request.sequence)
         }
     }

@@ -10,6 +10,7 @@ package struct LogReport: TypedReport, Hashable {
         /// Whether the log would survive a restart.
         package var isOnDisk: Bool = false
         package var lastNumber: Int64 = 0
+        package var losses: [LogLoss] = []
 
         package init() {}
 
@@ -17,6 +18,7 @@ package struct LogReport: TypedReport, Hashable {
             fields.field("name", &name, omitting: "")
             fields.field("is_on_disk", &isOnDisk)
             fields.clamped("last_number", &lastNumber)
+            fields.field("losses", &losses, omitting: [])
         }
     }
 
@@ -74,6 +76,17 @@ package struct LogReport: TypedReport, Hashable {
         (hours, totals) = (hours.byHour, totals.byCause)
         let positions: [String: Int64] = query.positions.merging(nodes.map { ($0.name, $0.lastNumber) }) { $1 }
         cursor = positions.map { "\($0):\($1)" }.sorted().joined(separator: ",")
+    }
+
+    /// A sentence for each part of the log that the report lacks. `time` words milliseconds since 1970.
+    package func omissions(time: (Int64) -> String) -> [String] {
+        let lost: [String] = nodes.flatMap { node in
+            node.losses.map { loss in
+                let period: String = (loss.since > 0 ? "from \(time(loss.since)) " : "") + "until \(time(loss.until))"
+                return "The log of \(node.name) has a gap \(period), because its disk was full or not writable."
+            }
+        }
+        return missing.map(\.sentence) + lost
     }
 
     private mutating func add(_ part: LogReport) {

@@ -19,7 +19,12 @@ package struct LogCause: TypedReport, Hashable {
     package init() {}
 
     /// Whether `why`, the Overview and the alert rule report it.
-    package var needsAttention: Bool { kind == .refused && !Self.routine.contains(reason) }
+    package var needsAttention: Bool { kind == .refused && !Self.routine.contains(reason) && !isLookupOfUnknownName }
+
+    private var isLookupOfUnknownName: Bool {
+        [Code.unknownKey.slug, Code.unknownChannel.slug].contains(reason)
+            && (request == "get" || request.hasSuffix(" show") || request.hasPrefix("GET "))
+    }
 
     /// The reason with its detail, as in `bad-field (priority)`.
     package var fullReason: String { detail.isEmpty ? reason : "\(reason) (\(detail))" }

@@ -22,12 +22,13 @@ extension Route {
 extension APIRequest {
     /// What the path and the query say about a request whose body could not be decoded.
     package var subject: RequestSubject {
-        let isEvent: Bool = route.takesEventID || route.takesPut || hasLines
+        let event: String? = route.takesEventID || hasLines ? RequestSubject.publish : nil
+        let call: String? = !route.takesPut ? nil : route.method == .put ? "put" : "end"
         let app: String = members.first { $0.name == "app" }?.value ?? ""
         let users: [String] = query.filter { $0.name == "user" }.map(\.value)
         let hasOneUser: Bool = users.count == 1 && users[0].utf8.count <= ProducerProtocol.subjectBytesMax
         return RequestSubject(
-            command: isEvent ? RequestSubject.publish : "\(route.method.rawValue) \(route.path)",
+            command: call ?? event ?? "\(route.method.rawValue) \(route.path)",
             app: app.utf8.count <= Key.appBytesMax ? app : "", key: try? target.get().name,
             user: hasOneUser ? users[0] : "", isReport: hasEnvelope || route.method == .get && app.isEmpty)
     }
@@ -36,13 +37,14 @@ extension APIRequest {
 extension LoggedEvent {
     /// The fields and limits that an entry may name. Any other field is the caller's text, perhaps from a payload.
     private static let knownFields: Set<String> = Set(
-        (Route.all.flatMap(\.query) + Route.lineMembers).map(\.name)
+        (Route.all.flatMap(\.query) + Route.lineMembers).map(\.name) + PutBody.putFields + PutBody.endFields
             + ["Idempotency-Key", "role", "token", "state", "requests_per_second", "connections"])
 
     /// The entry for a refusal. It omits the texts of `nack` and the paths of its findings, which may quote a payload.
     package init(_ nack: Nack, of subject: RequestSubject, by producer: String, at time: Int64) {
         self.init(.refused, of: subject, by: producer, at: time)
         let rule: String? = nack.findings.first { $0.severity == .error }?.rule
-        (cause.reason, cause.detail) = (nack.slug, rule ?? (Self.knownFields.contains(nack.field) ? nack.field : ""))
+        let field = String(nack.field.prefix { $0 != "." && $0 != "[" })
+        (cause.reason, cause.detail) = (nack.slug, rule ?? (Self.knownFields.contains(field) ? field : ""))
     }
 }

@@ -1,3 +1,4 @@
+import Codes
 internal import LiveActivity
 internal import Wire
 
@@ -23,6 +24,14 @@ extension APIRequest {
         } catch {
             return .failure(refusal(of: error))
         }
+    }
+
+    /// For the route that creates a channel, which is easily taken for a `put`.
+    package var refusalOfBody: HTTPResponse? {
+        guard route.method == .put, bodyBytesMax == 0 else { return nil }
+        let detail: String =
+            "This route creates the channel, and takes no body. POST its states to channels/NAME/events"
+        return HTTPResponse(refusing: .bodyTooLong, detail)
     }
 
     /// The target of a path that has just an app and one name.

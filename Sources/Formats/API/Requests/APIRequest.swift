@@ -52,6 +52,8 @@ public struct APIRequest: Sendable {
     public struct Refused: Error {
         /// The error response to send to the caller.
         public let response: HTTPResponse
+        /// What the event log may record of the request, if its body said more than its path.
+        package internal(set) var subject: RequestSubject?
 
         init(_ response: HTTPResponse) { self.response = response }
 
@@ -238,7 +240,9 @@ public struct APIRequest: Sendable {
     func refusal(of fault: WireFault) -> Refused {
         let field = route.takesEventID && fault.field == "id" ? "Idempotency-Key" : fault.field
         let detail = field.isEmpty ? fault.detail : "`\(field)`: \(fault.detail)"
-        return Refused(HTTPResponse(refusing: fault.code, detail, field: field))
+        var refused = Refused(HTTPResponse(refusing: fault.code, detail, field: field))
+        refused.subject = fault.subject
+        return refused
     }
 
     // MARK: Events

@@ -28,7 +28,9 @@ extension Publish {
             event.sequence = sequence
             return event
         } catch {
-            throw WireFault(error.code, error.detail, field: error.field, sequence: sequence)
+            var fault: WireFault = error
+            fault.sequence = sequence
+            throw fault
         }
     }
 

@@ -28,8 +28,14 @@ package struct PutBody {
 
     /// Decodes a body into the update or end that it stands for.
     package static func decode(_ body: [UInt8], as kind: EventKind, for target: Target) throws(WireFault) -> Publish {
-        var reader: PutBody = try PutBody(body, kind, target)
-        return try kind == .end ? reader.end() : reader.put()
+        do throws(WireFault) {
+            var reader = try PutBody(body, kind, target)
+            return try kind == .end ? reader.end() : reader.put()
+        } catch {
+            var fault: WireFault = error
+            fault.subject = RequestSubject(invalid: body, as: kind, for: target)
+            throw fault
+        }
     }
 
     /// The body, or `{}` for any spelling of an empty one.

@@ -52,7 +52,8 @@ public struct PlacementRequest: Hashable, Sendable, HeaderCoded {
             case .resumeApp: ("app resume", app)
             }
         return RequestTraits(
-            command, right: action == .status ? .look : .administer, scope: .cluster, weight: 2_500,
+            command, right: action == .status ? .look : .administer,
+            scope: action.isAboutApp && !isDryRun ? .app(app) : .cluster, weight: 2_500,
             audit: isReadOnly ? .never : .always, subject: subject)
     }
 

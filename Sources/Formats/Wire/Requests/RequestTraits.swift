@@ -15,6 +15,8 @@ package struct RequestTraits: Sendable {
         case channels(ChannelRequest)
         /// Devices, topics or cards. The grants that apply depend on the request's action.
         case devices(DeviceRequest)
+        /// A whole app, which must be among the admin's `apps`. It need not be configured any more.
+        case app(String)
         /// The cluster or a named member. The caller's role alone decides.
         case cluster
         /// A report on a channel or activity, from the owner of its shard. The caller's role alone decides.
@@ -73,7 +75,7 @@ package struct RequestTraits: Sendable {
         case .deviceToken(let app, _): ArraySlice(app.utf8)
         case .channels(let request): ArraySlice(request.app.utf8)
         case .devices(let request): request.transfer == nil ? ArraySlice(request.app.utf8) : nil
-        case .session, .cluster, .report, .localNode: nil
+        case .session, .app, .cluster, .report, .localNode: nil
         }
     }
 
@@ -89,7 +91,7 @@ package struct RequestTraits: Sendable {
     private var scopeText: String {
         switch scope {
         case .event(let key), .key(let key): Self.text(of: key)
-        case .deviceToken(let app, _): app
+        case .deviceToken(let app, _), .app(let app): app
         case .channels(let request): "\(request.app)/channel/\(request.channel)\(request.channelID)"
         case .devices(let request): request.target.map { Self.text(of: $0.name) } ?? request.app
         case .session, .cluster, .report, .localNode: ""

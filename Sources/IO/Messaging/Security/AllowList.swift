@@ -78,13 +78,13 @@ public final class AllowList: Sendable {
         var readingsBegun: UInt64 = 0
         var readingStored: UInt64 = 0
         var unreadable: Fault?
+        var extra: [Certificate] = []
     }
 
     /// The most certificates that an allow-list holds. Further files are ignored and reported in `Snapshot.faults`.
     public static let certificatesMax = 10_000
 
     private let directories: [(role: Certificate.Role, path: String)]
-    private let extra: [Certificate]
     private let state = Lock(State())
 
     /// Reads `directories`; throws if one is unreadable. Bad files are skipped and listed in `Snapshot.faults`.
@@ -94,12 +94,21 @@ public final class AllowList: Sendable {
 
     /// Also allows those of `extra` that have the role of one of the directories.
     package init(_ directories: [Certificate.Role: String], extra: [Certificate]) throws(Fault) {
-        self.extra = extra.filter { directories[$0.role] != nil }.map(\.publicPart)
+        state.withLock { $0.extra = extra.filter { directories[$0.role] != nil }.map(\.publicPart) }
         // Admins are read first, so that an admin's file wins if two files have the same key or name.
         self.directories = [Certificate.Role.admin, .producer, .reader, .node].compactMap { role in
             directories[role].map { (role, $0) }
         }
         try reload()
+    }
+
+    /// Replaces the certificates that have no file, and reads the directories. The next `reload` reports a change too,
+    /// so that its caller closes the connections of a revoked key.
+    package func use(extra: [Certificate]) throws(Fault) {
+        let own: [Certificate] = extra.filter { directories.map(\.role).contains($0.role) }.map(\.publicPart)
+        state.withLock { ($0.extra, $0.fingerprint) = (own, nil) }
+        try reload()
+        state.withLock { $0.fingerprint = nil }
     }
 
     /// The currently allowed certificates. Reading this takes a lock, so do it once per batch of messages.
@@ -127,6 +136,7 @@ public final class AllowList: Sendable {
             state.readingsBegun += 1
             return state.readingsBegun
         }
+        let extra: [Certificate] = state.withLock { $0.extra }
         var fingerprint = CertificateDirectory.Fingerprint(files: [])
         for directory in directories {
             fingerprint.files += try CertificateDirectory.fingerprint(of: directory.path, role: directory.role).files

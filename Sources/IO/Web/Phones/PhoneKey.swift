@@ -170,7 +170,7 @@ package struct PhoneKeys: Sendable {
 
     /// These keys with the gate's additions and holds.
     func behind(_ gate: CredentialGate) -> PhoneKeys {
-        PhoneKeys(byApp: byApp.mapValues { $0 + $0.flatMap { gate.nextPhoneKeys[$0.digest] ?? [] } }, gate: gate)
+        PhoneKeys(byApp: byApp.mapValues { $0 + $0.flatMap { gate.seconds.phoneKeys[$0.digest] ?? [] } }, gate: gate)
     }
 
     var credentials: [CallerCredential] {

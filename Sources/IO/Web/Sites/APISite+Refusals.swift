@@ -14,7 +14,10 @@ extension APISite {
         for (item, own) in zip(work.items, work.responses) {
             let unanswered: Nack? = own == nil ? response.refusal ?? Nack(.noAnswer, sequence: nil) : nil
             guard let nack = own?.refusal ?? unanswered else { continue }
-            node.requestRefused(nack, (try? item.get()).map(RequestSubject.of) ?? work.call.subject, owner.name)
+            switch item {
+            case .success(let request): node.requestRefused(nack, RequestSubject.of(request), owner.name)
+            case .failure(let refused): node.requestRefused(nack, refused.subject ?? work.call.subject, owner.name)
+            }
         }
     }
 

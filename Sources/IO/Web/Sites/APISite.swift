@@ -125,6 +125,7 @@ final class APISite: HTTPHandler {
             return .success(AccessTokens.Owner(name: "", role: "admin", mark: ""))
         }
         guard let token else { return .failure(Fault(.tokenMissing)) }
+        while tokens.isBehindGate { reloadTokens() }
         let owner = tokens.owner(of: token)
         let now = Clock.bootMilliseconds()
         guard case .failure(let fault) = owner, fault.code == .tokenUnknown, now >= lookAgainAt else { return owner }
@@ -145,6 +146,7 @@ final class APISite: HTTPHandler {
     /// limit.
     private func open(_ exchange: HTTPExchange, _ call: APIRequest, _ owner: AccessTokens.Owner) -> HTTPOpening {
         if let refusal = overspent(owner.name) { return .refuse(refusal) }
+        if case .bytes(1...) = exchange.bodyLength, let refusal = call.refusalOfBody { return .refuse(refusal) }
         var size = call.bodyBytesMax
         if case .bytes(let announced) = exchange.bodyLength { size = min(announced, size) }
         // A bulk upload of unknown size is charged as it arrives, because most are far below the route's body limit.

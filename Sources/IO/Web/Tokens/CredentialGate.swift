@@ -43,15 +43,29 @@ package final class CredentialGate: Sendable {
         package func code(unknown: Code) -> Code { self == .unconfirmed ? .credentialUnconfirmed : unknown }
     }
 
-    let nextTokens: [CallerCredential]
-    /// Each applies to the apps that have the secret with this digest.
-    let nextPhoneKeys: [CredentialDigest: [PhoneKey]]
+    /// The second values of a rotation.
+    struct Seconds: Sendable {
+        var tokens: [CallerCredential]
+        /// Each applies to the apps that have the secret with this digest.
+        var phoneKeys: [CredentialDigest: [PhoneKey]]
+        var version: Int = 0
+    }
+
+    private let next: Lock<Seconds>
     /// The tokens that the web loop has loaded; nil if it checks none.
     let loadedTokens: Lock<[CallerCredential]?> = Lock(nil)
     private let holds: Lock<[CredentialDigest: Hold]> = Lock([:])
 
     package init(nextTokens: [CallerCredential] = [], nextPhoneKeys: [CredentialDigest: [PhoneKey]] = [:]) {
-        (self.nextTokens, self.nextPhoneKeys) = (nextTokens, nextPhoneKeys)
+        next = Lock(Seconds(tokens: nextTokens, phoneKeys: nextPhoneKeys))
+    }
+
+    var seconds: Seconds { next.withLock { $0 } }
+    var version: Int { next.withLock { $0.version } }
+
+    /// The next request is checked against these, and against the token files as they are then.
+    package func use(nextTokens: [CallerCredential], nextPhoneKeys: [CredentialDigest: [PhoneKey]]) {
+        next.withLock { $0 = Seconds(tokens: nextTokens, phoneKeys: nextPhoneKeys, version: $0.version + 1) }
     }
 
     package var tokens: [CallerCredential]? { loadedTokens.withLock { $0 } }

@@ -26,6 +26,8 @@ final class TokenDirectory {
     private let places: [(role: String, path: String)]
     private let gate: CredentialGate
     private var files: [File] = []
+    /// The gate's `Seconds.version` as of the last reload.
+    private var gateVersion: Int = 0
     /// Whether a token file could not be opened for a passing reason, so the next reload must read all files again.
     /// The first reload must too.
     private var isIncomplete = true
@@ -39,11 +41,17 @@ final class TokenDirectory {
         (self.places, self.gate) = (places, gate)
     }
 
+    /// Whether a reload of the configuration has changed tokens since this directory was read.
+    var isBehindGate: Bool { gate.version != gateVersion }
+
     /// Reloads all tokens if a file has changed. Returns the faults of unusable files.
     func reload() -> [Fault] {
         var faults: [Fault] = []
+        // Before the files, so that a second token which has just become the first is in one of the two.
+        let seconds: CredentialGate.Seconds = gate.seconds
         let found = places.flatMap { list($0, &faults) }
-        guard found != files || isIncomplete else { return faults }
+        guard found != files || isIncomplete || seconds.version != gateVersion else { return faults }
+        gateVersion = seconds.version
         (files, isIncomplete) = (found, false)
         var table = AccessTokens()
         var contents: [File: TokenFile] = [:]
@@ -57,7 +65,7 @@ final class TokenDirectory {
             }
         }
         // Deleting a caller's files also revokes its second token.
-        let next: [CallerCredential] = gate.nextTokens.filter { token in
+        let next: [CallerCredential] = seconds.tokens.filter { token in
             contents.keys.contains { $0.name == token.name && $0.role == token.role }
         }
         for token in next {

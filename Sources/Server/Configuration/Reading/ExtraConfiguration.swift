@@ -5,11 +5,14 @@ package struct ExtraConfiguration {
     static let variables: [String] = [variable, fileVariable]
     private static let variable: String = "CARILLON_EXTRA_CONFIG"
     private static let fileVariable: String = variable + "_FILE"
-    private static let kinds: [String] = ["app", "producer", "reader", "webhook"]
+    private static let kinds: [String] = ["app", "producer", "reader", "admin", "webhook"]
+    private static let lineAdvice: String =
+        "if its line breaks were lost or written as \\n, give it in base64, or in the file of \(fileVariable)"
 
     /// The variable or the file, as messages name it.
     let origin: String
     private let entries: [TomlEntry]
+    let warnings: [Fault]
 
     package init(_ environment: [String: String]) throws(Fault) {
         let text: String = environment[Self.variable].map { Quotes.inside($0) ?? $0 } ?? ""
@@ -19,8 +22,17 @@ package struct ExtraConfiguration {
             throw Fault(.conflictingSettings, "set either \(Self.variable) or \(Self.fileVariable)", at: origin)
         }
         let bytes: [UInt8] = if path.isEmpty { try Self.decoded(text) } else { try Self.read(path) }
-        let root: TomlNode = try TomlParser.parse(bytes, file: origin, isExtra: true).get()
+        let isOneLine: Bool = bytes.split(separator: UInt8(ascii: "\n")).count == 1
+        let root: TomlNode = try TomlParser.parse(bytes, file: origin, isExtra: true).mapError {
+            isOneLine ? Fault($0.code, "\($0.detail); \(Self.lineAdvice)", at: $0.place) : $0
+        }.get()
         entries = (root.table ?? []).filter { !Self.isVersion($0) }
+        // On a single line, the first comment swallows all that follows.
+        let comment: ArraySlice<UInt8> = isOneLine ? bytes.drop { $0 != UInt8(ascii: "#") } : []
+        let hidesSettings: Bool = comment.contains { "[=".utf8.contains($0) }
+        let problem: String = entries.isEmpty ? "has no section" : "has settings inside a comment"
+        let isSuspect: Bool = hidesSettings || entries.isEmpty && bytes.contains { $0 > 0x20 }
+        warnings = isSuspect ? [Fault(.badValue, "\(problem); \(Self.lineAdvice)", at: origin)] : []
         guard let other = entries.first(where: { !Self.kinds.contains($0.key) }) else { return }
         let sections: String = Self.kinds.map { "[\($0).NAME]" }.joined(separator: ", ")
         throw Fault(

@@ -3,13 +3,14 @@ internal import Codes
 /// A credential that a variable, or its `_FILE`, may give for a section of the extra configuration.
 package struct FurtherSecret: Sendable, Hashable {
     package enum Kind: Sendable, CaseIterable {
-        case producerToken, producerKey, readerToken, phoneSecret
+        case producerToken, producerKey, readerToken, adminToken, phoneSecret
 
         fileprivate var setting: (section: String, key: String) {
             switch self {
             case .producerToken: ("producer", "token")
             case .producerKey: ("producer", "key")
             case .readerToken: ("reader", "token")
+            case .adminToken: ("admin", "token")
             case .phoneSecret: ("app", "phone_secret")
             }
         }
@@ -18,8 +19,6 @@ package struct FurtherSecret: Sendable, Hashable {
     package let kind: Kind
     /// The name of its section.
     package let owner: String
-    /// The paths that its `_FILE` variables give, by variable.
-    private(set) var sourceFiles: [String: String] = [:]
 
     package var variable: String { Variables.name(of: key) }
     /// Where a container stores it, below the directory of the configuration.
@@ -32,14 +31,6 @@ package struct FurtherSecret: Sendable, Hashable {
     var nextVariables: [String] { [variable + "_NEXT", variable + "_NEXT_FILE"] }
 
     private var key: String { "\(kind.setting.section).\(owner).\(kind.setting.key)" }
-
-    func withSourceFiles(in environment: [String: String]) -> FurtherSecret {
-        var secret: FurtherSecret = self
-        for name in [variable + "_FILE", variable + "_NEXT_FILE"] {
-            secret.sourceFiles[name] = environment[name].map { Quotes.removed(from: $0).filter { !$0.isNewline } }
-        }
-        return secret
-    }
 
     /// Sections of the main file have none, so a variable that an earlier release ignored grants no access.
     static func all(of extra: ExtraConfiguration) -> [FurtherSecret] {

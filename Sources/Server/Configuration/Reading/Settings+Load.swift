@@ -72,7 +72,7 @@ extension Settings {
         var reader = SettingsReader(file: file, extraOrigin: extra.origin, environment: environment)
         guard checkVersion(main, &reader) else { return .failure(SettingsProblems(faults: reader.faults)) }
         var settings = read(extra.added(to: main), file, &reader)
-        let secrets: [FurtherSecret] = FurtherSecret.all(of: extra).map { $0.withSourceFiles(in: environment) }
+        let secrets: [FurtherSecret] = FurtherSecret.all(of: extra)
         settings.add(given: secrets.filter { reader.firstVariable(of: $0.variables) != nil })
         settings.weakSecrets = WeakSecret.all(in: settings, environment: environment)
         CrossChecks(settings: settings).run(&reader)
@@ -82,7 +82,7 @@ extension Settings {
         reader.warnOfUnknownVariables(others: otherVariables.union(Variables.exceptions).union(known))
         let faults = reader.faults
         return faults.isEmpty
-            ? .success(LoadedSettings(settings: settings, warnings: reader.warnings))
+            ? .success(LoadedSettings(settings: settings, warnings: extra.warnings + reader.warnings))
             : .failure(SettingsProblems(faults: faults, warnings: reader.warnings, readable: settings))
     }
 

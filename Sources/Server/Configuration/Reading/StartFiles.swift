@@ -35,11 +35,6 @@ public struct StartFiles: Sendable {
         for webhook in settings.webhooks where webhook.secret == nil {
             wanted.append(("webhook.\(webhook.name).secret_file", [webhook.secretFile]))
         }
-        for secret in settings.furtherSecrets {
-            for (variable, path) in secret.sourceFiles.sorted(by: { $0.key < $1.key }) {
-                wanted.append((variable, [path]))
-            }
-        }
         files = wanted.map { File(key: $0.key, paths: $0.paths, hash: File.hash($0.paths)) }
     }
 

@@ -6,13 +6,33 @@ package enum StrayText: String, Sendable {
     case leadingSpace = "the value begins with a space; remove it"
     case trailingSpace = "the value ends with a space; remove it"
     case quote = "the value has a stray quote; remove it"
+    case quotes = "the value is in quotes; remove them"
+    case byteOrderMark = "the value begins with a byte order mark; save its file as plain UTF-8"
+    case escapedLineBreak = #"the value ends with an escaped line break, \n or \r; remove it"#
+    case carriageReturn = "the value ends with a carriage return; save its file with LF instead of CRLF"
+
+    /// An argument keeps its quotes and line breaks, which a variable loses.
+    package init?(inArgument value: String) {
+        if value.utf8.last == UInt8(ascii: "\r") {
+            self = .carriageReturn
+        } else if Quotes.inside(value) != nil {
+            self = .quotes
+        } else {
+            self.init(in: value)
+        }
+    }
 
     package init?(in value: String) {
         let text: String = value.filter { !$0.isNewline }
         func isUnmatched(_ quote: Character) -> Bool {
             (text.first == quote || text.last == quote) && !text.count { $0 == quote }.isMultiple(of: 2)
         }
-        if text.hasPrefix("# ") || zip(text, text.dropFirst()).contains(where: { $0.isWhitespace && $1 == "#" }) {
+        if text.unicodeScalars.first == "\u{FEFF}" {
+            self = .byteOrderMark
+        } else if text.hasSuffix(#"\n"#) || text.hasSuffix(#"\r"#) {
+            self = .escapedLineBreak
+        } else if text.hasPrefix("# ") || zip(text, text.dropFirst()).contains(where: { $0.isWhitespace && $1 == "#" })
+        {
             self = .comment
         } else if text.first?.isWhitespace == true {
             self = .leadingSpace

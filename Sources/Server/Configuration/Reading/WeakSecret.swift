@@ -30,11 +30,10 @@ package struct WeakSecret: Sendable, Hashable {
     }
 
     private static func variables(_ settings: Settings, _ environment: [String: String]) -> [Given] {
-        let withFile: [String] = [clusterVariable] + settings.furtherSecrets.map(\.variable)
-        return (withFile + callerVariables).flatMap { variable in
+        ([clusterVariable] + settings.furtherSecrets.map(\.variable) + callerVariables).flatMap { variable in
             [variable, variable + "_NEXT"].compactMap { name -> Given? in
                 if let text = environment[name], !text.isEmpty { return (name, text) }
-                guard withFile.contains(variable), let path = environment[name + "_FILE"] else { return nil }
+                guard let path = environment[name + "_FILE"] else { return nil }
                 return (name + "_FILE", contents(of: Quotes.removed(from: path).filter { !$0.isNewline }))
             }
         }

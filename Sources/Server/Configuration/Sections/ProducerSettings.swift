@@ -167,7 +167,7 @@ public struct ProducerLimits: Sendable, Hashable {
 public struct AdminSettings: Sendable, Hashable {
     /// The certificate's name.
     public var name = ""
-    /// The apps whose channels the admin may create and delete; `*` for all.
+    /// The apps that the admin may publish to, manage and pause; `*` for all.
     public var apps: [String] = ["*"]
 
     /// Creates the default settings.
@@ -178,7 +178,7 @@ extension AdminSettings: NamedSection {
     static let fields: [Field<Self>] = [
         .list(
             "apps", \.apps, of: .appName,
-            "Apps whose channels this admin may create and delete; \"*\" allows all.")
+            "Apps that this admin may publish to, manage, pause and resume; \"*\" allows all.")
     ]
 }
 

@@ -1,3 +1,4 @@
+package import CarillonConfiguration
 package import CarillonOverview
 package import CarillonWeb
 package import Codes
@@ -27,16 +28,47 @@ package final class NodeCredentials: Sendable {
         }
     }
 
+    /// The second values of a rotation.
+    package struct Seconds: Sendable {
+        package var tokens: [CallerCredential] = []
+        /// By the digest of the secret that they accompany.
+        package var phoneKeys: [CredentialDigest: [PhoneKey]] = [:]
+        /// The CURVE keys of producers and nodes.
+        package var keys: [Certificate] = []
+
+        package init() {}
+    }
+
+    /// Reads the credentials' files again, and returns the variables whose values have changed. With a `node`, it also
+    /// applies them.
+    package typealias Reread = @Sendable (Settings, _ node: NodeCredentials?) throws(Unconfirmed.Failure) -> [String]
+
     let gate: CredentialGate
-    /// The second CURVE keys of producers and nodes.
-    let nextKeys: [Certificate]
+    let reread: Reread
+    private let curve: Lock<(next: [Certificate], callers: AllowList?)>
     private let pending: Lock<[Unconfirmed]>
 
-    package init(gate: CredentialGate = CredentialGate(), nextKeys: [Certificate] = [], unconfirmed: [Unconfirmed] = [])
-    {
-        (self.gate, self.nextKeys) = (gate, nextKeys)
+    package init(
+        seconds: Seconds = Seconds(), unconfirmed: [Unconfirmed] = [], reread: @escaping Reread = { _, _ in [] }
+    ) {
+        gate = CredentialGate(nextTokens: seconds.tokens, nextPhoneKeys: seconds.phoneKeys)
+        curve = Lock((seconds.keys, nil))
+        self.reread = reread
         pending = Lock(unconfirmed)
         for credential in unconfirmed { gate[credential.digest] = .unconfirmed }
+    }
+
+    var nextKeys: [Certificate] { curve.withLock { $0.next } }
+
+    func attach(callers: AllowList) { curve.withLock { $0.callers = callers } }
+
+    package func use(_ seconds: Seconds) throws(Fault) {
+        gate.use(nextTokens: seconds.tokens, nextPhoneKeys: seconds.phoneKeys)
+        let callers: AllowList? = curve.withLock {
+            $0.next = seconds.keys
+            return $0.callers
+        }
+        try callers?.use(extra: seconds.keys)
     }
 
     /// Includes those that are accepted provisionally.

@@ -20,6 +20,11 @@ struct EventLogFile {
 
     var exists: Bool { access(path, F_OK) == 0 }
     private var draftPath: String { path + ".new" }
+    /// An empty file, which a full disk can still hold.
+    private var gapPath: String { path + ".gap" }
+
+    /// Whether entries could not be written since the last rewrite.
+    var hasGap: Bool { access(gapPath, F_OK) == 0 }
 
     func read() -> [LogChunk] {
         let contents: FileContents? = try? FileContents(path, bytesMax: bytesMax, regularOnly: true, code: .malformed)
@@ -37,7 +42,7 @@ struct EventLogFile {
     }
 
     /// Replaces the file with as many of `chunks` as fit in three quarters of its limit. Returns the system's error on
-    /// a failure. The old file is then emptied, because it may hold names that must go.
+    /// a failure. The old file then stays.
     mutating func rewrite(_ chunks: [LogChunk]) -> String? {
         var bytes: [UInt8] = []
         for line in chunks.lazy.map(Self.line) where bytes.count + line.count <= bytesMax / 4 * 3 { bytes += line }
@@ -45,14 +50,27 @@ struct EventLogFile {
         let failure: String? =
             Self.write(bytes, to: draftPath, flags: O_CREAT | O_TRUNC | O_DSYNC)
             ?? (rename(draftPath, path) == 0 ? nil : Self.systemError)
-        if failure != nil {
-            unlink(draftPath)
-            truncate(path, 0)
-        }
+        unlink(failure == nil ? gapPath : draftPath)
+        if failure != nil { _ = Self.write([], to: gapPath, flags: O_CREAT) }
         return failure
     }
 
-    func remove() { for file in [path, draftPath] { unlink(file) } }
+    /// Removes names in place, which needs no free space. If that fails too, the file is emptied, because they must go.
+    func scrub(_ change: ([LogChunk]) -> [LogChunk]) {
+        let written: [LogChunk] = read()
+        let scrubbed: [LogChunk] = change(written)
+        let bytes: [UInt8] = scrubbed.flatMap(Self.line)
+        // A file that could not be read just now is not empty.
+        guard !written.isEmpty else { return }
+        if Self.write(bytes, to: path, flags: O_DSYNC) == nil {
+            // This also drops the half line of a failed append, whose names no erasure would find.
+            truncate(path, bytes.count)
+        } else if scrubbed != written {
+            truncate(path, 0)
+        }
+    }
+
+    func remove() { for file in [path, draftPath, gapPath] { unlink(file) } }
 
     private static var systemError: String { String(cString: strerror(crl_errno())) }
 

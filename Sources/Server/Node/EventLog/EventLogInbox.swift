@@ -40,10 +40,7 @@ final class EventLogInbox: Sendable {
         let isAdmin: Bool = command.who.role == Role.admin.rawValue
         guard command.who.through.isEmpty, traits.isAudited(ofAdmin: isAdmin) else { return }
         let about: String = traits.auditSubject { Redacted($0).description }
-        var subject: RequestSubject = RequestSubject.of(command.request)
-        // A pause has the cluster's scope, but a filter by app must apply to it.
-        if case .placement(let request) = command.request { subject = .init(command: traits.command, app: request.app) }
-        addAction(subject, about: about, by: command.who.user, refusal: refusal)
+        addAction(RequestSubject.of(command.request), about: about, by: command.who.user, refusal: refusal)
     }
 
     func addAction(_ subject: RequestSubject, about: String = "", by admin: String, refusal: String?) {

@@ -40,6 +40,7 @@ struct EventLogWorker {
     mutating func run(inbox: EventLogInbox, jobs: Mailbox<Job>, documents: Mailbox<Document>) {
         // No erasure would reach a file that an earlier configuration has left.
         if usesDisk { book.restore(file.read()) } else { file.remove() }
+        if file.hasGap { book.noteLoss(until: Clock.wallMilliseconds()) }
         var (batch, isLast): ([Job], Bool) = ([], false)
         while !isLast {
             jobs.wakeup.wait(milliseconds: Self.batchMilliseconds)
@@ -51,6 +52,7 @@ struct EventLogWorker {
             book.expire(now: now)
             for case .erase(let users, let own, let others) in batch { erase(users, own, others, now: now) }
             for case .useDisk in batch { (usesDisk, retryAt) = (true, .min) }
+            if isLast, retryAt != nil { retryAt = .min }
             save()
             for case .query(let query, let origin) in batch {
                 var json: JSONWriter = JSONWriter()
@@ -75,10 +77,11 @@ struct EventLogWorker {
 
     private mutating func save() {
         let change: LogBook.Change = book.takeChange()
-        guard usesDisk, Clock.bootMilliseconds() >= retryAt ?? .min else { return }
+        guard usesDisk, change == .rewrite || Clock.bootMilliseconds() >= retryAt ?? .min else { return }
         if retryAt == nil, case .append(let chunk) = change, chunk.isEmpty || file.append(chunk) { return }
         let failure: String? = file.rewrite(book.chunks)
         if let failure {
+            file.scrub(book.scrubbing)
             log.warning("event log kept in memory", ["file": .string(EventLogFile.name), "error": .string(failure)])
         }
         retryAt = failure == nil ? nil : Clock.bootMilliseconds() + Self.retryMilliseconds

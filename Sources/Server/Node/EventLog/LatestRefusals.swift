@@ -18,7 +18,7 @@ struct LatestRefusals {
     var all: [LoggedEvent] { Array(old.values) + young.values }
 
     static func keeps(_ event: LoggedEvent) -> Bool {
-        event.cause.needsAttention && event.cause.request == RequestSubject.publish && !event.name.isEmpty
+        event.cause.needsAttention && RequestSubject.isEvent(command: event.cause.request) && !event.name.isEmpty
     }
 
     mutating func add(_ event: LoggedEvent) {

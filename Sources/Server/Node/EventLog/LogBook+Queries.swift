@@ -35,6 +35,7 @@ extension LogBook {
         report.entries.reverse()
         var source: LogReport.Source = LogReport.Source()
         (source.name, source.isOnDisk, source.lastNumber) = (node, isOnDisk, lastNumber)
+        source.losses = losses.filter { $0.until >= query.since ?? 0 && $0.since <= query.until ?? .max }
         (report.nodes, report.isTruncated) = ([source], report.entries.count < found.count)
         return report.json
     }

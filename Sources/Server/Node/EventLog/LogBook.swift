@@ -15,6 +15,7 @@ struct LogBook {
 
     static let entriesMax: Int = 5_000
     private static let erasedMax: Int = 50_000
+    private static let lossesMax: Int = 16
     /// The cluster remembers an erasure for a day, so a node that returns later must have no names left.
     private static let nameMillisecondsMax: Int64 = 86_400_000
 
@@ -24,6 +25,7 @@ struct LogBook {
     /// The activities that this node has erased as their owner, the oldest first.
     private(set) var erased: [ErasedActivity] = []
     private(set) var lastNumber: Int64 = 0
+    private(set) var losses: [LogLoss] = []
     private let nameMilliseconds: Int64
     private var sweptAt: Int64 = 0
     private var unwritten: LogChunk = LogChunk()
@@ -36,16 +38,38 @@ struct LogBook {
         func pieces<Element>(_ all: [Element]) -> [[Element]] {
             stride(from: 0, to: all.count, by: 100).map { Array(all[$0...].prefix(100)) }
         }
-        return pieces(erased).map { LogChunk(erased: $0) } + pieces(counts.all).map { LogChunk(counts: $0) }
+        return pieces(losses).map { LogChunk(losses: $0) } + pieces(erased).map { LogChunk(erased: $0) }
+            + pieces(counts.all).map { LogChunk(counts: $0) }
             + pieces(entries).reversed().map { LogChunk(entries: $0) }
     }
 
     mutating func restore(_ chunks: [LogChunk]) {
         entries = chunks.flatMap(\.entries).sorted { $0.number < $1.number }
         erased = chunks.flatMap(\.erased)
+        losses = chunks.flatMap(\.losses)
         for row in chunks.flatMap(\.counts) { counts.add(row) }
         lastNumber = entries.last?.number ?? 0
         makeRoom()
+    }
+
+    /// Records that the restored file lacks what came after its last entry.
+    mutating func noteLoss(until now: Int64) {
+        var loss = LogLoss()
+        (loss.since, loss.until) = (entries.last?.time ?? 0, now)
+        losses = losses.suffix(Self.lossesMax - 1) + [loss]
+    }
+
+    /// The lines of an outdated file without what has been removed since. None of them grows.
+    func scrubbing(_ written: [LogChunk]) -> [LogChunk] {
+        let kept: [Int64: LoggedEvent] = Dictionary(entries.map { ($0.number, $0) }) { first, _ in first }
+        return written.map { old in
+            var chunk: LogChunk = old
+            for index in chunk.entries.indices where kept[chunk.entries[index].number]?.hasNames != true {
+                if chunk.entries[index].hasNames { chunk.entries[index].removeNames() }
+            }
+            chunk.erased.removeAll { $0.time < erased.first?.time ?? .max }
+            return chunk
+        }
     }
 
     mutating func add(_ batch: LogSampler.Batch) {
@@ -95,6 +119,7 @@ struct LogBook {
         entries.removeAll { $0.time < now - LogCount.keepMilliseconds }
         erased.removeAll { $0.time < now - Self.nameMillisecondsMax }
         counts.removeHours(before: now - LogCount.keepMilliseconds)
+        losses.removeAll { $0.until < now - LogCount.keepMilliseconds }
         if entries.count + erased.count < formerCount { needsRewrite = true }
     }
 

@@ -17,6 +17,7 @@ struct LogChunk: TypedReport, Hashable {
     var entries: [LoggedEvent] = []
     var counts: [LogCount] = []
     var erased: [ErasedActivity] = []
+    var losses: [LogLoss] = []
 
     var isEmpty: Bool { entries.isEmpty && counts.isEmpty && erased.isEmpty }
 
@@ -24,5 +25,6 @@ struct LogChunk: TypedReport, Hashable {
         fields.field("entries", &entries)
         fields.field("counts", &counts)
         fields.field("erased", &erased)
+        fields.field("losses", &losses, omitting: [])
     }
 }

@@ -3,7 +3,9 @@ internal import CarillonConfiguration
 internal import CarillonWeb
 internal import Codes
 
-/// Reads and validates the configuration for one reload, without changing the node. Threads: any.
+/// Reads and validates the configuration for one reload. It changes only a container's credentials, once all is valid.
+///
+/// Threads: any.
 struct ConfigurationReader: Sendable {
     /// A validated configuration with the schemas and keys that it names, ready to be applied.
     struct Reading: Sendable {
@@ -22,12 +24,14 @@ struct ConfigurationReader: Sendable {
     private let startFiles: StartFiles
     private let filesBefore: StartFiles
     private let apns: ProviderService
+    private let credentials: NodeCredentials
     private let readSettings: ReadSettings
 
     init(
         running: Settings, nodeName: String, startFiles: StartFiles, filesBefore: StartFiles, apns: ProviderService,
-        readSettings: @escaping ReadSettings
+        credentials: NodeCredentials, readSettings: @escaping ReadSettings
     ) {
+        self.credentials = credentials
         self.running = running
         self.nodeName = nodeName
         self.startFiles = startFiles
@@ -50,7 +54,7 @@ struct ConfigurationReader: Sendable {
             let heldKeys = change.moving.flatMap { app in
                 ["key_file", "other_environment_key_file", "fcm_key_file"].map { "app.\(app.name).\($0)" }
             }
-            let filesNow = StartFiles(appsOf: change.settings).keeping(heldKeys, of: filesBefore)
+            var filesNow = StartFiles(appsOf: change.settings)
             let replaced = filesBefore.changed().filter { !change.changed.contains($0) }
             let files = startFiles.changed() + replaced.filter(heldKeys.contains)
             report.changed = change.changed + replaced.filter { !heldKeys.contains($0) }
@@ -59,10 +63,17 @@ struct ConfigurationReader: Sendable {
                 for webhook in loaded.settings.webhooks { _ = try webhook.loadKeys() }
                 let keys = try readKeys(change)
                 guard report.isTaken else { return nil }
+                let schemas = try AppSchemas(change.settings)
+                var phoneKeys = try PhoneKeys(change.settings, node: nodeName)
+                let rotated: [String] = try credentials.reread(loaded.settings, report.isTrial ? nil : credentials)
+                report.changed += rotated
+                if !rotated.isEmpty {
+                    filesNow = StartFiles(appsOf: change.settings)
+                    phoneKeys = try PhoneKeys(change.settings, node: nodeName)
+                }
                 return Reading(
-                    appsBefore: running.apps.count, change: change, schemas: try AppSchemas(change.settings),
-                    keys: keys, appFiles: filesNow, phoneKeys: try PhoneKeys(change.settings, node: nodeName)
-                )
+                    appsBefore: running.apps.count, change: change, schemas: schemas, keys: keys,
+                    appFiles: filesNow.keeping(heldKeys, of: filesBefore), phoneKeys: phoneKeys)
             } catch {
                 report.faults.append(error)
                 return nil

@@ -51,6 +51,7 @@ struct ProducerTransport {
         }
         let certificate = try Certificate.readOwn(settings.secretKeyFile(of: node))
         let list = try AllowList(Self.callerDirectories(settings.keys), extra: credentials.nextKeys)
+        credentials.attach(callers: list)
         var producers = Authenticator.Domain(Self.domain, list, roles: [.producer, .reader, .admin]) {
             certificate, connection in
             let name = Certificate.name(ofUserID: certificate.userID)

@@ -17,6 +17,7 @@ final class Reloader {
     private(set) var settings: Settings
     /// Reads the configuration again.
     private let readSettings: ReadSettings
+    private let credentials: NodeCredentials
     private let startFiles: StartFiles
     /// The hashes of the provider keys and schemas in effect, so that a reload can name the files that were replaced.
     private var appFiles: StartFiles
@@ -29,8 +30,9 @@ final class Reloader {
 
     init(
         settings: Settings, schemas: AppSchemas, nodeName: String, rules: Lock<GatewaySettings>, apns: ProviderService,
-        log: Logger, readSettings: @escaping ReadSettings
+        log: Logger, credentials: NodeCredentials = NodeCredentials(), readSettings: @escaping ReadSettings
     ) {
+        self.credentials = credentials
         self.settings = settings
         self.nodeName = nodeName
         self.rules = rules
@@ -50,7 +52,7 @@ final class Reloader {
         configuration.readingsBegun += 1
         let reader = ConfigurationReader(
             running: settings, nodeName: nodeName, startFiles: startFiles, filesBefore: appFiles, apns: apns,
-            readSettings: readSettings)
+            credentials: credentials, readSettings: readSettings)
         return (configuration.readingsBegun, reader)
     }
 

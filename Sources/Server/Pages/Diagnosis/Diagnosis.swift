@@ -70,10 +70,11 @@ struct Diagnosis {
         let own: [RefusalReport] = refusals.filter { refusal in
             !refusal.isAnonymous && !keyRows.contains { $0.name == refusal.activity }
         }
-        let devices: [Group] = DeviceReport.all(in: documents, refusals: own).map {
-            Group(
-                title: $0.title, findings: $0.findings(isWhole: missesNothing, topicsInUse: topics, now: now),
-                details: $0.tokens(now: now), report: $0, contents: $0.contents(now: now))
+        let devices: [Group] = DeviceReport.all(in: documents, refusals: own).map { report in
+            let findings: [DiagnosisFinding] = report.findings(isWhole: missesNothing, topicsInUse: topics, now: now)
+            return Group(
+                title: report.title, findings: findings.map { $0.naming(app: report.device.app) },
+                details: report.tokens(now: now), report: report, contents: report.contents(now: now))
         }
         let unknown: RefusalReport? = refusals.first { $0.isAnonymous && now - $0.time < 3_600_000 }
         let hint: String? = unknown.map { " " + $0.finding(of: "an unknown phone", now: now).fact.plain }
@@ -133,7 +134,9 @@ struct Diagnosis {
         if !key.eventID.isEmpty { facts += ", last event ID \(key.eventID)" }
         if !key.topics.isEmpty { facts += "; for followers of \(Format.list(key.topics))" }
         let title: HTML = "\(key.link)<small>\(facts)</small>"
-        var findings: [DiagnosisFinding] = DiagnosisFinding.all(of: key, events: events, now: now)
+        var findings: [DiagnosisFinding] = DiagnosisFinding.all(of: key, events: events, now: now).map {
+            $0.naming(app: key.app)
+        }
         let waiting: Int64 = ["pending", "overdue"].reduce(0) { $0 + key.startCount(in: $1) }
         let last: RefusalReport? = refusals.first {
             ($0.device.app, $0.activity) == (key.app, key.name) && !$0.isTemporary

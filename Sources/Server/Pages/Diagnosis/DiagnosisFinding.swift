@@ -11,6 +11,15 @@ struct DiagnosisFinding {
     /// The owner's `reason` for the state of a card, as in the API, such as `shown`. Empty if this is not about a card.
     var reason: String = ""
 
+    /// Without `--app`, the command would check the app of `CARILLON_APP`.
+    func naming(app: String) -> DiagnosisFinding {
+        var named: DiagnosisFinding = self
+        let parts: [Substring] = advice.split(separator: "`", omittingEmptySubsequences: false)
+        named.advice = parts.map { $0 == "carillon doctor" ? "\($0) --app \(ShellWord.quoted(app))" : $0 }
+            .joined(separator: "`")
+        return named
+    }
+
     var html: HTML {
         let next: HTML = advice.isEmpty ? "" : "<small>\(.prose(advice))</small>"
         return isCause ? "<mark>\(fact)</mark>\(next)" : "\(fact)\(next)"

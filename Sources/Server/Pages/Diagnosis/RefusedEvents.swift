@@ -86,7 +86,8 @@ struct RefusedEvents {
             \(opening)Carillon refused \(Format.count(refusal.count, "event")) for \
             <bdi>\(refusal.name)</bdi>\(sender)\(age) ago: \(cause.fullReason).
             """
-        let command: String = "Run `carillon log --failed --reason \(ShellWord.quoted(cause.reason))` for more."
+        let app: String = cause.app.isEmpty ? "" : " --app \(ShellWord.quoted(cause.app))"
+        let command: String = "Run `carillon log --failed --reason \(ShellWord.quoted(cause.reason))\(app)` for more."
         let advice: String = (cause.explanation.map { "\($0.meaning) \($0.action) " } ?? "") + command
         return DiagnosisFinding(
             isCause: isCause, fact: fact, advice: isCause ? advice : "",

@@ -17,7 +17,9 @@ struct LogPage {
     }
 
     var body: HTML {
-        let gaps: [HTML] = report.missing.map { "<p class=\"after\"><mark>\($0.sentence)</mark></p>" }
+        let gaps: [HTML] = report.omissions { "\(Format.clock($0)) UTC" }.map {
+            "<p class=\"after\"><mark>\($0)</mark></p>"
+        }
         return """
             <section class="head"><h1>Event log</h1>\(gaps)\(filter.form)</section>
             \(charts)\(causes)\(entries)

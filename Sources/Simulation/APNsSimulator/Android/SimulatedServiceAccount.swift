@@ -12,19 +12,34 @@ struct SimulatedServiceAccount: ~Copyable {
     /// Shared by the simulators of one process, because an RSA key takes far longer to generate than all other files.
     private static let generatedKey: Lock<[UInt8]?> = Lock(nil)
 
-    let identity: FCMAccount
+    private(set) var identity: FCMAccount
+    /// The public key of the nodes on the other side of a rotation of the cluster secret.
+    private let secondKey: OpaquePointer?
     /// Nil if there is no key file, in which case every grant is refused.
     private let key: OpaquePointer?
 
     /// Reads the key file if it exists. Throws `simulator-credentials`.
-    init(file path: String) throws(Fault) {
+    init(file path: String, secondKeyFile: String = "") throws(Fault) {
         (identity, key) = fileExists(path) ? try Self.read(path) : (Self.identity(keyID: ""), nil)
+        secondKey = (try? readFile(secondKeyFile))?.withUnsafeBytes { bytes in
+            let reader: OpaquePointer? = BIO_new_mem_buf(bytes.baseAddress, Int32(bytes.count))
+            defer { BIO_free(reader) }
+            return PEM_read_bio_PUBKEY(reader, nil, nil, nil)
+        }
+        identity.hasSecondKey = secondKey != nil
     }
 
-    deinit { EVP_PKEY_free(key) }
+    deinit {
+        EVP_PKEY_free(key)
+        EVP_PKEY_free(secondKey)
+    }
 
     /// Checks an RS256 signature.
     func verify(_ signed: [UInt8], _ signature: [UInt8]) -> Bool {
+        [key, secondKey].contains { Self.verify(signed, signature, with: $0) }
+    }
+
+    private static func verify(_ signed: [UInt8], _ signature: [UInt8], with key: OpaquePointer?) -> Bool {
         guard let key else { return false }
         let context: OpaquePointer? = EVP_MD_CTX_new()
         defer {

@@ -36,6 +36,7 @@ public struct SimulatorCredentials: Sendable, Hashable {
 
     /// The public half of a second provider key with the same ID.
     var secondKeyPath: String { directory + "/second-provider-key.pem" }
+    var secondAccountKeyPath: String { directory + "/second-account-key.pem" }
 
     /// The signing key of this ID; secret.
     public func providerKeyPath(of keyID: String) -> String { directory + "/AuthKey_\(keyID).p8" }
@@ -82,12 +83,14 @@ public struct SimulatorCredentials: Sendable, Hashable {
         if let seed {
             let key: [UInt8] = try Self.publicKeyPEM(ofPrivate: Self.providerKey(from: seed))
             try writeFile(secondKeyPath, key, mode: 0o644)
+            let accountKey: [UInt8] = try SeededKeys.rsa(seed: seed("simulator account key", 256))
+            try writeFile(secondAccountKeyPath, Self.publicKeyPEM(ofPrivate: accountKey), mode: 0o644)
             authorities += try CertificateAuthority(
                 commonName: Self.authorityName, keyPEM: Self.authorityKey(from: seed)
             ).certificatePEM
         }
         try writeFile(authorityPath, authorities, mode: 0o644)
-        if seed == nil { unlink(secondKeyPath) }
+        for path in [secondAccountKeyPath, secondKeyPath] where seed == nil { unlink(path) }
     }
 
     private static func providerKey(from seed: (String, Int) throws(Fault) -> [UInt8]) throws(Fault) -> [UInt8] {

@@ -6,6 +6,8 @@ package struct FCMAccount: Hashable, Sendable {
     package let project: String
     package let email: String
     package let keyID: String
+    /// Whether a grant may name another key, so that only its signature decides.
+    package var hasSecondKey: Bool = false
 
     package init(project: String, email: String, keyID: String) {
         (self.project, self.email, self.keyID) = (project, email, keyID)
@@ -55,7 +57,8 @@ struct TokenGrant {
 
     /// Checks everything but the signature.
     func check(for account: FCMAccount, at now: Int64) throws(GrantError) {
-        guard header["alg"]?.string == "RS256", header["kid"]?.string ?? account.keyID == account.keyID,
+        let knowsKey: Bool = account.hasSecondKey || header["kid"]?.string ?? account.keyID == account.keyID
+        guard header["alg"]?.string == "RS256", knowsKey,
             claims["iss"]?.string == account.email
         else { throw GrantError(code: "invalid_grant", description: "Unknown account, key or algorithm.") }
         guard claims["aud"]?.string == Self.audience else {

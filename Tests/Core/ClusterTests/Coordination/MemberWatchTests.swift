@@ -34,6 +34,24 @@ import Wire
         return (watch, now)
     }
 
+    @Test(arguments: [false, true]) func onlyUnplannedRestartsAreFlapping(isPlanned: Bool) {
+        var (watch, now) = lapsed(0)
+        for _ in 0..<4 {
+            now += 5_000
+            let gone = MemberWatch.Sighting(
+                node: other, isAlive: false, mayAct: false, hasLapsed: true, isStopping: isPlanned)
+            watch.observe([.init(node: me, isAlive: true, mayAct: true, hasLapsed: false), gone], me: me, now: now)
+            see(&watch, .lapsed, at: now + 1_000)
+            see(&watch, .holds, at: now + 1_100)
+        }
+        #expect(watch.isFlapping(other) == !isPlanned)
+        for time in [now + 5_000, now + 10_000] {
+            see(&watch, .dead, at: time)
+            see(&watch, .holds, at: time + 1_000)
+        }
+        #expect(watch.isFlapping(other))
+    }
+
     @Test func oneLapseIsForgiven() {
         var (watch, now) = lapsed(1)
         #expect(watch.isSettled(other, now: now) && watch.settles(other, now: now) == nil)

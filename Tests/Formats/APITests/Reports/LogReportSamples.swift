@@ -4,6 +4,7 @@ import CarillonAPI
 enum LogReportSamples {
     static let all: [ReportSample] = [
         ReportSample(LogCount.self, logCount),
+        ReportSample(LogLoss.self, #""since_ms":4, "until_ms":5"#),
         ReportSample(LogReport.self, log),
         ReportSample(LogReport.Source.self, logSource),
         ReportSample(LogReport.Gap.self, logGap),
@@ -19,7 +20,7 @@ enum LogReportSamples {
         "nodes":[{\(logSource)}], "missing":[{\(logGap)}], "cursor":"s2"
         """
     private static let logSource: String = """
-        "name":"s2", "is_on_disk":true, "last_number":3
+        "name":"s2", "is_on_disk":true, "last_number":3, "losses":[{"since_ms":4, "until_ms":5}]
         """
     private static let logGap: String = """
         "name":"s2", "reason":"s3"

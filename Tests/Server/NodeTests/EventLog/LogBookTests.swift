@@ -120,6 +120,51 @@ import Wire
         for field in [\LogQuery.app, \.user, \.producer] { #expect(names { $0[keyPath: field] = "other" }.isEmpty) }
     }
 
+    @Test func aFailedRewriteKeepsEarlierEntriesExceptErasedNames() throws {
+        let directory = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString)
+        try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(at: directory) }
+        var file = EventLogFile(directory: directory.path, bytesMax: 4_000)
+        var book = book([refusal("erased"), refusal("kept", after: 5)])
+        #expect(file.rewrite(book.chunks) == nil && !file.hasGap)
+
+        let draft = directory.appendingPathComponent(EventLogFile.name + ".new")
+        try FileManager.default.createDirectory(at: draft, withIntermediateDirectories: true)
+        book.add(.init(entries: [refusal("lost", after: 9)]))
+        book.removeNames { $0.name == "erased" }
+        #expect(file.rewrite(book.chunks) != nil && file.hasGap)
+        file.scrub(book.scrubbing)
+
+        var restarted = LogBook(activityKeepMilliseconds: Self.hour)
+        restarted.restore(file.read())
+        restarted.noteLoss(until: Self.start + 20)
+        #expect(restarted.entries.map(\.name) == ["", "kept"])
+        #expect(report(restarted).omissions { "\($0 - Self.start)" }.first?.contains("from 5 until 20") == true)
+        #expect(report(restarted) { $0.since = Self.start + 21 }.nodes[0].losses.isEmpty)
+        try FileManager.default.removeItem(at: draft)
+        #expect(file.rewrite(restarted.chunks) == nil && !file.hasGap)
+        #expect(file.read().flatMap(\.losses) == restarted.losses)
+    }
+
+    @Test(arguments: [#""users":["7"]"#, #""users":[7]"#, #""users":"7""#, #""user":"7""#])
+    func anInvalidPutIsLoggedWithItsUser(audience: String) throws {
+        let target = try #require(Target(app: "shop", kind: .activity, name: "order"))
+        let fault = try #require(throws: WireFault.self) {
+            try PutBody.decode(Array(#"{"state":1,\#(audience)}"#.utf8), as: .update, for: target)
+        }
+        let event = LoggedEvent(
+            Nack(fault.code, sequence: nil, field: "timeline[0].secret"), of: try #require(fault.subject),
+            by: "server", at: Self.start)
+        #expect([event.cause.request, event.cause.detail, event.name] == ["put", "timeline", "order"])
+        #expect(report(book([event]), .latest) { $0.user = "7" }.entries.count == 1)
+    }
+
+    @Test(arguments: ["get", "activity show", "end"]) func onlyALookupOfAnUnknownNameIsRoutine(command: String) {
+        let subject = RequestSubject(command: command, app: "shop")
+        let event = LoggedEvent(Nack(.unknownKey, sequence: nil), of: subject, by: "server", at: Self.start)
+        #expect(event.cause.needsAttention == (command == "end"))
+    }
+
     @Test func theFileStaysWithinItsSizeAndSurvivesATornLine() throws {
         let directory: URL = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString)
         let path: URL = directory.appendingPathComponent(EventLogFile.name)

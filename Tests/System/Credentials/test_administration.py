@@ -1,0 +1,93 @@
+"""A container cluster with an admin and a second app, whose tokens are files."""
+
+import collections
+import json
+import secrets
+import subprocess
+import tempfile
+import threading
+import unittest
+from pathlib import Path
+
+from harness import BINARY, wait_for
+from harness.members import TOKEN, three_members
+
+EXTRA = """
+[app.shop]
+bundle_id = "com.example.shop"
+[admin.oncall]
+apps = ["*"]
+[admin.shop]
+apps = ["shop"]
+"""
+
+
+class AdministrationTests(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.files = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        for name in ("token", "oncall", "shop"):
+            (cls.files / name).write_text(secrets.token_hex(32) + "\n")
+        variables = {
+            "CARILLON_SECRET": secrets.token_hex(32),
+            "CARILLON_EXTRA_CONFIG": EXTRA,
+            f"{TOKEN}_FILE": f"{cls.files}/token",
+            f"{TOKEN}_NEXT_FILE": f"{cls.files}/next",
+            "CARILLON_ADMIN_ONCALL_TOKEN_FILE": f"{cls.files}/oncall",
+            "CARILLON_ADMIN_SHOP_TOKEN": (cls.files / "shop").read_text(),
+        }
+        cls.members = cls.enterClassContext(three_members(**variables))
+
+    def laptop(self, line, admin="oncall", node=0, status=0):
+        variables = {"CARILLON_URL": f"http://127.0.0.1:{self.members[node].ports['HTTP']}", "CARILLON_APP": "cricket"}
+        command = [BINARY, *line.split(), "--token-file", self.files / admin]
+        result = subprocess.run(command, env=variables, capture_output=True, text=True, timeout=120, check=False)
+        self.assertEqual(result.returncode, status, f"{line}: {result.stdout}{result.stderr}")
+        return result
+
+    def test_an_admin_works_through_every_node(self):
+        for node in range(3):
+            for line in ("status", "rebalance --no-wait", "node weight n2 50 --dry-run", "reload --dry-run", "log"):
+                self.laptop(line, node=node)
+            self.laptop(f"channel create c{node}", node=node)
+            for action in ("pause", "resume"):
+                self.laptop(f"app {action} cricket", "shop", node, status=77)
+                self.laptop(f"app {action} shop", "shop", node)
+
+    def test_no_command_hides_an_app(self):
+        self.laptop('put order {"n":1} --app shop')
+        for line in ("log", "activity list", "channel list", "device list"):
+            self.assertIn("leaves out shop", self.laptop(line).stderr)
+            self.assertNotIn("leaves out", self.laptop(f"{line} --app cricket").stderr)
+            json.loads(self.laptop(f"{line} --all-apps -o json").stdout)
+        self.assertIn("order", self.laptop("activity list --all-apps").stdout)
+
+    def test_tokens_change_by_reloads_and_outlast_a_disk(self):
+        old, new = (self.files / "token").read_text().strip(), secrets.token_hex(32)
+        used, results, done = [old], collections.Counter(), threading.Event()
+
+        def call_without_retries():
+            while not done.wait(0.01):
+                token = used[-1]
+                results.update((token, member.call(TOKEN, token)) for member in self.members)
+
+        thread = threading.Thread(target=call_without_retries)
+        thread.start()
+        try:
+            (self.files / "next").write_text(new)
+            self.assertIn(f"{TOKEN}_NEXT_FILE", self.laptop("reload").stdout)
+            used.append(new)
+            wait_for("calls with the new token", lambda: results[new, 202] >= 3)
+            (self.files / "next").replace(self.files / "token")
+            self.laptop("reload")
+        finally:
+            done.set()
+            thread.join()
+        self.assertEqual(set(results), {(old, 202), (new, 202)})
+
+        self.members[2].lose_disk()
+        self.members[2].boot()
+        self.members[2].wait_until_ready()
+        self.laptop("status --exit-when-healthy --within 100s", node=2)
+        for member in self.members:
+            self.assertEqual([member.call(TOKEN, token) for token in (old, new)], [401, 202])
