@@ -37,7 +37,7 @@ LINES = f"""
     schedule cancel later; register {"cd" * 32} --activity a --user u --device d; publish --activity a update.json
     activity list; activity show a; card end a --user u; card restart a --user u; unregister --activity a --user u
     put p {{"n":1}}; end p; log; app pause cricket; activity end a --yes; app resume cricket --dry-run
-    app resume cricket
+    app resume cricket; activity reset a --yes
     activity forget a --yes; export backup.ndjson; import backup.ndjson --dry-run; import devices.csv
     device remove --user u --device d; user erase u; lint --kind device --publish update.json; schema A.swift
     status; budget; reload --dry-run; members; rebalance --no-wait; node drain n1 --dry-run = 65

@@ -4,7 +4,8 @@ import json
 import re
 import unittest
 
-from harness import APP, BINARY, PhoneBench, wait_for
+from harness import APP, BINARY, wait_for
+from harness.phones import PhoneBench
 
 ORDER = f"{APP}/activities/order"
 
@@ -26,7 +27,7 @@ class RepairTests(unittest.TestCase):
     def test_the_printed_commands_bring_the_right_card(self):
         bench, anna = self.bench, self.bench.add_phone("anna")
         self.put(1)
-        bench.run("""put order '{"n":7}'""")
+        bench.run('put order {"n":7}')
         self.assertEqual(self.put(2, revision=1000)["result"], "updated")
         bench.expect(anna, "state", [{"n": 2}])
 

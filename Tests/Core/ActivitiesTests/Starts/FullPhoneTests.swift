@@ -74,7 +74,12 @@ import Wire
         stadium.deliver(Stadium.start())
         stadium.report("ann", 1)
         list(cards(4) + order(1))
-        stadium.driver.core.handle(.publish(withFallback(Stadium.event("goal"))), now: stadium.driver.now)
+        // This delays the search for devices without a card, but not the alert.
+        stadium.driver.core.knowsDevices = false
+        stadium.publish(withFallback(Stadium.event("goal")))
+        stadium.wait(1)
+        stadium.respond()
+        stadium.driver.core.knowsDevices = true
         stadium.send(
             .cards(
                 CardInput(origin: 1, .restart, key: CoreDriver.activity(), instance: nil, name: Stadium.fan("ann").name)

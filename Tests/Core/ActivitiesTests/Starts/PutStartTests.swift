@@ -43,6 +43,9 @@ import Testing
     }
 
     @Test mutating func noCardJoinsAChannelWhileAFormerOwnersAlertMayArrive() throws {
+        stadium.add([Stadium.fan("ben", topics: ["blue"])])
+        try stadium.put(#"{"state":{"n":1},"topics":["blue"],"attributes_type":"Score"}"#)
+        stadium.arrived = []
         let call = #"{"state":{},"topics":["red"],"attributes_type":"Score","alert":{"title":"Go","body":"b"}}"#
         try stadium.put(call, runs: false)
         for _ in 0..<20 { stadium.wait(100) }

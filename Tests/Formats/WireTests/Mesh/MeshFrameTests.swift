@@ -55,7 +55,7 @@ import Wire
     /// The same message from a peer of minor version 9 that appends `extra` to header, body and the frame.
     private func newer(_ frame: [UInt8], extra: [UInt8], tail: [UInt8] = []) -> [UInt8] {
         var frame = frame
-        frame[4] = 9
+        frame[4] = 200
         let end = MeshSamples.headerBytes
         let header = end - 7 + extra.count
         let body = end + 5
@@ -72,7 +72,7 @@ import Wire
         for (name, message) in MeshSamples.control {
             let bytes = newer(MeshFrame.encode(message, MeshSamples.header), extra: [1, 2, 3], tail: [250, 0])
             let (header, decoded) = try MeshFrame.decodeControl(bytes).get()
-            #expect(decoded == message && header.minor == 9 && header.sender == MeshSamples.alpha, "\(name)")
+            #expect(decoded == message && header.minor == 200 && header.sender == MeshSamples.alpha, "\(name)")
         }
         for (name, message) in MeshSamples.data {
             let bytes = newer(MeshSamples.frame(message), extra: [1, 2, 3], tail: [250, 0, 0, 0, 2, 8, 8])
