@@ -16,9 +16,6 @@ final class SendFence: Sendable {
         self.lease.withLock { $0 = lease }
     }
 
-    /// Whether the lease is valid, by a fresh reading of the clocks.
-    var isOpen: Bool { lease.withLock { $0 }.isHeld(at: .now()) }
-
     /// The time that the cluster has agreed on, so that a wrong local clock does not expire events.
     var now: Moment { lease.withLock { $0 }.corrected(.now()) }
 

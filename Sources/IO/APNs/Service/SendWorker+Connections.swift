@@ -91,7 +91,7 @@ extension SendWorker {
     /// Resets the connection if the lease has ended and it has unsent or undelivered requests. They cannot be removed
     /// from the TLS stream, and the kernel must not deliver them later. Call it right before writing.
     func holdBack(_ link: SendLink?) {
-        guard let link, !mayWrite(to: link),
+        guard let link, !senderTurn.mayWrite(app: origins[link.id.route].route.app, self),
             link.connection.hasUnsentRequests || link.connection.hasUndeliveredRequests
         else { return }
         origins[link.id.route].metrics.heldBack += 1
@@ -100,26 +100,8 @@ extension SendWorker {
         queueEvents(link)
     }
 
-    private func mayWrite(to link: SendLink) -> Bool {
-        readLease() && !pauses.overdueApps.contains(origins[link.id.route].route.app)
-    }
-
-    /// Whether the lease is valid. Its pauses come from the same reading, so that a renewed lease never goes with
-    /// those of an earlier one.
-    func readLease() -> Bool {
-        let lease: SendingLease = loop.fence.current
-        let now: Moment = .now()
-        pauses.observe(lease, now: now.bootMilliseconds)
-        return lease.isHeld(at: now)
-    }
-
-    /// Resets the connections with undelivered requests once the lease has ended or their app's pause is due, so that
-    /// none of those requests arrives after one from the next owner, or during the pause.
-    func cutUndelivered() {
-        let overdue: Set<UInt16> = pauses.overdueApps
+    func dropUndelivered() {
         for link in links.values where link.isOpen { holdBack(link) }
-        pauses.noteCut(overdue)
-        settle()
     }
 
     /// Closes a connection gracefully, unless that would send requests without a lease.

@@ -6,13 +6,9 @@ internal import Loops
 
 /// Writes the sender's requests to connections, and passes their responses and failures back to the sender.
 extension SendWorker {
-    /// Has the sender choose its next batch of requests on each route that has credentials, and submits them.
-    func dispatch() {
-        sender.dispatch(now: now) { route in
-            guard origins[route].prepare(now) else { return nil }
-            return Departure(tokenSerial: origins[route].client.serial, nanoseconds: nanoseconds)
-        }
-        settle()
+    func departure(onRoute route: Int) -> Departure? {
+        guard origins[route].prepare(now) else { return nil }
+        return Departure(tokenSerial: origins[route].client.serial, nanoseconds: nanoseconds)
     }
 
     func submit(_ request: PushRequest) {

@@ -7,9 +7,9 @@ internal import Loops
 
 /// The work of a sending loop: a `Sender` decides, and this type carries it out over HTTP/2.
 ///
-/// A turn reads all input, runs the sender, submits its requests, and flushes each connection once.
+/// A turn reads all input, runs the `SenderTurn`, submits its requests, and flushes each connection once.
 /// Threads: only the loop's, where it is also created and destroyed.
-final class SendWorker {
+final class SendWorker: SenderIO {
     private static let wakeupTag = UInt64.max
     private static let publishMilliseconds: Int64 = 100
     private static let leaseLookMilliseconds: Int64 = 100
@@ -42,7 +42,7 @@ final class SendWorker {
     var lastTag: UInt64 = 0
     var pending: [SendLink] = []
     var dirty: [SendLink] = []
-    var pauses = PauseFence()
+    let senderTurn = SenderTurn()
     /// Reports for offers that failed without reaching a lane, because their app is unknown or has no credentials.
     private var refusals: [LaneReport] = []
     var now = Moment.now()
@@ -51,11 +51,7 @@ final class SendWorker {
     var turnCount = 0
     var lastDateNanoseconds: Int64 = 0
     private var ready: [Poller.Readiness] = []
-    private var offers: [LaneOffer] = []
     private var commands: [SendLoop.Command] = []
-    private var withdrawals = Withdrawals()
-    /// How many offers this loop has taken from its mailbox, which is the position that `Withdrawals` compares.
-    private var offersTaken: UInt64 = 0
     private var lastTurnCount = 0
     private var lastTurnNanoseconds: Int64 = 0
     private var publishedAt: Int64 = 0
@@ -107,17 +103,8 @@ final class SendWorker {
             read(readiness)
             isUnpublished = true
         }
-        // Take the offers before the commands, so that no withdrawal is seen later than an offer that followed it.
-        loop.offers.take(into: &offers)
-        takeCommands()
-        placeOffers()
-        settle()
-        tick()
-        routeIdleApps()
-        let isOpen: Bool = readLease()
-        if !isOpen || !pauses.overdueApps.isEmpty { cutUndelivered() }
-        sender.lanes.pausedApps = pauses.pausedApps
-        if isOpen, stopDeadline == nil { dispatch() }
+        if sender.nextDeadline ?? .max <= now.bootMilliseconds { isUnpublished = true }
+        senderTurn.run(self, isStopping: stopDeadline != nil)
         flush()
         confirmTokens()
         watchReach()
@@ -157,7 +144,7 @@ final class SendWorker {
 
     private func waitMilliseconds() -> Int32 {
         var next = Int64.max
-        let isOpen = loop.fence.isOpen
+        let isOpen = senderTurn.holdsLease(self)
         func consider(_ time: Int64?) { if let time { next = min(next, max(time, 0)) } }
         consider(sender.nextDeadline)
         for route in sender.activeRoutes where stopDeadline == nil && isOpen {
@@ -178,26 +165,21 @@ final class SendWorker {
         return Int32(min(max(next - Clock.bootMilliseconds(), 0), 60_000))
     }
 
-    private func placeOffers() {
+    func readLease() -> (lease: SendingLease, now: Moment) { (loop.fence.current, .now()) }
+
+    func takeOffers(into offers: inout [LaneOffer]) {
+        loop.offers.take(into: &offers)
         // Take new apps after the offers: an app is added before its first offer, so every offer's app is then known.
         takeNewApps()
         lastApp = nil
         turnCount += offers.count
-        withdrawals.run(upTo: offersTaken + UInt64(offers.count), on: sender.lanes, now: now)
-        offers.drain { place($0.shared, $0.destination) }
     }
 
-    private func place(_ shared: SharedItem, _ destination: Destination) {
-        defer { offersTaken += 1 }
-        guard isServed(destination.app) || shared.item.isRecall else {
-            let reason: String = loop.provider == .fcm ? FCMClassifier.notConfigured : "unknown app"
-            return refusals.append(LaneReport(shared.item, to: destination, .failed(status: 0, reason: reason)))
-        }
-        if withdrawals.covers(keyHandle: shared.item.keyHandle, at: offersTaken) {
-            sender.lanes.countWithdrawn(shared.item)
-        } else {
-            sender.lanes.offer(shared, to: destination, now: now)
-        }
+    func admits(_ shared: SharedItem, to destination: Destination) -> Bool {
+        if isServed(destination.app) || shared.item.isRecall { return true }
+        let reason: String = loop.provider == .fcm ? FCMClassifier.notConfigured : "unknown app"
+        refusals.append(LaneReport(shared.item, to: destination, .failed(status: 0, reason: reason)))
+        return false
     }
 
     private func isServed(_ app: UInt16) -> Bool {
@@ -236,7 +218,7 @@ final class SendWorker {
         isUnpublished = true
     }
 
-    private func takeCommands() {
+    func takeCommands(withdrawals: inout Withdrawals) {
         loop.commands.take(into: &commands)
         if !commands.isEmpty { isUnpublished = true }
         for command in commands {
@@ -247,13 +229,12 @@ final class SendWorker {
         }
     }
 
-    private func tick() {
-        if sender.nextDeadline ?? .max <= now.bootMilliseconds { isUnpublished = true }
-        sender.tick(now: now)
+    func advanceOpenings() {
         for (tag, pending) in openings where pending.opening.nextDeadline ?? .max <= now.bootMilliseconds {
             advance(tag, pending)
         }
         settle()
+        routeIdleApps()
     }
 
     /// Handles connection events and the effects of the sender until none is left.

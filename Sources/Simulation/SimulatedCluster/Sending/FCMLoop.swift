@@ -2,14 +2,19 @@ internal import CarillonDelivery
 import CarillonPrimitives
 
 /// A node's `Sender` for FCM, with connections that open at once. FCM accepts every request, and loses a few responses.
-final class FCMLoop {
+final class FCMLoop: SimulatedSenderIO {
     private static let latencyMilliseconds: Int64 = 40
 
     let sender: Sender
+    var inbox = SenderInbox()
+    private(set) var clocks: Moment
+    private let turn = SenderTurn()
+    private var written: [PushRequest] = []
     private var responses: FIFO<(at: Int64, id: FlightID)> = FIFO()
     private var dice: Dice
 
     init(seed: UInt64, now: Moment) {
+        clocks = now
         (sender, dice) = (
             Sender(lanes: .fcm(lanesMax: 4_096), timeoutMilliseconds: 10_000, seed: seed), Dice(seed: seed)
         )
@@ -22,7 +27,9 @@ final class FCMLoop {
     }
 
     /// Returns the requests that have reached FCM.
-    func run(mayWrite: Bool, now: Moment) -> [PushRequest] {
+    func run(under lease: SendingLease, clocks: Moment) -> [PushRequest] {
+        inbox.lease = lease
+        self.clocks = clocks
         while let (time, id) = responses.first, time <= now.bootMilliseconds {
             responses.removeFirst()
             if dice.chance(perMille: 3) {
@@ -31,13 +38,17 @@ final class FCMLoop {
                 sender.answered(id, ProviderResponse(status: 200), now: now)
             }
         }
-        sender.tick(now: now)
-        if mayWrite { sender.dispatch(now: now) { _ in Departure() } }
-        var written: [PushRequest] = []
+        turn.run(self)
+        return exchange(&written, with: [])
+    }
+
+    /// Requests arrive as soon as they are chosen.
+    func dropUndelivered() {}
+
+    func settle() {
         while case let effects = sender.takeEffects(), !effects.isEmpty {
             for effect in effects { if let request = carryOut(effect, now) { written.append(request) } }
         }
-        return written
     }
 
     private func carryOut(_ effect: SenderEffect, _ now: Moment) -> PushRequest? {

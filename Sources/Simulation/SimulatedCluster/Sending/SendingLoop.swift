@@ -3,10 +3,9 @@ internal import CarillonCoreTypes
 internal import CarillonDelivery
 import CarillonPrimitives
 
-/// The simulated shell around a node's `Sender`: it stands for the HTTP/2 connections, and has a view of the lease of
-/// its own, which may lag behind the core's. The lease is checked when items are chosen and again before their bytes
-/// are flushed.
-final class SendingLoop {
+/// The simulated I/O of a node's `SenderTurn`: it stands for the HTTP/2 connections, and has a view of the lease that
+/// may lag behind the core's.
+final class SendingLoop: SimulatedSenderIO {
     private struct Stream {
         var request: PushRequest
         var isWritten = false
@@ -22,9 +21,11 @@ final class SendingLoop {
     /// Created by the first offer for Android.
     private var fcm: FCMLoop?
     private let seed: UInt64
-    /// The last lease received from the core.
-    private var lease = SendingLease(untilBootMilliseconds: .min)
-    private var pauses = PauseFence()
+    var inbox = SenderInbox()
+    private(set) var clocks: Moment
+    private let turn = SenderTurn()
+    /// Whether the current turn has chosen a request.
+    private var hasChosen: Bool = false
     private var streams: [FlightID: Stream] = [:]
     /// Chosen, not yet flushed, in order.
     private var outbox: [FlightID] = []
@@ -37,6 +38,7 @@ final class SendingLoop {
     private let shrinksAudiences: Bool
 
     init(seed: UInt64, now: Moment, mutant: Mutant?, budgets: AdmissionSettings = AdmissionSettings()) {
+        clocks = now
         var lanes = LaneSettings(lanesMax: 4_096)
         if mutant == .staleStampSent { lanes.timestampAgeMaxMilliseconds = .max / 2 }
         lanes.provesTokens = true
@@ -55,8 +57,6 @@ final class SendingLoop {
         losses = mutant == .lostAnswersGivenUp ? [:] : nil
     }
 
-    private func mayWrite(_ now: Moment) -> Bool { ignoresLease || lease.isHeld(at: now) }
-
     /// Whether a lane waits for the end of its back-off, or has only just done so.
     var isResting: Bool { sender.lanes.nextDeadline != nil || fcm?.sender.lanes.nextDeadline != nil }
 
@@ -65,51 +65,47 @@ final class SendingLoop {
 
     /// When `run` is due, in milliseconds since boot.
     func nextDeadline(now: Moment) -> Int64? {
-        if mayWrite(now), sender.routes.contains(where: sender.canDispatch) { return now.bootMilliseconds }
-        return [sender.nextDeadline, fcm?.nextDeadline(mayWrite: mayWrite(now), now: now)].compactMap(\.self).min()
+        clocks = now
+        let hasLease: Bool = turn.holdsLease(self)
+        if hasLease, sender.routes.contains(where: sender.canDispatch) { return now.bootMilliseconds }
+        return [sender.nextDeadline, fcm?.nextDeadline(mayWrite: hasLease, now: now)].compactMap(\.self).min()
     }
 
     // MARK: Mail and time
 
     func handle(_ mail: SendingMail, now: Moment) {
-        let now = lease.corrected(now)
+        clocks = now
         switch mail {
         case .offers(let offers):
             for offer in offers {
                 let place: Destination = offer.destination
                 var item: PushItem = offer.shared.item
                 if shrinksAudiences, offers.count(where: { $0.shared === offer.shared }) > 1 { item.isBulk = true }
-                if place.provider == .fcm, fcm == nil { fcm = FCMLoop(seed: seed, now: now) }
-                (place.provider == .fcm ? fcm?.sender : sender)?.lanes.offer(item, to: place, now: now)
+                if place.provider == .fcm, fcm == nil { fcm = FCMLoop(seed: seed, now: self.now) }
+                let own = LaneOffer(SharedItem(item), destination: place)
+                if place.provider == .fcm { fcm?.inbox.post(own) } else { inbox.post(own) }
             }
         case .withdraw(let keyHandles):
-            for lanes in [sender.lanes, fcm?.sender.lanes] { lanes?.withdraw(keyHandles: keyHandles, now: now) }
-        case .lease(let lease): self.lease = lease
+            inbox.withdraw(keyHandles)
+            fcm?.inbox.withdraw(keyHandles)
+        case .lease(let lease):
+            inbox.lease = lease
+            if ignoresLease { inbox.lease.untilBootMilliseconds = .max }
         }
     }
 
-    /// Fires the timers that are due, and chooses as many items as the pools have room for.
     func run(now: Moment) {
-        cutForPauses(now)
-        for lanes in [sender.lanes, fcm?.sender.lanes] { lanes?.pausedApps = lease.pausedApps }
-        effects += fcm?.run(mayWrite: mayWrite(now), now: lease.corrected(now)).map(SendingEffect.android) ?? []
-        sender.tick(now: lease.corrected(now))
-        settle(now)
-        guard mayWrite(now) else { return }
-        let before = outbox.count
-        sender.dispatch(now: lease.corrected(now)) { _ in Departure() }
-        settle(now)
-        if outbox.count > before { effects.append(.chosen) }
+        clocks = now
+        effects += fcm?.run(under: inbox.lease, clocks: now).map(SendingEffect.android) ?? []
+        turn.run(self)
+        if exchange(&hasChosen, with: false) { effects.append(.chosen) }
     }
 
-    /// Writes what was chosen. When the lease has ended in between, nothing leaves: the connections are given up and
-    /// what was not written counts as not processed.
+    /// Writes what was chosen and is still allowed.
     func flush(now: Moment) {
-        cutForPauses(now)
-        guard mayWrite(now) else {
-            while let link = outbox.first.flatMap({ streams[$0]?.request.link }) { close(link, now) }
-            return settle(now)
-        }
+        clocks = now
+        dropUndelivered()
+        settle()
         for id in outbox {
             guard let request = streams[id]?.request else { continue }
             streams[id]?.isWritten = true
@@ -118,17 +114,11 @@ final class SendingLoop {
         outbox.removeAll(keepingCapacity: true)
     }
 
-    private func cutForPauses(_ now: Moment) {
-        pauses.observe(lease, now: now.bootMilliseconds)
-        let overdue: Set<UInt16> = pauses.overdueApps
-        guard !overdue.isEmpty else { return }
+    func dropUndelivered() {
         for id in outbox {
-            if let request = streams[id]?.request, overdue.contains(request.destination.app) {
-                close(request.link, now)
-            }
+            guard let request = streams[id]?.request else { continue }
+            if !turn.mayWrite(app: request.destination.app, self) { close(request.link) }
         }
-        pauses.noteCut(overdue)
-        settle(now)
     }
 
     // MARK: News from APNs
@@ -137,7 +127,8 @@ final class SendingLoop {
     func awaits(_ id: FlightID) -> Bool { streams[id] != nil }
 
     func hear(_ news: AppleNews, now: Moment) {
-        let agreed = lease.corrected(now)
+        clocks = now
+        let agreed: Moment = self.now
         switch news {
         case .opened(let link): pool(link).opened(link.connection, limit: 100, now: agreed)
         case .streams(let link, let count): pool(link).peerLimit(link.connection, count, now: agreed)
@@ -145,27 +136,27 @@ final class SendingLoop {
         case .answered(let id, let response):
             streams[id] = nil
             sender.answered(id, response, now: agreed)
-        case .reset(let id, let isRefused): fail(id, isRefused: isRefused, isCutOff: false, now)
+        case .reset(let id, let isRefused): fail(id, isRefused: isRefused, isCutOff: false)
         case .goAway(let link, let reason, let unprocessed):
             pool(link).goAway(link.connection, reason: reason.map { Reason($0) }, now: agreed)
             for id in unprocessed + outbox.filter({ streams[$0]?.request.link == link }) {
-                fail(id, isRefused: true, isCutOff: false, now)
+                fail(id, isRefused: true, isCutOff: false)
             }
-        case .closed(let link): end(link, .transient, now)
+        case .closed(let link): end(link, .transient)
         }
-        settle(now)
+        settle()
     }
 
     private func pool(_ link: LinkID) -> ConnectionPool { sender.routes[link.route].pool }
 
-    private func fail(_ id: FlightID, isRefused: Bool = false, isCutOff: Bool, _ now: Moment) {
+    private func fail(_ id: FlightID, isRefused: Bool = false, isCutOff: Bool) {
         guard let stream = streams.removeValue(forKey: id) else { return }
         if !stream.isWritten { outbox.removeAll { $0 == id } }
         let mayHaveArrived = stream.isWritten && !isRefused
         if mayHaveArrived, givesUp(stream.request) {
-            sender.answered(id, ProviderResponse(status: 413), now: lease.corrected(now))
+            sender.answered(id, ProviderResponse(status: 413), now: now)
         } else {
-            sender.failed(id, mayHaveArrived: mayHaveArrived, isCutOff: isCutOff, now: lease.corrected(now))
+            sender.failed(id, mayHaveArrived: mayHaveArrived, isCutOff: isCutOff, now: now)
         }
     }
 
@@ -176,15 +167,15 @@ final class SendingLoop {
         return losses?[version] ?? 0 > 3
     }
 
-    private func close(_ link: LinkID, _ now: Moment) {
+    private func close(_ link: LinkID) {
         effects.append(.close(link))
-        end(link, .asked, now)
+        end(link, .asked)
     }
 
-    private func end(_ link: LinkID, _ cause: CloseCause, _ now: Moment) {
+    private func end(_ link: LinkID, _ cause: CloseCause) {
         let ended = streams.filter { $0.value.request.link == link }.keys.sorted { $0.rawValue < $1.rawValue }
-        for id in ended { fail(id, isCutOff: true, now) }
-        sender.closed(link, cause, now: lease.corrected(now))
+        for id in ended { fail(id, isCutOff: true) }
+        sender.closed(link, cause, now: now)
     }
 
     // MARK: Effects
@@ -198,16 +189,17 @@ final class SendingLoop {
     }
 
     /// Carries out the sender's effects until none are left.
-    private func settle(_ now: Moment) {
+    func settle() {
         while case let wanted = sender.takeEffects(), !wanted.isEmpty {
             for effect in wanted {
                 switch effect {
                 case .request(let request):
                     streams[request.id] = Stream(request: request)
                     outbox.append(request.id)
-                case .cancel(let id, _): fail(id, isCutOff: false, now)
+                    hasChosen = true
+                case .cancel(let id, _): fail(id, isCutOff: false)
                 case .connect(let link): effects.append(.connect(link))
-                case .close(let link, _): close(link, now)
+                case .close(let link, _): close(link)
                 case .ping(let link): effects.append(.ping(link))
                 case .tell, .sizesLost, .sizesArrive: break
                 }
