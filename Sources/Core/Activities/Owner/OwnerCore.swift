@@ -216,64 +216,67 @@ package final class OwnerCore {
 
     /// Ends a turn: releases what is due and closes the batch. Call it after the inputs of every turn, and when
     /// `nextDeadline` passes.
-    ///
-    /// These orders matter:
-    /// - Registry changes, sign-outs and erasures come before anything is sent, so no push goes to a user who left.
-    /// - `publishDue` comes before `releaseDue` and `partitions.endTurn`, so that a due entry leaves in this turn.
-    /// - `withdrawForgotten` follows the steps that forget keys.
-    /// - Every step that writes rows comes before `closeBatch`, and `writer.flush` is the last of them.
     package func endTurn(now: Moment) {
         context.now = now
-        context.buffer.watchForStuckShards(now: now)
-        cards.recall(from: devices.endTurn())
-        putter.endTurn()
-        handoff.endTurn()
-        partitions.readMessages()
-        for request in partRequests.takeReady() { serve(.forPart(request)) }
-        events.rejections.tryTokens()
-        registry.renewUsedTokens()
-        signOuts.endTurn()
-        if !context.buffer.storeIsFailing { eraser.step(now: now.bootMilliseconds) }
-        fullPhones.takeTurn()
-        cards.followRegistry()
-        if releaser.mayRelease {
-            resumer.resumeKeys()
-            publisher.publishDue()
-        }
-        releaser.releaseDue()
-        if releaser.mayRelease { events.settler.settleExpired() }
-        retention.forgetUnused()
-        partitions.endTurn()
-        retention.withdrawForgotten()
-        cards.endTurn(mayRelease: releaser.mayRelease)
-        events.keys.repeatLostChannels()
-        retention.deleter.deleteRemains()
-        registry.endTurn()
-        events.tokens.freeSome()
-        events.writer.flush()
-        context.buffer.closeBatch()
-        replicaExport.expire(now: now.bootMilliseconds)
-        transfers.endTurn()
-        lister.endTurn()
+        for step in Self.steps where !step.releases || releaser.mayRelease { step.run(self) }
     }
 
     /// When a turn is due even if nothing happens, in milliseconds since boot.
     package var nextDeadline: Int64? {
-        if devices.hasWork || signOuts.hasWork { return now.bootMilliseconds }
-        guard !registry.hasMoreToFree, !events.tokens.active.hasMoreToFree, !events.handoff.hasRecalled,
-            !cards.isBehindRegistry
-        else { return now.bootMilliseconds + 1 }
         let mayRelease: Bool = releaser.mayRelease
-        let next: Int64 = min(
-            mayRelease
-                ? min(
-                    events.scheduler.deadline, events.timers.deadline(now: now),
-                    events.reminders.deadline, events.repeats.deadline, resumer.deadline) : .max,
-            retention.deleter.remainsDeadline ?? .max, events.writer.settlementDeadline, events.signOutEnds.deadline,
-            cards.deadline(mayRelease: mayRelease), partitions.deadline, partRequests.deadline, fullPhones.deadline,
-            context.buffer.storeIsFailing ? .max : max(eraser.deadline, now.bootMilliseconds))
+        var next: Int64 = .max
+        for step in Self.steps where !step.releases || mayRelease { next = min(next, step.deadline?(self) ?? .max) }
         return next == .max ? nil : next
     }
+
+    private static let steps: [TurnStep] = [
+        TurnStep { $0.context.buffer.watchForStuckShards(now: $0.now) },
+        // Registry changes, sign-outs and erasures come before anything is sent, so no push goes to a user who left.
+        TurnStep({ $0.cards.recall(from: $0.devices.endTurn()) }, due: { $0.atOnce(if: $0.devices.hasWork) }),
+        TurnStep { $0.putter.endTurn() },
+        TurnStep({ $0.handoff.endTurn() }, due: { $0.soon(if: $0.events.handoff.hasRecalled) }),
+        TurnStep { $0.partitions.readMessages() },
+        TurnStep(
+            { for request in $0.partRequests.takeReady() { $0.serve(.forPart(request)) } },
+            due: { $0.partRequests.deadline }),
+        TurnStep { $0.events.rejections.tryTokens() },
+        TurnStep { $0.registry.renewUsedTokens() },
+        TurnStep(
+            { $0.signOuts.endTurn() }, due: { min($0.atOnce(if: $0.signOuts.hasWork), $0.events.signOutEnds.deadline) }),
+        TurnStep(
+            { if !$0.context.buffer.storeIsFailing { $0.eraser.step(now: $0.now.bootMilliseconds) } },
+            due: { $0.context.buffer.storeIsFailing ? .max : max($0.eraser.deadline, $0.now.bootMilliseconds) }),
+        TurnStep({ $0.fullPhones.takeTurn() }, due: { $0.fullPhones.deadline }),
+        TurnStep({ $0.cards.followRegistry() }, due: { $0.soon(if: $0.cards.isBehindRegistry) }),
+        TurnStep(releases: true, { $0.resumer.resumeKeys() }, due: { $0.resumer.deadline }),
+        // Before `releaseDue` and `partitions.endTurn`, so that a due entry leaves in this turn.
+        TurnStep(releases: true, { $0.publisher.publishDue() }, due: { $0.events.timers.deadline(now: $0.now) }),
+        TurnStep(
+            releases: true, { $0.releaser.releaseDue() },
+            due: { min($0.events.scheduler.deadline, $0.events.reminders.deadline, $0.events.repeats.deadline) }),
+        TurnStep(releases: true) { $0.events.settler.settleExpired() },
+        TurnStep { $0.retention.forgetUnused() },
+        TurnStep({ $0.partitions.endTurn() }, due: { $0.partitions.deadline }),
+        // After the steps that forget keys.
+        TurnStep { $0.retention.withdrawForgotten() },
+        TurnStep(
+            { $0.cards.endTurn(mayRelease: $0.releaser.mayRelease) },
+            due: { $0.cards.deadline(mayRelease: $0.releaser.mayRelease) }),
+        TurnStep { $0.events.keys.repeatLostChannels() },
+        TurnStep({ $0.retention.deleter.deleteRemains() }, due: { $0.retention.deleter.remainsDeadline ?? .max }),
+        TurnStep({ $0.registry.endTurn() }, due: { $0.soon(if: $0.registry.hasMoreToFree) }),
+        TurnStep({ $0.events.tokens.freeSome() }, due: { $0.soon(if: $0.events.tokens.active.hasMoreToFree) }),
+        // The last step that writes rows.
+        TurnStep({ $0.events.writer.flush() }, due: { $0.events.writer.settlementDeadline }),
+        TurnStep { $0.context.buffer.closeBatch() },
+        TurnStep { $0.replicaExport.expire(now: $0.now.bootMilliseconds) },
+        TurnStep { $0.transfers.endTurn() },
+        TurnStep { $0.lister.endTurn() },
+    ]
+
+    private func atOnce(if hasWork: Bool) -> Int64 { hasWork ? now.bootMilliseconds : .max }
+
+    private func soon(if hasWork: Bool) -> Int64 { hasWork ? now.bootMilliseconds + 1 : .max }
 
     /// The request's origin if it is about a shard that has stopped committing; otherwise nil. Such a request is
     /// refused, because its response would wait in the `Gate` long after the caller has timed out.
