@@ -1,24 +1,18 @@
 extension Check {
-    /// State machines may be long: their table is easier to read in one file.
-    static let longFiles: Set<String> = ["ConnectionPool.swift", "LaneTable.swift"]
-
     static let fileLength = Check(
-        "files have at most 500 lines, named state machines 900",
+        "files have at most 500 lines",
         applies: { $0.isSwift || $0.path.hasSuffix(".h") || $0.path.hasSuffix(".cpp") || $0.path.hasSuffix(".c") },
         find: { file in
-            let name = file.path.split(separator: "/").last.map(String.init) ?? ""
-            let most = longFiles.contains(name) ? 900 : 500
+            let most = 500
             let count = file.lines.count - (file.text.hasSuffix("\n") ? 1 : 0)
             return count > most ? [Violation(file, "\(count) lines, at most \(most)")] : []
         },
         bad: [
             SourceFile("Sources/Formats/Wire/Key.swift", String(repeating: "\n", count: 501)),
-            SourceFile("Sources/Core/Delivery/LaneTable.swift", String(repeating: "\n", count: 901)),
             SourceFile("Tests/Formats/WireTests/KeyTests.swift", String(repeating: "\n", count: 501)),
         ],
         good: [
-            SourceFile("Sources/Formats/Wire/Key.swift", String(repeating: "\n", count: 500)),
-            SourceFile("Sources/Core/Delivery/LaneTable.swift", String(repeating: "\n", count: 900)),
+            SourceFile("Sources/Formats/Wire/Key.swift", String(repeating: "\n", count: 500))
         ])
 
     static let lineLength = Check(

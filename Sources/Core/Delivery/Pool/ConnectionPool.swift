@@ -34,43 +34,43 @@ public final class ConnectionPool {
     /// The settings, clamped to their valid ranges.
     public let settings: PoolSettings
     /// Counts since the pool was created.
-    public private(set) var counters = PoolCounters()
+    public internal(set) var counters = PoolCounters()
 
-    private var connections: [PooledConnection] = []
-    private var waiting = 0
+    var connections: [PooledConnection] = []
+    var waiting = 0
     /// The most requests that were waiting or in flight at once, in the period that ends at `shrinkAt`.
-    private var peakDemand: Int = 0
-    private var shrinkAt: Int64 = .min
-    private var isStarted = false
-    private var isShuttingDown = false
-    private var lastID: UInt64 = 0
+    var peakDemand: Int = 0
+    var shrinkAt: Int64 = .min
+    var isStarted = false
+    var isShuttingDown = false
+    var lastID: UInt64 = 0
     /// How many connections in a row opened but ended before their first response, or with ENHANCE_YOUR_CALM.
-    private var failures = 0
+    var failures = 0
     /// Consecutive attempts that failed to connect at all.
-    private var misses = 0
-    private var connectNotBefore = Int64.min
+    var misses = 0
+    var connectNotBefore = Int64.min
     /// Since when there is no connection that is open, in milliseconds since boot; nil while there is one.
-    private var lostAt: Int64?
+    var lostAt: Int64?
     /// Since when connecting has failed while requests waited or after an earlier connection had opened, in
     /// milliseconds since boot. Nil once a connection opens.
-    private var missedAt: Int64?
-    private var hasBeenOpen = false
-    private var churn: TokenBucket
-    private var nextRefundAt = Int64.min
-    private var isChurnReported = false
-    private var circuit = Circuit()
-    private var spare: SpareConnection = SpareConnection()
+    var missedAt: Int64?
+    var hasBeenOpen = false
+    var churn: TokenBucket
+    var nextRefundAt = Int64.min
+    var isChurnReported = false
+    var circuit = Circuit()
+    var spare: SpareConnection = SpareConnection()
     /// The number of replacements since a connection last proved healthy, which sets the backoff between them.
-    private var replacementsSinceHealthy = 0
-    private var replaceNotBefore = Int64.min
+    var replacementsSinceHealthy = 0
+    var replaceNotBefore = Int64.min
     /// When a request was served last, in milliseconds since boot.
-    private var servedAt = Int64.min
+    var servedAt = Int64.min
     /// Since when and why all attempts have failed; nil while the pool is healthy.
-    public private(set) var problem: PoolProblem?
-    private static let unreachable = "no connection can be made"
-    private var random: SplitMix64
+    public internal(set) var problem: PoolProblem?
+    static let unreachable = "no connection can be made"
+    var random: SplitMix64
     /// The actions for the caller to perform, which `takeEffects` has not returned yet.
-    public private(set) var effects: [PoolEffect] = []
+    public internal(set) var effects: [PoolEffect] = []
     /// Where the pool's route is parked. Every input that can change its effects, deadline or reach calls `unpark`.
     private var parking: (agenda: RouteAgenda, route: Int)?
 
@@ -95,7 +95,7 @@ public final class ConnectionPool {
         parking = (agenda, route)
     }
 
-    private func unpark() {
+    func unpark() {
         if let (agenda, route) = parking.take() { agenda.activate(route) }
     }
 
@@ -379,300 +379,5 @@ public final class ConnectionPool {
         unpark()
         isShuttingDown = true
         drainAll(now)
-    }
-
-    // MARK: Growing
-
-    private var wantsConnection: Bool {
-        guard isStarted, !isShuttingDown, !circuit.isOpen else { return false }
-        let live = liveCount
-        if circuit.isTrying { return live == 0 && (waiting > 0 || settings.connectionsMin > 0) }
-        if live < settings.connectionsMin { return true }
-        guard live < settings.connectionsMax, waiting > room else { return false }
-        // More connections do not cure degradation. `examine` replaces the degraded one when its backoff allows.
-        if connections.contains(where: { $0.isOpen && $0.degradation != nil }) { return false }
-        // A connection that is opening, being woken or still unproven may soon have enough room.
-        let coming = connections.count {
-            $0.isConnecting || $0.isOpen && ($0.wokenAt != nil || !$0.isProven && $0.allowed(settings) > 0)
-        }
-        guard coming > 0 else { return true }
-        // Open several at once only while APNs is serving the others.
-        guard failures == 0, misses == 0, problem == nil else { return false }
-        return coming < 3 * (live - coming) && waiting > room + coming * settings.streamsMax
-    }
-
-    private func shrink(_ now: Moment) {
-        var spare = connections.reduce(0) { $0 + $1.allowed(settings) } - peakDemand
-        for at in connections.indices.reversed() where connections[at].isOpen {
-            spare -= connections[at].allowed(settings)
-            guard spare >= 0, liveCount > settings.connectionsKept else { break }
-            drain(at, now)
-            closeIfDrained(connections[at].id)
-        }
-        beginDemandPeriod(now)
-    }
-
-    private func beginDemandPeriod(_ now: Moment) {
-        peakDemand = waiting + inUse
-        shrinkAt = now.bootMilliseconds + settings.shrinkAfterMilliseconds
-    }
-
-    private func grow(_ now: Moment) {
-        while wantsConnection {
-            guard now.bootMilliseconds >= connectNotBefore else { return }
-            churn.refill(bootMilliseconds: now.bootMilliseconds)
-            guard churn.holds(1) else {
-                if !isChurnReported { effects.append(.report(.churnLimited)) }
-                isChurnReported = true
-                return
-            }
-            isChurnReported = false
-            connect(now)
-        }
-    }
-
-    private func connect(_ now: Moment) {
-        assert(!isShuttingDown && !circuit.isOpen, "a stopped pool opens a connection")
-        assert(liveCount < settings.connectionsMax, "the pool opens too many connections")
-        assert(churn.holds(1), "the pool opens connections too fast")
-        churn.debit(1)
-        lastID += 1
-        counters.connects += 1
-        let id = ConnectionID(rawValue: lastID)
-        assert(connections.allSatisfy { $0.id.rawValue < lastID }, "a connection ID is used twice")
-        let timeout = settings.firstConnectTimeoutMilliseconds << Int64(min(misses, 10))
-        let deadline = now.bootMilliseconds + min(timeout, settings.connectTimeoutMilliseconds)
-        connections.append(PooledConnection(id: id, deadline: deadline, now: now, settings: settings))
-        noteLoss(now.bootMilliseconds)
-        beginDemandPeriod(now)
-        effects.append(.connect(id))
-    }
-
-    /// Whether the connection rate limit allows trying a second address in parallel. The connection that loses the race
-    /// counts against the limit too.
-    public func mayTryBeside(now: Moment) -> Bool {
-        unpark()
-        churn.refill(bootMilliseconds: now.bootMilliseconds)
-        return churn.holds(1)
-    }
-
-    /// Counts a connection that was opened but not used, because another address won the race.
-    public func spared(now: Moment) {
-        counters.connects += 1
-        if mayTryBeside(now: now) { churn.debit(1) }
-    }
-
-    private func noteLoss(_ time: Int64) {
-        guard lostAt == nil, !connections.contains(where: { $0.isOpen || $0.isDraining }) else { return }
-        lostAt = time
-    }
-
-    /// Sets `missedAt` if connecting has failed, and either requests wait or the host was reachable before. The latter
-    /// makes idle nodes report an outage of APNs too, so that nodes do not pass shards back and forth.
-    private func noteMissed(_ now: Moment) {
-        guard missedAt == nil, lostAt != nil, misses > 0, waiting > 0 || hasBeenOpen else { return }
-        missedAt = now.bootMilliseconds
-    }
-
-    private func noteFailure(_ now: Moment, isReached: Bool) {
-        counters.failedConnects += 1
-        // Count `failures` and `misses` apart, so that the first failure after a long outage gets a short backoff.
-        if isReached { failures = min(failures + 1, 64) } else { misses = min(misses + 1, 64) }
-        var wait = settings.connect.delay(failures: isReached ? failures : misses, random: &random)
-        if !isReached { wait = min(wait, settings.unreachableWaitMilliseconds) }
-        noteMissed(now)
-        connectNotBefore = max(connectNotBefore, now.bootMilliseconds + wait)
-    }
-
-    // MARK: Responses
-
-    private func consider(_ verdict: Verdict, _ at: Int, _ now: Moment) {
-        let id = connections[at].id
-        if let trusted = connections[at].weigh(verdict, penaltyMax: settings.penaltyMax) {
-            effects.append(.report(trusted ? .trusted(id) : .distrusted(id)))
-        }
-        if verdict.provesCredentials {
-            connections[at].isProven = true
-            failures = 0
-            if circuit.noteAccepted() { effects.append(.report(.credentialsAccepted)) }
-        }
-        if verdict.isServed {
-            noteServed(at, now)
-        } else if verdict.pace == .serverError {
-            blame(at, .serverErrors, verdict.response, now)
-        } else {
-            connections[at].health.end(now, settings)
-        }
-        if verdict.reaction == .signAgain {
-            noteProblem("APNs refuses the provider token: \(verdict.response.text)", now)
-        }
-        if verdict.closesConnection, connections[at].isOpen { drain(at, now) }
-        if case .configuration(let reach) = verdict.reaction {
-            noteProblem("APNs refuses: \(verdict.response.text)", now)
-            if reach == .credentials { refuse(verdict.response.text, now, atOnce: false) }
-        }
-    }
-
-    /// Stops sending if the reason in a GOAWAY blames the credentials. APNs may report a bad certificate only there
-    /// (Docs/APNs.md 1.4).
-    private func considerGoAway(_ reason: Reason, _ now: Moment) {
-        let verdict = ResponseClassifier.classify(.device, ProviderResponse(status: 400, reason: reason))
-        guard case .configuration(.credentials) = verdict.reaction else { return }
-        refuse(reason.text, now, atOnce: true)
-    }
-
-    private func refuse(_ reason: String, _ now: Moment, atOnce: Bool) {
-        guard let wait = circuit.refused(now, at: atOnce, settings: settings, random: &random) else { return }
-        counters.refusals += 1
-        effects.append(.report(.credentialsRefused(reason: reason, retryInMilliseconds: wait)))
-        noteProblem("APNs refuses the credentials: \(reason)", now)
-        // Test the credentials on a new connection, but back off so as not to reconnect every few seconds for days.
-        guard now.bootMilliseconds >= replaceNotBefore else { return }
-        pauseReplacement(now)
-        drainAll(now)
-    }
-
-    // MARK: Degraded connections
-
-    private func noteServed(_ at: Int, _ now: Moment) {
-        guard connections[at].serve(now, settings) else { return }
-        if replacementsSinceHealthy > 0, connections[at].health.servedInARow >= settings.proofOfHealth {
-            replacementsSinceHealthy = 0
-            replaceNotBefore = .min
-        }
-        servedAt = now.bootMilliseconds
-        if problem != nil { problem = nil }
-    }
-
-    /// Refunds a connection to the rate limit on new ones (`churn`) if it has served `proofOfHealth` requests, because
-    /// only unused connections look like an attack to APNs.
-    private func refundOpening(_ at: Int, _ now: Moment) {
-        guard connections[at].claimRefund(settings), now.bootMilliseconds >= nextRefundAt else { return }
-        nextRefundAt = now.bootMilliseconds + settings.refundIntervalMilliseconds
-        churn.refill(bootMilliseconds: now.bootMilliseconds)
-        churn.give()
-    }
-
-    /// Counts a failed request against the connection at index `at`, and replaces the connection if it is degraded.
-    private func blame(_ at: Int, _ degradation: Degradation, _ response: ProviderResponse?, _ now: Moment) {
-        // A draining or closing connection needs no diagnosis.
-        guard connections[at].isOpen else { return connections[at].health.end(now, settings) }
-        connections[at].health.fail(degradation, now, settings)
-        noteProblem(response.map { "APNs answers \($0.named(now: now))" } ?? degradation.problem, now)
-        examine(at, response?.text, now)
-    }
-
-    private func noteProblem(_ reason: String, _ now: Moment, metRequests: Bool = true) {
-        let former = problem.flatMap { $0.isRecent(bootMilliseconds: now.bootMilliseconds) ? $0 : nil }
-        problem = PoolProblem(
-            sinceBootMilliseconds: former?.sinceBootMilliseconds ?? now.bootMilliseconds, reason: reason,
-            lastBootMilliseconds: now.bootMilliseconds, metRequests: metRequests || former?.metRequests == true)
-    }
-
-    /// Checks whether an open connection is degraded, and replaces it if another may be opened now.
-    private func examine(_ at: Int, _ response: String?, _ now: Moment) {
-        guard connections[at].isOpen, !circuit.isOpen, !isShuttingDown else { return }
-        guard let degradation = connections[at].diagnose(now, settings) else { return }
-        noteProblem(problem?.reason ?? degradation.problem, now)
-        refundOpening(at, now)
-        churn.refill(bootMilliseconds: now.bootMilliseconds)
-        guard mayReplaceAt <= now.bootMilliseconds else { return }
-        pauseReplacement(now)
-        counters.replaced[Int(degradation.rawValue)] += 1
-        effects.append(.report(.replaced(connections[at].id, degradation, response: response)))
-        connections[at].givenUpAt = now.bootMilliseconds
-        drain(at, now)
-        closeIfDrained(connections[at].id)
-    }
-
-    private func pauseReplacement(_ now: Moment) {
-        replacementsSinceHealthy = min(replacementsSinceHealthy + 1, 64)
-        replaceNotBefore =
-            now.bootMilliseconds + settings.replacement.delay(failures: replacementsSinceHealthy, random: &random)
-    }
-
-    /// When a degraded connection may be replaced. A poor connection is better than none, so the rate limit must allow
-    /// two new connections: the replacement and one more.
-    private var mayReplaceAt: Int64 { max(replaceNotBefore, connectNotBefore, churn.nextAt(2)) }
-
-    private func healthDeadline(_ connection: PooledConnection) -> Int64? {
-        guard !circuit.isOpen, !isShuttingDown else { return nil }
-        return connection.degradation == nil ? connection.health.deadline(settings) : mayReplaceAt
-    }
-
-    /// When to close a replaced connection so that its remaining requests are retried; nil until another connection has
-    /// served a request.
-    private func takeBackDeadline(_ connection: PooledConnection) -> Int64? {
-        guard let givenUpAt = connection.givenUpAt, servedAt > givenUpAt else { return nil }
-        return givenUpAt + settings.takeBackAfterMilliseconds
-    }
-
-    // MARK: Draining and closing
-
-    private func find(_ id: ConnectionID) -> Int? { connections.firstIndex { $0.id == id } }
-
-    private func drain(_ at: Int, _ now: Moment) {
-        connections[at].drain(now, settings)
-        effects.append(.drain(connections[at].id))
-    }
-
-    private func drainAll(_ now: Moment) {
-        for at in connections.indices {
-            switch connections[at].phase {
-            case .connecting: close(at, .unwanted)
-            case .open:
-                drain(at, now)
-                closeIfDrained(connections[at].id)
-            case .draining, .closing: break
-            }
-        }
-    }
-
-    private func closeIfDrained(_ id: ConnectionID) {
-        guard let at = find(id), connections[at].isDrained else { return }
-        close(at, .drained)
-    }
-
-    private func close(_ at: Int, _ reason: CloseReason) {
-        connections[at].phase = .closing
-        effects.append(.close(connections[at].id, reason))
-    }
-
-    private func check(_ at: Int, _ now: Moment) {
-        switch connections[at].phase {
-        case .connecting(let deadline) where deadline <= now.bootMilliseconds:
-            noteFailure(now, isReached: false)
-            noteProblem(Self.unreachable, now, metRequests: false)
-            close(at, .connectTimeout)
-        case .draining(let deadline) where deadline <= now.bootMilliseconds: close(at, .drainTimeout)
-        case .draining where takeBackDeadline(connections[at]).map { $0 <= now.bootMilliseconds } ?? false:
-            close(at, .sick)
-        case .open, .draining: checkLife(at, now)
-        case .connecting, .closing: break
-        }
-        if let starved = starvedDeadline(connections[at]), starved <= now.bootMilliseconds {
-            connections[at].degradation = .noStreams
-        }
-        examine(at, nil, now)
-    }
-
-    private func starvedDeadline(_ connection: PooledConnection) -> Int64? {
-        guard waiting > 0, connection.isOpen, connection.degradation == nil else { return nil }
-        return connection.starvedSince.map { $0 + settings.starvedAfterMilliseconds }
-    }
-
-    private func checkLife(_ at: Int, _ now: Moment) {
-        guard let deadline = connections[at].lifeDeadline(settings), deadline <= now.bootMilliseconds else { return }
-        if let askedAt = connections[at].pingedAt {
-            close(at, .silent)
-            noteProblem("connections stop responding", now, metRequests: connections[at].inUse > 0)
-            return noteLoss(askedAt)
-        }
-        ping(at, now)
-    }
-
-    private func ping(_ at: Int, _ now: Moment) {
-        connections[at].pingedAt = now.bootMilliseconds
-        effects.append(.ping(connections[at].id))
     }
 }
