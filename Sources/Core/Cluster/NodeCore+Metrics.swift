@@ -209,7 +209,7 @@ extension NodeCore {
     package func isValid(_ shard: UInt16) -> Bool { shards?.isValid(shard) ?? false }
 
     /// Whether another member is in sync for a shard that is owned here.
-    package func isInStep(_ shard: UInt16, _ node: NodeID) -> Bool { shards?.isInStep(shard, node) ?? false }
+    package func isInSync(_ shard: UInt16, _ node: NodeID) -> Bool { shards?.isInSync(shard, node) ?? false }
 
     /// The count and hash of this node's rows of a shard; nil until `finishRestore`.
     package func digest(of shard: UInt16) -> ShardDigest? { shards?.digest(shard) }

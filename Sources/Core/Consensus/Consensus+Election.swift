@@ -1,20 +1,20 @@
 import CarillonCoreTypes
 import Wire
 
-/// Leader election, with trial votes (Raft's pre-vote).
+/// Leader election, with pre-votes (Ongaro, 9.6). The wire format calls a pre-vote a trial.
 extension Consensus {
     struct VoteRequest {
         var term: UInt64
         var lastIndex: UInt64
         var lastTerm: UInt64
-        var isTrial: Bool
+        var isPreVote: Bool
         var isTransfer: Bool
     }
 
     struct Vote {
         var term: UInt64
         var isGranted: Bool
-        var isTrial: Bool
+        var isPreVote: Bool
     }
 
     // MARK: Campaigning
@@ -22,20 +22,20 @@ extension Consensus {
     /// Whether this node may ask for votes. A node dropped by an uncommitted voter set still may, without counting its
     /// own vote: if it alone has that entry, no other node may be able to win (Ongaro, 4.2.2).
     private var isEligible: Bool {
-        mayStand && !isDamaged && ballot.term < Self.termMax && mayVote(me)
+        canCampaign && !isDamaged && ballot.term < Self.termMax && mayVote(me)
     }
 
-    /// Starts an election, or with `isTrial` a pre-vote, which asks whether this node would win without raising the
+    /// Starts an election, or with `isPreVote` a pre-vote, which asks whether this node would win without raising the
     /// term. `isTransfer` means that the leader has asked this node to take over.
-    func campaign(isTrial: Bool, isTransfer: Bool, _ now: Int64) {
-        electionDeadline = now + drawElection()
+    func campaign(isPreVote: Bool, isTransfer: Bool, _ now: Int64) {
+        electionDeadline = now + randomElectionTimeout()
         // Start no new pre-vote while this node's vote is still being saved: that election has not failed yet.
-        guard isEligible, !(isTrial && isBallotUnsaved && ballot.vote != nil) else { return }
+        guard isEligible, !(isPreVote && isBallotUnsaved && ballot.vote != nil) else { return }
         role = .candidate
         leader = nil
-        self.isTrial = isTrial
-        trialVotes = []
-        if !isTrial {
+        self.isPreVote = isPreVote
+        preVotes = []
+        if !isPreVote {
             votes = []
             ballotPace.wait(now: now)
             counters.elections += 1
@@ -46,12 +46,13 @@ extension Consensus {
         }
         flush()
         let request = ConsensusMessage.voteRequest(
-            term: isTrial ? ballot.term + 1 : ballot.term, lastIndex: log.lastIndex, lastTerm: log.lastTerm,
-            isTrial: isTrial, isTransfer: isTransfer)
+            term: isPreVote ? ballot.term + 1 : ballot.term, lastIndex: log.lastIndex, lastTerm: log.lastTerm,
+            isTrial: isPreVote, isTransfer: isTransfer)
+        // A real request waits for the disk, or a restart could reuse the term. A pre-vote promises nothing.
         for voter in configuration.voters where voter != me {
-            effects.append(.send(request, to: voter, isAfterSave: !isTrial))
+            effects.append(.send(request, to: voter, isAfterSave: !isPreVote))
         }
-        if isTrial { count(voteOf: me, isTrial: true, now) }
+        if isPreVote { count(voteOf: me, isPreVote: true, now) }
     }
 
     /// Extends the election time-out once this node's term and vote are durable, because the vote or vote request is
@@ -62,13 +63,13 @@ extension Consensus {
         electionDeadline = max(electionDeadline, now + settings.electionMilliseconds.lowerBound) + extraDelay
     }
 
-    func count(voteOf voter: NodeID, isTrial: Bool, _ now: Int64) {
-        if isTrial { trialVotes.insert(voter) } else { votes.insert(voter) }
-        guard (isTrial ? trialVotes : votes).count(where: configuration.voters.contains) >= majority else { return }
-        if isTrial {
-            campaign(isTrial: false, isTransfer: false, now)
+    func count(voteOf voter: NodeID, isPreVote: Bool, _ now: Int64) {
+        if isPreVote { preVotes.insert(voter) } else { votes.insert(voter) }
+        guard (isPreVote ? preVotes : votes).count(where: configuration.voters.contains) >= majority else { return }
+        if isPreVote {
+            campaign(isPreVote: false, isTransfer: false, now)
         } else {
-            lead(now)
+            becomeLeader(now)
         }
     }
 
@@ -77,39 +78,42 @@ extension Consensus {
             counters.fromStrangers += 1
             return
         }
-        if vote.isTrial, vote.isGranted {
-            guard role == .candidate, isTrial, vote.term == ballot.term + 1 else { return outdated() }
-            return count(voteOf: from, isTrial: true, now)
+        if vote.isPreVote, vote.isGranted {
+            // It carries the term that this node asked about, which nobody has entered, so it deposes no one.
+            guard role == .candidate, isPreVote, vote.term == ballot.term + 1 else { return outdated() }
+            return count(voteOf: from, isPreVote: true, now)
         }
-        if vote.term > ballot.term { return follow(term: vote.term, leader: nil, now) }
+        if vote.term > ballot.term { return becomeFollower(term: vote.term, leader: nil, now) }
         guard vote.isGranted else { return }
         // `votes` is cleared when an election is won or lost, and by a restart, so a node cannot win one term twice.
-        guard role == .candidate, !isTrial || votes.contains(me), vote.term == ballot.term else { return outdated() }
-        count(voteOf: from, isTrial: false, now)
+        guard role == .candidate, !isPreVote || votes.contains(me), vote.term == ballot.term else { return outdated() }
+        count(voteOf: from, isPreVote: false, now)
     }
 
     /// Starts an election at once, because the leader is transferring leadership to this node.
-    func takeOver(term: UInt64, _ from: NodeID, _ now: Int64) {
+    func handleTimeoutNow(term: UInt64, _ from: NodeID, _ now: Int64) {
         guard term == ballot.term, role == .follower, leader == from else { return outdated() }
-        campaign(isTrial: false, isTransfer: true, now)
+        campaign(isPreVote: false, isTransfer: true, now)
     }
 
     // MARK: Voting
 
     /// Whether this node must refuse votes because it leads, or has heard from a leader (or started) within the
     /// shortest election time-out. A leader's `hasQuorum` relies on that refusal.
-    private func isBound(_ now: Int64) -> Bool {
+    private func isInLeaderLease(_ now: Int64) -> Bool {
         role == .leader || now - leaderHeardAt < settings.electionMilliseconds.lowerBound
     }
 
     /// Whether the candidate's log is at least as up to date as this node's.
-    private func isFresh(_ request: VoteRequest) -> Bool {
+    private func isUpToDate(_ request: VoteRequest) -> Bool {
         if settings.mutant == .ignoreLogFreshness { return true }
+        // A majority holds each committed entry, so this keeps a node that lacks one from winning (paper, 5.4.1).
         return (request.lastTerm, request.lastIndex) >= (log.lastTerm, log.lastIndex)
     }
 
-    private func isFree(for candidate: NodeID) -> Bool {
+    private func canVote(for candidate: NodeID) -> Bool {
         if settings.mutant == .doubleVote { return true }
+        // Two majorities share a voter, so one vote for each term means at most one leader (paper, 5.2).
         return ballot.vote == candidate || (ballot.vote == nil && leader == nil)
     }
 
@@ -118,14 +122,16 @@ extension Consensus {
             counters.illegal += 1
             return
         }
-        if request.term >= ballot.term, isBound(now), !request.isTransfer {
+        // The term stays too, so that a removed or partitioned node cannot depose a working leader (Ongaro, 4.2.3).
+        if request.term >= ballot.term, isInLeaderLease(now), !request.isTransfer {
             counters.votesIgnored += 1
-            guard request.isTrial else { return }
+            guard request.isPreVote else { return }
             return sendInTerm(.vote(term: ballot.term, isGranted: false, isTrial: true), to: from)
         }
-        if request.isTrial { return respondToTrial(request, from) }
-        if request.term > ballot.term { follow(term: request.term, leader: nil, now) }
-        let isGranted = request.term == ballot.term && !isDamaged && isFree(for: from) && isFresh(request)
+        if request.isPreVote { return respondToPreVote(request, from) }
+        if request.term > ballot.term { becomeFollower(term: request.term, leader: nil, now) }
+        // A damaged log may have lost committed entries, so comparing with it would approve a candidate without them.
+        let isGranted = request.term == ballot.term && !isDamaged && canVote(for: from) && isUpToDate(request)
         if isGranted, ballot.vote != from {
             ballot.vote = from
             saveBallot()
@@ -133,17 +139,18 @@ extension Consensus {
             counters.votesGiven += 1
         }
         if isGranted {
-            electionDeadline = now + drawElection()
-            if role == .candidate, isTrial { role = .follower }
+            electionDeadline = now + randomElectionTimeout()
+            if role == .candidate, isPreVote { role = .follower }
         }
         flush()
+        // A vote that a crash forgets could be given a second time.
         sendSaved(.vote(term: ballot.term, isGranted: isGranted, isTrial: false), to: from)
     }
 
     /// Responds to a pre-vote request, without changing this node's term or vote.
-    private func respondToTrial(_ request: VoteRequest, _ from: NodeID) {
-        let isFree = request.term > ballot.term || (request.term == ballot.term && isFree(for: from))
-        let isGranted = isFree && !isDamaged && isFresh(request)
+    private func respondToPreVote(_ request: VoteRequest, _ from: NodeID) {
+        let isFree = request.term > ballot.term || (request.term == ballot.term && canVote(for: from))
+        let isGranted = isFree && !isDamaged && isUpToDate(request)
         let term = isGranted ? request.term : ballot.term
         sendInTerm(.vote(term: term, isGranted: isGranted, isTrial: true), to: from)
     }
@@ -151,15 +158,15 @@ extension Consensus {
     // MARK: Following
 
     /// Becomes a follower in `term`. `leader` is nil when it is unknown.
-    func follow(term: UInt64, leader: NodeID?, _ now: Int64) {
+    func becomeFollower(term: UInt64, leader: NodeID?, _ now: Int64) {
         if term > ballot.term { enter(term: term) }
-        if role != .follower || leader != nil { electionDeadline = now + drawElection() }
+        if role != .follower || leader != nil { electionDeadline = now + randomElectionTimeout() }
         role = .follower
         self.leader = leader
         if leader != nil { leaderHeardAt = now }
         peers = [:]
         votes = []
-        succession = nil
+        leadershipTransfer = nil
         if let incoming, incoming.term != ballot.term { self.incoming = nil }
     }
 

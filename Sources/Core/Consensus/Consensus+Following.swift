@@ -3,7 +3,7 @@ import Wire
 
 /// The follower's side of log replication.
 extension Consensus {
-    struct Append {
+    struct AppendEntries {
         var term: UInt64
         var previousIndex: UInt64
         var previousTerm: UInt64
@@ -12,18 +12,19 @@ extension Consensus {
         var round: UInt64
     }
 
-    func handleAppend(_ append: Append, _ from: NodeID, _ now: Int64) {
+    func handleAppend(_ append: AppendEntries, _ from: NodeID, _ now: Int64) {
         guard Self.isLegal(append) else {
             counters.illegal += 1
             return
         }
-        guard hear(term: append.term, from, round: append.round, now) else { return }
+        guard acceptLeader(term: append.term, from, round: append.round, now) else { return }
         guard !contradicts(append) else {
             counters.illegal += 1
             isContradicted = true
             return
         }
-        guard agrees(append) else { return reject(append, from) }
+        // Log matching: if the previous entry is the leader's, so are all before it (paper, 5.3).
+        guard matchesLog(append) else { return reject(append, from) }
         let verified = append.previousIndex + UInt64(append.entries.count)
         guard verified - min(verified, append.committed) <= 2 * UInt64(settings.logEntriesMax) else {
             counters.entriesOverflown += UInt64(append.entries.count)
@@ -38,7 +39,7 @@ extension Consensus {
 
     /// Accepts `from` as the leader of `term` if possible, and returns whether it did. A leader of an earlier term is
     /// told the current one.
-    func hear(term: UInt64, _ from: NodeID, round: UInt64, _ now: Int64) -> Bool {
+    func acceptLeader(term: UInt64, _ from: NodeID, round: UInt64, _ now: Int64) -> Bool {
         guard term >= ballot.term else {
             counters.outdated += 1
             let response = ConsensusMessage.appended(
@@ -46,22 +47,23 @@ extension Consensus {
             sendInTerm(response, to: from)
             return false
         }
+        // A term has one leader. Following a second one would mix two logs under the same term.
         guard term > ballot.term || (role != .leader && (leader == nil || leader == from)) else {
             counters.illegal += 1
             return false
         }
-        follow(term: term, leader: from, now)
+        becomeFollower(term: term, leader: from, now)
         return true
     }
 
     /// Whether this log has the entry that precedes the new ones. Committed entries always match the leader's.
-    private func agrees(_ append: Append) -> Bool {
+    private func matchesLog(_ append: AppendEntries) -> Bool {
         append.previousIndex <= committed || log.term(at: append.previousIndex) == append.previousTerm
     }
 
     /// Whether the append conflicts with an entry that is committed here, or with one of the same index and term. The
     /// latter can happen when two histories diverged from the same backup and reused the same numbers.
-    private func contradicts(_ append: Append) -> Bool {
+    private func contradicts(_ append: AppendEntries) -> Bool {
         func differs(_ index: UInt64, _ term: UInt64) -> Bool {
             index <= committed && log.term(at: index).map { $0 != term } ?? (term > log.baseTerm)
         }
@@ -73,7 +75,7 @@ extension Consensus {
     }
 
     /// Rejects an append with a hint where the logs may match: this log's end, or just before the conflicting term.
-    private func reject(_ append: Append, _ from: NodeID) {
+    private func reject(_ append: AppendEntries, _ from: NodeID) {
         counters.appendsRejected += 1
         let hint =
             append.previousIndex > log.lastIndex
@@ -88,8 +90,9 @@ extension Consensus {
     private func store(_ entries: [LogEntry]) -> Bool {
         for entry in entries {
             if let term = log.term(at: entry.index) {
+                // Truncate only at a conflict. A delayed append must not remove entries that were acknowledged since.
                 if term == entry.term { continue }
-                cut(from: entry.index)
+                truncate(from: entry.index)
             } else if entry.index <= committed {
                 continue
             }
@@ -101,7 +104,8 @@ extension Consensus {
 
     /// Commits what the leader has committed, and acknowledges the log up to `verified`. New entries are acknowledged
     /// once they are durable. A heartbeat is acknowledged at once, but only up to the durable index.
-    private func acknowledge(_ append: Append, _ verified: UInt64, _ from: NodeID) {
+    private func acknowledge(_ append: AppendEntries, _ verified: UInt64, _ from: NodeID) {
+        // Entries beyond `verified` may be a former leader's, so they are neither acknowledged nor committed.
         let matched = settings.mutant == .staleTailAcknowledged ? max(verified, log.lastIndex) : verified
         commit(to: min(append.committed, matched))
         flush()
@@ -114,12 +118,13 @@ extension Consensus {
         } else if settings.mutant == .ackBeforeSave {
             effects.append(.send(response, to: from, isAfterSave: false))
         } else {
+            // The leader commits on this response, so the entries must survive a crash.
             sendSaved(response, to: from)
         }
     }
 
     /// Whether the entries are well-formed and consecutive, with terms that never decrease or exceed the leader's.
-    private static func isLegal(_ append: Append) -> Bool {
+    private static func isLegal(_ append: AppendEntries) -> Bool {
         guard append.previousIndex <= indexMax, append.previousTerm <= append.term else { return false }
         guard append.committed <= indexMax, (append.previousIndex == 0) == (append.previousTerm == 0) else {
             return false

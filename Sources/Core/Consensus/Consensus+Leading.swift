@@ -3,7 +3,7 @@ package import Wire
 
 /// The leader's side: appends, replicates and commits entries.
 extension Consensus {
-    struct Appended {
+    struct AppendResponse {
         var term: UInt64
         var matched: UInt64
         var isRejected: Bool
@@ -13,37 +13,38 @@ extension Consensus {
 
     // MARK: Gaining and losing leadership
 
-    func lead(_ now: Int64) {
+    func becomeLeader(_ now: Int64) {
         counters.electionsWon += 1
         role = .leader
         leader = me
         leaderSince = now
-        succession = nil
+        leadershipTransfer = nil
         incoming = nil
         votes = []
         peers = [:]
         findPeers()
         termStart = log.lastIndex + 1
         // Entries of earlier terms are committed only through one of this term (Raft paper, 5.4.2), so append a no-op.
-        if settings.mutant != .commitEarlierTermWithoutNoOp { make(.nothing, []) }
+        if settings.mutant != .commitEarlierTermWithoutNoOp { appendEntry(.nothing, []) }
         flush()
         heartbeat(now)
         replicate(now)
         advanceCommit(now)
     }
 
-    private func resign(_ now: Int64) { follow(term: ballot.term, leader: nil, now) }
+    private func stepDown(_ now: Int64) { becomeFollower(term: ballot.term, leader: nil, now) }
 
     func tickLeader(_ now: Int64) {
         let oldest = now - settings.electionMilliseconds.upperBound
+        // Check quorum: a leader that can only send would keep its followers from electing another (Ongaro, 6.2).
         if leaderSince < oldest, !hasHeardMajority(since: oldest, now) {
             counters.quorumsLost += 1
-            return resign(now)
+            return stepDown(now)
         }
-        if let succession, now >= succession.deadline {
-            self.succession = nil
+        if let leadershipTransfer, now >= leadershipTransfer.deadline {
+            self.leadershipTransfer = nil
             // The transfer request may still arrive and start an election at any time, so this leader must resign.
-            if succession.isAsked { return resign(now) }
+            if leadershipTransfer.hasSentTimeoutNow { return stepDown(now) }
         }
         guard now >= heartbeatAt else { return }
         heartbeat(now)
@@ -61,15 +62,15 @@ extension Consensus {
     /// when the payload exceeds `LogEntry.bytesMax`, or when too much is uncommitted.
     package func propose(_ payload: [UInt8], now: Int64) -> UInt64? {
         let waiting = log.lastIndex - committed
-        guard role == .leader, succession == nil, payload.count <= LogEntry.bytesMax,
+        guard role == .leader, leadershipTransfer == nil, payload.count <= LogEntry.bytesMax,
             waiting < UInt64(settings.logEntriesMax),
             waiting == 0 || log.bytes(above: committed) + payload.count <= settings.logBytesMax
         else {
             counters.proposalsRefused += 1
             return nil
         }
-        let before = standing
-        let index = make(.command, payload)
+        let before = roleState
+        let index = appendEntry(.command, payload)
         counters.proposed += 1
         flush()
         replicate(now)
@@ -78,7 +79,7 @@ extension Consensus {
     }
 
     @discardableResult
-    func make(_ kind: LogEntry.Kind, _ payload: [UInt8]) -> UInt64 {
+    func appendEntry(_ kind: LogEntry.Kind, _ payload: [UInt8]) -> UInt64 {
         let entry = LogEntry(term: ballot.term, index: log.lastIndex + 1, kind: kind, payload: payload)
         store(entry)
         return entry.index
@@ -97,13 +98,13 @@ extension Consensus {
     func heartbeat(_ now: Int64) {
         heartbeatAt = now + settings.heartbeatMilliseconds
         for member in others {
-            beat(member, now)
-            if peers[member]?.mode == .snapshot { resendPiece(to: member, now) }
+            sendHeartbeat(member, now)
+            if peers[member]?.mode == .snapshot { resendChunk(to: member, now) }
         }
     }
 
     /// Sends a member a heartbeat: an empty append at its next index, so that lost entries are detected.
-    private func beat(_ member: NodeID, _ now: Int64) {
+    private func sendHeartbeat(_ member: NodeID, _ now: Int64) {
         guard var peer = peers[member] else { return }
         if peer.mode != .snapshot, log.term(at: peer.next - 1) == nil {
             return beginSnapshot(to: member, now)
@@ -139,9 +140,10 @@ extension Consensus {
             let entries = log.slice(
                 from: peer.next, countMax: settings.entriesPerMessage, bytesMax: settings.entryBytesMax)
             noteSent(entries, to: member)
+            // This need not wait for the leader's disk, because `advanceCommit` counts only what is durable there.
             effects.append(.send(append((previous, previousTerm), entries, now), to: member, isAfterSave: false))
         }
-        inform(member, now)
+        sendCommitIndex(member, now)
     }
 
     private func noteSent(_ entries: [LogEntry], to member: NodeID) {
@@ -158,25 +160,27 @@ extension Consensus {
 
     /// Sends a heartbeat with the new commit index to a member that has no entries in flight. Other members get the
     /// index with their next entries.
-    private func inform(_ member: NodeID, _ now: Int64) {
+    private func sendCommitIndex(_ member: NodeID, _ now: Int64) {
         guard let peer = peers[member], peer.mode == .streaming, peer.inflight.isEmpty else { return }
-        if peer.committedSent < committed { beat(member, now) }
+        if peer.committedSent < committed { sendHeartbeat(member, now) }
     }
 
     // MARK: Responses
 
-    func handleAppended(_ response: Appended, _ from: NodeID, _ now: Int64) {
+    func handleAppendResponse(_ response: AppendResponse, _ from: NodeID, _ now: Int64) {
         guard var peer = peers[from] else {
             counters.fromStrangers += 1
             return
         }
-        if response.term > ballot.term { return follow(term: response.term, leader: nil, now) }
+        if response.term > ballot.term { return becomeFollower(term: response.term, leader: nil, now) }
+        // A response of an earlier term is about entries that may have been replaced since.
         guard role == .leader, response.term == ballot.term else { return outdated() }
         guard response.round <= UInt64(max(0, now)), response.matched <= log.lastIndex, response.hint <= Self.indexMax
         else {
             counters.illegal += 1
             return
         }
+        // The lease counts from when the heartbeat was sent, so a delayed response cannot extend it.
         peer.heard(Int64(response.round))
         if response.isRejected {
             peer.rejected(hint: response.hint, round: Int64(response.round))
@@ -187,7 +191,7 @@ extension Consensus {
         if !response.isRejected { advanceCommit(now) }
         guard role == .leader else { return }
         replicate(to: from, now)
-        askTarget()
+        sendTimeoutNow()
     }
 
     /// Commits up to the highest index that is durable on a majority of voters, if that entry is of this term.
@@ -196,13 +200,14 @@ extension Consensus {
         guard !matched.isEmpty else { return }
         let index = matched[majority - 1]
         guard index > committed else { return }
+        // A later leader can still overwrite an entry of an earlier term that a majority holds (paper, figure 8).
         guard log.term(at: index) == ballot.term || settings.mutant == .commitEarlierTermWithoutNoOp else { return }
         commit(to: index)
-        for member in others { inform(member, now) }
+        for member in others { sendCommitIndex(member, now) }
         // A leader dropped from the voters stays until that change is committed, then announces the commit and resigns.
         if votersAreCommitted, !configuration.voters.contains(me) {
             heartbeat(now)
-            resign(now)
+            stepDown(now)
         }
     }
 
@@ -213,19 +218,21 @@ extension Consensus {
     /// then, the leader resigns.
     package func transfer(to target: NodeID?, now: Int64) {
         let candidates = configuration.voters.filter { $0 != me && (target == nil || $0 == target) }
-        guard role == .leader, succession == nil,
+        guard role == .leader, leadershipTransfer == nil,
             let best = candidates.max(by: { (peers[$0]?.matched ?? 0) < (peers[$1]?.matched ?? 0) })
         else { return }
-        succession = Succession(target: best, deadline: now + settings.electionMilliseconds.upperBound)
+        leadershipTransfer = LeadershipTransfer(target: best, deadline: now + settings.electionMilliseconds.upperBound)
         replicate(to: best, now)
-        askTarget()
+        sendTimeoutNow()
     }
 
-    private func askTarget() {
-        guard let target = succession?.target, succession?.isAsked == false, let peer = peers[target],
+    private func sendTimeoutNow() {
+        // A target that lacks entries could lose the election for which this leader gives up its lease.
+        guard let target = leadershipTransfer?.target, leadershipTransfer?.hasSentTimeoutNow == false,
+            let peer = peers[target],
             peer.matched == log.lastIndex
         else { return }
-        succession?.isAsked = true
+        leadershipTransfer?.hasSentTimeoutNow = true
         effects.append(.send(.transfer(term: ballot.term), to: target, isAfterSave: false))
     }
 }

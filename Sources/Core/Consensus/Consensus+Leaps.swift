@@ -14,14 +14,14 @@ extension Consensus {
 
     /// Whether a term is plausible: back-to-back elections since 1970 could have reached it, or it is at most
     /// `termLeapMax` above the current one.
-    package func canBe(term: UInt64, wallMilliseconds: Int64) -> Bool {
+    package func isPlausible(term: UInt64, wallMilliseconds: Int64) -> Bool {
         let counted = UInt64(max(0, wallMilliseconds)) / Self.electionMillisecondsMin
         return term <= max(counted, ballot.term + Self.termLeapMax)
     }
 
     /// Whether the message's term and log indexes are plausible, assuming at most one entry per millisecond since 1970.
-    package func canBe(_ message: ConsensusMessage, wallMilliseconds: Int64) -> Bool {
-        guard canBe(term: message.term, wallMilliseconds: wallMilliseconds) else { return false }
+    package func isPlausible(_ message: ConsensusMessage, wallMilliseconds: Int64) -> Bool {
+        guard isPlausible(term: message.term, wallMilliseconds: wallMilliseconds) else { return false }
         let highest = max(UInt64(max(0, wallMilliseconds)), log.lastIndex + Self.indexLeapMax)
         switch message {
         case .append(_, let previousIndex, _, _, let committed, _): return max(previousIndex, committed) <= highest

@@ -69,13 +69,15 @@ extension Consensus {
     }
 
     /// Removes the log entries from `index` on, because they conflict with the current leader's.
-    func cut(from index: UInt64) {
+    func truncate(from index: UInt64) {
         precondition(index > committed, "committed entry \(index) would be truncated")
         counters.truncated += log.lastIndex - index + 1
+        // Otherwise a restart would find the old entries behind their replacements.
         if settings.mutant != .truncateNotSaved {
             for gone in index...log.lastIndex { writes.append(ConsensusRows.delete(entry: gone)) }
         }
         log.truncate(from: index)
+        // A voter set applies while it is in the log, so the previous one returns (Ongaro, 4.1).
         configurations.removeAll { $0.index >= index }
         limitDurable(to: index - 1)
     }
@@ -98,12 +100,12 @@ extension Consensus {
         }
         counters.committed += index - committed
         committed = index
-        mend(with: log.term(at: index) ?? 0)
+        clearDamage(with: log.term(at: index) ?? 0)
     }
 
     /// Lets a node with a damaged log vote again if `term`, that of a newly committed entry, is above
     /// `ballot.damagedTerm`. Every committed entry that this node had acknowledged precedes that entry.
-    func mend(with term: UInt64) {
+    func clearDamage(with term: UInt64) {
         guard ballot.damagedTerm != 0, ballot.damagedTerm != Ballot.lost, term > ballot.damagedTerm else { return }
         ballot.damagedTerm = 0
         saveBallot()

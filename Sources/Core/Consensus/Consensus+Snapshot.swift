@@ -3,7 +3,7 @@ import Wire
 
 /// Snapshots: compacts the log, and sends the state to members that need entries which were compacted away.
 extension Consensus {
-    struct Piece {
+    struct SnapshotChunk {
         var term: UInt64
         var index: UInt64
         var lastTerm: UInt64
@@ -58,31 +58,31 @@ extension Consensus {
         peer.snapshotOffset = 0
         peer.inflight = []
         peers[member] = peer
-        sendPiece(to: member, now)
+        sendChunk(to: member, now)
     }
 
-    private func sendPiece(to member: NodeID, _ now: Int64) {
+    private func sendChunk(to member: NodeID, _ now: Int64) {
         guard let peer = peers[member], let snapshot = peer.snapshot else { return }
-        let end = min(snapshot.state.count, peer.snapshotOffset + settings.snapshotPieceBytes)
-        peers[member]?.pieceSentAt = now
-        let piece = ConsensusMessage.snapshot(
+        let end = min(snapshot.state.count, peer.snapshotOffset + settings.snapshotChunkBytes)
+        peers[member]?.chunkSentAt = now
+        let chunk = ConsensusMessage.snapshot(
             term: ballot.term, index: snapshot.index, lastTerm: snapshot.term, voters: snapshot.voters,
             offset: UInt32(peer.snapshotOffset), bytes: Array(snapshot.state[peer.snapshotOffset..<end]),
             isLast: end == snapshot.state.count)
-        effects.append(.send(piece, to: member, isAfterSave: false))
+        effects.append(.send(chunk, to: member, isAfterSave: false))
     }
 
-    func resendPiece(to member: NodeID, _ now: Int64) {
-        guard let peer = peers[member], now - peer.pieceSentAt >= settings.heartbeatMilliseconds else { return }
-        sendPiece(to: member, now)
+    func resendChunk(to member: NodeID, _ now: Int64) {
+        guard let peer = peers[member], now - peer.chunkSentAt >= settings.heartbeatMilliseconds else { return }
+        sendChunk(to: member, now)
     }
 
-    func pieceTaken(term: UInt64, index: UInt64, offset: Int, _ from: NodeID, _ now: Int64) {
+    func handleChunkResponse(term: UInt64, index: UInt64, offset: Int, _ from: NodeID, _ now: Int64) {
         guard let peer = peers[from] else {
             counters.fromStrangers += 1
             return
         }
-        if term > ballot.term { return follow(term: term, leader: nil, now) }
+        if term > ballot.term { return becomeFollower(term: term, leader: nil, now) }
         guard role == .leader, term == ballot.term, let snapshot = peer.snapshot, snapshot.index == index else {
             return outdated()
         }
@@ -93,60 +93,61 @@ extension Consensus {
         let isProgress = offset > peer.snapshotOffset
         peers[from]?.snapshotOffset = offset
         // A lower offset means a stale response or a receiver that started over. The next heartbeat resends from it.
-        if isProgress, offset < snapshot.state.count { sendPiece(to: from, now) }
+        if isProgress, offset < snapshot.state.count { sendChunk(to: from, now) }
     }
 
     // MARK: Receiving
 
-    func handlePiece(_ piece: Piece, _ from: NodeID, _ now: Int64) {
-        guard (1...Self.indexMax).contains(piece.index), piece.lastTerm >= 1, piece.lastTerm <= piece.term,
-            !piece.voters.voters.isEmpty
+    func handleChunk(_ chunk: SnapshotChunk, _ from: NodeID, _ now: Int64) {
+        guard (1...Self.indexMax).contains(chunk.index), chunk.lastTerm >= 1, chunk.lastTerm <= chunk.term,
+            !chunk.voters.voters.isEmpty
         else {
             counters.illegal += 1
             return
         }
-        guard hear(term: piece.term, from, round: 0, now) else { return }
-        guard piece.index > committed else {
+        guard acceptLeader(term: chunk.term, from, round: 0, now) else { return }
+        // Installing an older snapshot would undo entries that have been applied.
+        guard chunk.index > committed else {
             incoming = nil
-            return acknowledgeSnapshot(piece, from)
+            return acknowledgeSnapshot(chunk, from)
         }
-        guard collect(piece, from), let bytes = incoming?.bytes, piece.isLast else { return }
+        guard collect(chunk, from), let bytes = incoming?.bytes, chunk.isLast else { return }
         incoming = nil
         install(
-            ConsensusSnapshot(index: piece.index, term: piece.lastTerm, voters: piece.voters, state: bytes))
-        acknowledgeSnapshot(piece, from)
+            ConsensusSnapshot(index: chunk.index, term: chunk.lastTerm, voters: chunk.voters, state: bytes))
+        acknowledgeSnapshot(chunk, from)
     }
 
-    /// Appends a piece to the incoming snapshot; false when it is out of order or exceeds the size limit.
-    private func collect(_ piece: Piece, _ from: NodeID) -> Bool {
+    /// Appends a chunk to the incoming snapshot; false when it is out of order or exceeds the size limit.
+    private func collect(_ chunk: SnapshotChunk, _ from: NodeID) -> Bool {
         var state =
             incoming
             ?? IncomingSnapshot(
-                sender: from, term: piece.term, index: piece.index, lastTerm: piece.lastTerm, bytes: [])
-        if state.sender != from || state.term != piece.term || state.index != piece.index
-            || state.lastTerm != piece.lastTerm
+                sender: from, term: chunk.term, index: chunk.index, lastTerm: chunk.lastTerm, bytes: [])
+        if state.sender != from || state.term != chunk.term || state.index != chunk.index
+            || state.lastTerm != chunk.lastTerm
         {
             state = IncomingSnapshot(
-                sender: from, term: piece.term, index: piece.index, lastTerm: piece.lastTerm, bytes: [])
+                sender: from, term: chunk.term, index: chunk.index, lastTerm: chunk.lastTerm, bytes: [])
         }
-        let follows = piece.offset == state.bytes.count
-        guard state.bytes.count + piece.bytes.count <= settings.snapshotBytesMax else {
+        let follows = chunk.offset == state.bytes.count
+        guard state.bytes.count + chunk.bytes.count <= settings.snapshotBytesMax else {
             counters.snapshotsOverflown += 1
             incoming = nil
             return false
         }
-        if follows { state.bytes += piece.bytes }
+        if follows { state.bytes += chunk.bytes }
         incoming = state
         let taken = ConsensusMessage.snapshotTaken(
-            term: ballot.term, index: piece.index, offset: UInt32(state.bytes.count))
+            term: ballot.term, index: chunk.index, offset: UInt32(state.bytes.count))
         sendInTerm(taken, to: from)
         return follows
     }
 
-    private func acknowledgeSnapshot(_ piece: Piece, _ from: NodeID) {
+    private func acknowledgeSnapshot(_ chunk: SnapshotChunk, _ from: NodeID) {
         flush()
         let response = ConsensusMessage.appended(
-            term: ballot.term, matched: piece.index, isRejected: false, hint: 0, round: 0)
+            term: ballot.term, matched: chunk.index, isRejected: false, hint: 0, round: 0)
         sendSaved(response, to: from)
     }
 
@@ -156,6 +157,7 @@ extension Consensus {
         counters.snapshotsInstalled += 1
         let first = (self.snapshot?.index ?? 0) + 1
         let last = log.lastIndex
+        // A matching tail may have been acknowledged, so it must stay. Any other continues a different history.
         let keepsTail = log.term(at: snapshot.index) == snapshot.term
         let isMutant = settings.mutant == .snapshotKeepsConflictingTail
         self.snapshot = snapshot
@@ -176,6 +178,6 @@ extension Consensus {
         flush()
         committed = snapshot.index
         effects.append(.install(state: snapshot.state, index: snapshot.index))
-        mend(with: snapshot.term)
+        clearDamage(with: snapshot.term)
     }
 }

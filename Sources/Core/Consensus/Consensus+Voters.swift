@@ -7,10 +7,10 @@ extension Consensus {
     /// node is not the leader or has committed no entry in its term, when the previous set is uncommitted, when more
     /// than one voter would change, or when the new voter is not a learner that has caught up.
     package func changeVoters(_ set: VoterSet, now: Int64) -> Bool {
-        guard role == .leader, succession == nil, isWellFormed(set), set != configuration else { return false }
+        guard role == .leader, leadershipTransfer == nil, isWellFormed(set), set != configuration else { return false }
         guard settings.mutant == .singleStepRuleDropped || isSingleStep(to: set) else { return false }
-        let before = standing
-        make(.voters, set.encoded())
+        let before = roleState
+        appendEntry(.voters, set.encoded())
         findPeers()
         flush()
         heartbeat(now)
@@ -28,7 +28,7 @@ extension Consensus {
         let then = Set(set.voters)
         let coming = then.subtracting(now)
         guard isEstablished, votersAreCommitted, coming.count + now.subtracting(then).count <= 1 else { return false }
-        return coming.allSatisfy(isInStep)
+        return coming.allSatisfy(isInSync)
     }
 
     private func isWellFormed(_ set: VoterSet) -> Bool {
@@ -47,5 +47,5 @@ extension Consensus {
     }
 
     /// Whether a leadership transfer is in progress.
-    package var isTransferring: Bool { succession != nil }
+    package var isTransferring: Bool { leadershipTransfer != nil }
 }

@@ -5,7 +5,7 @@ package import Wire
 
 /// The Raft state machine, by which the voters agree on one log.
 ///
-/// It has pre-votes (called trials here), a leader that resigns without a majority, single-server membership changes,
+/// It has pre-votes, a leader that steps down without a majority, single-server membership changes,
 /// learners and snapshots. See Ongaro, "Consensus: Bridging Theory and Practice", 2014, and Docs/Internals/Cluster.md.
 ///
 /// A pure state machine: messages, time and completed saves go in, effects come out. A message that must wait for a
@@ -21,7 +21,7 @@ package import Wire
 /// - `configurations` is never empty and is sorted by index. Its last set is in force, even before it is committed.
 /// - A node whose log is damaged neither votes nor campaigns.
 package final class Consensus {
-    /// The highest term accepted from any node, so that terms cannot overflow. `canBe` keeps them far below it.
+    /// The highest term accepted from any node, so that terms cannot overflow. `isPlausible` keeps them far below it.
     package static let termMax: UInt64 = 1 << 63
     /// The highest log index accepted from any node or from disk.
     static let indexMax: UInt64 = 1 << 62
@@ -68,11 +68,11 @@ package final class Consensus {
     /// When a leader was last heard from. This node refuses votes for the shortest election time-out after that.
     /// Start-up counts too, because the node may have heard from a leader just before it.
     var leaderHeardAt: Int64
-    var isTrial = false
+    var isPreVote = false
     /// Whether this node may ask for votes. False while its disk rejects writes, since it could not save its own vote.
-    package var mayStand = true
+    package var canCampaign = true
     /// The voters that have granted this node a pre-vote, and so would vote for it in the next term.
-    var trialVotes: Set<NodeID> = []
+    var preVotes: Set<NodeID> = []
     /// The votes for this node in this term. Late ones from slow disks still count during the pre-vote for the next
     /// term.
     var votes: Set<NodeID> = []
@@ -89,17 +89,17 @@ package final class Consensus {
     var heartbeatAt: Int64 = 0
     /// Responses to heartbeats sent up to this time do not count towards `hasQuorum`.
     var quorumSuspendedAt = Int64.min
-    var succession: Succession?
+    var leadershipTransfer: LeadershipTransfer?
 
     // Following.
     var incoming: IncomingSnapshot?
 
     /// A leadership transfer in progress.
-    struct Succession: Hashable, Sendable {
+    struct LeadershipTransfer: Hashable, Sendable {
         var target: NodeID
         var deadline: Int64
         /// The target was told to start an election, so another leader may exist at any moment.
-        var isAsked = false
+        var hasSentTimeoutNow = false
     }
 
     /// A snapshot that is being received from the leader, with the bytes that have arrived so far.
@@ -134,7 +134,7 @@ package final class Consensus {
         if found.fault != nil { writes = found.dropped + [ConsensusRows.write(ballot)] } else { writes = found.dropped }
         if !writes.isEmpty { ballotMark = lastMark + 1 }
         findConfigurations(above: committed)
-        if configuration.voters != [me] { electionDeadline = now + drawElection() }
+        if configuration.voters != [me] { electionDeadline = now + randomElectionTimeout() }
     }
 
     /// Returns the pending effects in order, and clears them.
@@ -153,7 +153,7 @@ package final class Consensus {
 
     /// Handles a message from an enrolled node. No message can cause a trap.
     package func handle(_ message: ConsensusMessage, from: NodeID, now: Int64) {
-        let before = standing
+        let before = roleState
         if from == me || message.term > Self.termMax {
             counters.illegal += 1
         } else {
@@ -164,12 +164,12 @@ package final class Consensus {
 
     /// Runs the heartbeat and election timers. Call it at `nextDeadline`.
     package func tick(now: Int64) {
-        let before = standing
+        let before = roleState
         if role == .leader {
             tickLeader(now)
         } else if now >= electionDeadline {
             leader = nil
-            campaign(isTrial: true, isTransfer: false, now)
+            campaign(isPreVote: true, isTransfer: false, now)
         }
         finish(before)
     }
@@ -177,7 +177,7 @@ package final class Consensus {
     /// Reports that all `save` effects up to the sequence number `mark` are durable.
     package func saved(mark: UInt64, now: Int64) {
         precondition(mark <= lastMark, "save \(mark) was never asked for; the last one is \(lastMark)")
-        let before = standing
+        let before = roleState
         if isBallotUnsaved, ballotMark <= mark { beginToWaitForVotes(now) }
         savedMark = max(savedMark, mark)
         while let first = saving.first, first.mark <= savedMark {
@@ -185,35 +185,37 @@ package final class Consensus {
             saving.removeFirst()
         }
         if role == .leader { advanceCommit(now) }
-        if role == .candidate, !isTrial, voteMark <= savedMark { count(voteOf: me, isTrial: false, now) }
+        // A candidate that counted an unsaved vote could win, crash, and vote for another node in the same term.
+        if role == .candidate, !isPreVote, voteMark <= savedMark { count(voteOf: me, isPreVote: false, now) }
         finish(before)
     }
 
     private func dispatch(_ message: ConsensusMessage, _ from: NodeID, _ now: Int64) {
         switch message {
-        case .voteRequest(let term, let lastIndex, let lastTerm, let isTrial, let isTransfer):
+        case .voteRequest(let term, let lastIndex, let lastTerm, let isPreVote, let isTransfer):
             let request = VoteRequest(
-                term: term, lastIndex: lastIndex, lastTerm: lastTerm, isTrial: isTrial, isTransfer: isTransfer)
+                term: term, lastIndex: lastIndex, lastTerm: lastTerm, isPreVote: isPreVote, isTransfer: isTransfer)
             respond(request, from, now)
-        case .vote(let term, let isGranted, let isTrial):
-            handleVote(Vote(term: term, isGranted: isGranted, isTrial: isTrial), from, now)
+        case .vote(let term, let isGranted, let isPreVote):
+            handleVote(Vote(term: term, isGranted: isGranted, isPreVote: isPreVote), from, now)
         case .append(let term, let previousIndex, let previousTerm, let entries, let committed, let round):
-            let append = Append(
+            let append = AppendEntries(
                 term: term, previousIndex: previousIndex, previousTerm: previousTerm, entries: entries,
                 committed: committed, round: round)
             handleAppend(append, from, now)
         case .appended(let term, let matched, let isRejected, let hint, let round):
-            let response = Appended(term: term, matched: matched, isRejected: isRejected, hint: hint, round: round)
-            handleAppended(response, from, now)
+            let response = AppendResponse(
+                term: term, matched: matched, isRejected: isRejected, hint: hint, round: round)
+            handleAppendResponse(response, from, now)
         case .snapshot(let term, let index, let lastTerm, let voters, let offset, let bytes, let isLast):
-            let piece = Piece(
+            let chunk = SnapshotChunk(
                 term: term, index: index, lastTerm: lastTerm, voters: voters, offset: Int(offset), bytes: bytes,
                 isLast: isLast)
-            handlePiece(piece, from, now)
+            handleChunk(chunk, from, now)
         case .snapshotTaken(let term, let index, let offset):
-            pieceTaken(term: term, index: index, offset: Int(offset), from, now)
+            handleChunkResponse(term: term, index: index, offset: Int(offset), from, now)
         case .transfer(let term):
-            takeOver(term: term, from, now)
+            handleTimeoutNow(term: term, from, now)
         }
     }
 
@@ -241,7 +243,8 @@ package final class Consensus {
     /// Whether this node is certainly the only leader. That holds if a majority responded to a heartbeat sent within
     /// `leaseMilliseconds`, because a voter refuses other candidates for at least that long after a heartbeat.
     package func hasQuorum(now: Int64) -> Bool {
-        guard role == .leader, succession?.isAsked != true else { return false }
+        // Voters grant a transfer's election at once, so the lease no longer excludes another leader.
+        guard role == .leader, leadershipTransfer?.hasSentTimeoutNow != true else { return false }
         return hasHeardMajority(since: max(quorumSuspendedAt, now - settings.leaseMilliseconds) + 1, now)
     }
 
@@ -260,24 +263,24 @@ package final class Consensus {
     }
 
     /// Whether `node` has caught up enough to become a voter. Always false unless this node leads.
-    package func isInStep(_ node: NodeID) -> Bool {
+    package func isInSync(_ node: NodeID) -> Bool {
         guard role == .leader, let peer = peers[node], peer.mode == .streaming else { return false }
-        return peer.matched + settings.inStepEntries >= log.lastIndex
+        return peer.matched + settings.inSyncEntries >= log.lastIndex
     }
 
     // MARK: Turns
 
-    struct Standing: Equatable {
+    struct RoleState: Equatable {
         var role: ConsensusRole
         var term: UInt64
         var leader: NodeID?
     }
 
-    var standing: Standing { Standing(role: role, term: ballot.term, leader: leader) }
+    var roleState: RoleState { RoleState(role: role, term: ballot.term, leader: leader) }
 
-    func finish(_ before: Standing) {
+    func finish(_ before: RoleState) {
         flush()
-        if standing != before { effects.append(.roleChanged) }
+        if roleState != before { effects.append(.roleChanged) }
     }
 
     var configuration: VoterSet { configurations[configurations.count - 1].set }
@@ -288,7 +291,7 @@ package final class Consensus {
         return settings.mutant == .majorityTooSmall ? max(1, count / 2) : count / 2 + 1
     }
 
-    func drawElection() -> Int64 {
+    func randomElectionTimeout() -> Int64 {
         let range = settings.electionMilliseconds
         return range.lowerBound + random.below(range.upperBound - range.lowerBound + 1)
     }

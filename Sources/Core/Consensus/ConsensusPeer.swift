@@ -33,7 +33,7 @@ struct ConsensusPeer: Hashable, Sendable {
     var snapshot: ConsensusSnapshot?
     /// How many bytes of the snapshot the member has received.
     var snapshotOffset = 0
-    var pieceSentAt: Int64 = 0
+    var chunkSentAt: Int64 = 0
 
     init(next: UInt64) { self.next = next }
 

@@ -14,7 +14,7 @@ package struct ConsensusSettings: Hashable, Sendable {
     /// The most append messages with entries that may be unacknowledged by one member.
     package var inflightMessagesMax = 16
     /// The most bytes of a snapshot that are sent in one message.
-    package var snapshotPieceBytes = 65_536
+    package var snapshotChunkBytes = 65_536
     /// Largest snapshot that is accepted from a coordinator, in bytes.
     package var snapshotBytesMax = 64 << 20
     /// The most uncommitted entries in the leader's log; `propose` refuses more.
@@ -26,7 +26,7 @@ package struct ConsensusSettings: Hashable, Sendable {
     /// The most payload bytes of compacted entries that stay in memory.
     package var keptBytesMax = 1 << 20
     /// How far behind the end of the log a learner may be to become a voter, in entries.
-    package var inStepEntries: UInt64 = 64
+    package var inSyncEntries: UInt64 = 64
     /// A fault to be found by the simulation; nil in every real node.
     package var mutant: Mutant?
 

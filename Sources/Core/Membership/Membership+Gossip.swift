@@ -85,7 +85,7 @@ extension Membership {
         var hasRefuted = false
         for update in gossip.updates.prefix(Gossip.updatesMax) {
             guard mayTake(newsOf: update.node, from: header),
-                canBe(update.incarnation, of: update.node, from: header, now: now)
+                isPlausible(update.incarnation, of: update.node, from: header, now: now)
             else { continue }
             switch update {
             case .alive(let member):
@@ -104,7 +104,7 @@ extension Membership {
         var hasRefuted = false
         if rows.count > settings.membersMax { counters.overflow += UInt64(rows.count - settings.membersMax) }
         for row in rows.prefix(settings.membersMax) where mayTake(newsOf: row.member.id, from: header) {
-            guard canBe(row.member.incarnation, of: row.member.id, from: header, now: now) else { continue }
+            guard isPlausible(row.member.incarnation, of: row.member.id, from: header, now: now) else { continue }
             if applyRow(row, header, now: now) { hasRefuted = true }
         }
         return hasRefuted
@@ -112,7 +112,8 @@ extension Membership {
 
     /// Whether an incarnation that the sender reports for `node` is plausible. One frame with a future generation or a
     /// huge counter would otherwise shut the real node out. A node's report about itself is always accepted.
-    private func canBe(_ incarnation: Incarnation, of node: NodeID, from header: MeshHeader, now: Moment) -> Bool {
+    private func isPlausible(_ incarnation: Incarnation, of node: NodeID, from header: MeshHeader, now: Moment) -> Bool
+    {
         guard node != header.sender else { return true }
         let known = node == me.id ? me.incarnation : table.index(of: node).map { table[$0].incarnation }
         let isKnown = known.map { incarnation <= $0 } ?? false

@@ -47,7 +47,7 @@ final class ShardMember {
 
     init(_ peer: ShardPeer) { self.peer = peer }
 
-    var isInStep: Bool { state == .streaming && matched > 0 }
+    var isInSync: Bool { state == .streaming && matched > 0 }
     /// Whether the member is sent the shard's changes. A node that is only a former replica is just read in a failover.
     var getsChanges: Bool { isReplica || isLearner }
     /// Whether a failover may fetch rows from the member.
@@ -81,7 +81,7 @@ extension [ShardMember] {
     /// so that a turn's changes fit into one message.
     func promptestReplica(now: Int64) -> ShardMember? {
         var best: (member: ShardMember, wait: Int64)?
-        for member in self where member.isReplica && member.isInStep {
+        for member in self where member.isReplica && member.isInSync {
             let wait = member.peer.expectedWait(now: now)
             if let best, (best.wait, best.member.peer.node) < (wait, member.peer.node) { continue }
             best = (member, wait)

@@ -11,6 +11,7 @@ extension ShardSet {
         while let change = ownChanges.first, change.batch <= batch {
             ownChanges.removeFirst()
             let shard = shards[Int(change.shard)]
+            // Each epoch counts from 1, so a write of an earlier one says nothing about this one's changes.
             guard shard.isOpen(in: change.epoch) else { continue }
             shard.ownDurable = max(shard.ownDurable, change.count)
             scheduleCheck(shard)
@@ -86,6 +87,7 @@ extension ShardSet {
                     watermark: shard.table.watermark, isValid: shard.table.isValid))
         }
         if !writes.isEmpty { effects.append(.store(writes)) }
+        // Like a vote in Raft: if a crash forgot the promise, the former owner could commit through this replica.
         if !responses.isEmpty { effects.append(.sendAfterStored(.promised(responses), to: peer.node)) }
     }
 
@@ -107,7 +109,7 @@ extension ShardSet {
             }
             guard response.epoch == shard.epoch, member.state == .unknown else { continue }
             member.notePromise(response)
-            if shard.isOpen { bringInStep(shard, member) } else { evaluate(shard) }
+            if shard.isOpen { bringInSync(shard, member) } else { evaluate(shard) }
         }
     }
 
@@ -139,10 +141,12 @@ extension ShardSet {
         default:
             return
         }
+        // Fewer replicas might all lack a committed change, and would leave the former owner a write quorum.
         guard shard.hasReadEnough(me: me, mutant: settings.mutant) else {
             shard.stage = shard.stage == .promising ? .promising : .asking
             return
         }
+        // Unlike Raft's leader, an owner is appointed whatever its rows, so it must first get the most advanced ones.
         if let source = shard.memberAhead(mutant: settings.mutant) {
             fetch(shard, from: source, now: now)
         } else {
@@ -191,7 +195,7 @@ extension ShardSet {
             OwnChange(batch: batch, shard: shard.number, epoch: epoch, count: 1, madeAt: now))
         writes.append(stateRow(shard))
         for member in shard.members where member.state == .answered {
-            bringInStep(shard, member)
+            bringInSync(shard, member)
         }
         if settings.mutant == .epochNotOpened {
             shard.ownDurable = 1
@@ -201,7 +205,7 @@ extension ShardSet {
     }
 
     /// Brings a member whose watermark is known in sync: sends it the rows that it lacks, then streams every change.
-    func bringInStep(_ shard: HeldShard, _ member: ShardMember) {
+    func bringInSync(_ shard: HeldShard, _ member: ShardMember) {
         guard member.getsChanges else { return }
         let watermark = shard.table.watermark
         let fits = member.isValid && !member.needsWhole

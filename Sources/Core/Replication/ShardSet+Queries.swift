@@ -66,8 +66,8 @@ extension ShardSet {
 
     /// Whether `node` is in sync for a shard that this node owns: it is sent every change, and has stored at least one
     /// in this epoch.
-    package func isInStep(_ shard: UInt16, _ node: NodeID) -> Bool {
-        shard <= Shard.registry && shards[Int(shard)].members.contains { $0.peer.node == node && $0.isInStep }
+    package func isInSync(_ shard: UInt16, _ node: NodeID) -> Bool {
+        shard <= Shard.registry && shards[Int(shard)].members.contains { $0.peer.node == node && $0.isInSync }
     }
 
     /// The count and hash of this node's rows of a shard, with the version up to which they are complete.

@@ -9,6 +9,7 @@ extension ShardSet {
         _ message: ReplicationMessage, from node: NodeID, generation: UInt64, batch: UInt64, now: Int64
     ) {
         let peer = peer(node)
+        // The peer has restarted since, and may have lost what this message confirms.
         guard generation >= peer.generation else { return counters.staleMessages += 1 }
         if generation > peer.generation { peerChanged(node, generation: generation, now: now) }
         switch message {
@@ -37,6 +38,7 @@ extension ShardSet {
     private func takeSections(_ stream: UInt64, _ sections: [ReplicationSection], from peer: ShardPeer) {
         let received = peer.received
         let isNew = received == 0 || ShardPeer.isNewer(stream, than: received)
+        // An acknowledgement covers all earlier messages of its stream, so none may be skipped.
         guard stream == received &+ 1 || (isNew && stream & 0xffff_ffff == 1) else {
             if isNew || stream >> 32 == received >> 32 && stream > received {
                 peer.lostStream = (stream >> 32) << 32
@@ -83,10 +85,12 @@ extension ShardSet {
         let shard = shards[Int(section.shard)]
         let epoch = section.version.epoch
         let promised = shard.promised
+        // An epoch is Raft's term. The new owner has read this replica, and would miss a former owner's late change.
         guard settings.mutant == .noEpochFence ? epoch <= promised : epoch == promised,
             shard.mayBeLed(by: peer, in: epoch)
         else { return false }
         let watermark = shard.table.watermark
+        // Raft's log matching: a watermark must stand for all changes up to it, because failovers compare only that.
         let follows =
             settings.mutant == .gapAccepted ? section.version > watermark : section.previous == watermark
         return follows && !shard.isLeading && shard.table.isValid
@@ -103,6 +107,7 @@ extension ShardSet {
                     shard: $0, watermark: shards[Int($0)].table.watermark, promised: shards[Int($0)].promised)
             }
             let message = ReplicationMessage.copied(stream: peer.received, refused: refused)
+            // The owner counts this replica towards a commit, so the changes must survive a crash.
             let isEarly = settings.mutant == .copiedBeforeStored
             effects.append(isEarly ? .send(message, to: node) : .sendAfterStored(message, to: node))
         }

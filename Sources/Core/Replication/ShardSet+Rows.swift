@@ -133,7 +133,7 @@ extension ShardSet {
         member.isValid = true
         member.watermark = transfer.to
         guard let changes = member.backlog?.changes(after: transfer.to, upTo: shard.table.watermark) else {
-            return bringInStep(shard, member)
+            return bringInSync(shard, member)
         }
         member.beginStreaming()
         for change in changes { peer.add(change, due: .min) }

@@ -114,7 +114,7 @@ extension ShardSet {
     /// Reports to the coordinator the members that have newly caught up with a shard owned here.
     func reportMembers(_ shard: HeldShard) {
         for member in shard.members {
-            guard member.isInStep, !member.isReported, shard.stage == .active else { continue }
+            guard member.isInSync, !member.isReported, shard.stage == .active else { continue }
             member.isReported = true
             openProgress.synced.append(synced(shard, member))
         }
@@ -134,7 +134,7 @@ extension ShardSet {
         }
         for shard in led where shard.stage == .active {
             if !shard.entry.former.isEmpty, shard.mayBeConfirmed { openProgress.active.append(shard.placed) }
-            for member in shard.members where member.isLearner && member.isInStep {
+            for member in shard.members where member.isLearner && member.isInSync {
                 openProgress.synced.append(synced(shard, member))
             }
         }
@@ -151,7 +151,7 @@ extension ShardSet {
         openProgress = Progress()
         for shard in led where shard.stage == .active {
             if shard.mayBeConfirmed { openProgress.active.append(shard.placed) }
-            for member in shard.members where member.isInStep {
+            for member in shard.members where member.isInSync {
                 openProgress.synced.append(synced(shard, member))
             }
         }
@@ -210,7 +210,7 @@ extension ShardSet {
         var digests: [NodeID: [ShardDigest]] = [:]
         for shard in led where shard.stage == .active {
             let digest = digest(shard.number)
-            for member in shard.members where member.isInStep { digests[member.peer.node, default: []].append(digest) }
+            for member in shard.members where member.isInSync { digests[member.peer.node, default: []].append(digest) }
         }
         for peer in peers {
             guard let digests = digests[peer.node] else { continue }
@@ -237,7 +237,7 @@ extension ShardSet {
                 else { continue }
                 differing.append(ours)
             } else if shard.isOpen, theirs.watermark.epoch == shard.epoch,
-                let member = shard.member(peer), member.isInStep
+                let member = shard.member(peer), member.isInSync
             {
                 counters.digestsDiffered += 1
                 effects.append(.notice(.digestsDiffer(shard: theirs.shard, member: peer.node)))

@@ -63,7 +63,7 @@ final class DegradationMonitor {
         guard outbox.stored(upTo: batch, now: now.bootMilliseconds) else { return }
         if hadProblem, !outbox.disk.hasProblem {
             diskWatch.recover(now: now.bootMilliseconds)
-            log.consensus?.mayStand = true
+            log.consensus?.canCampaign = true
             bridge.tellOwner(.storeRecovered, now: now)
         }
         shards.stored(upTo: outbox.disk.durableBatch, now: now.bootMilliseconds)
@@ -94,7 +94,7 @@ final class DegradationMonitor {
     private func noteProblem(_ cause: DiskState, _ batch: UInt64, since: Int64, now: Moment) {
         diskWatch.fail(cause, since: since, now: now.bootMilliseconds)
         // The node must not stand for election, because it could not store its own vote.
-        log.consensus?.mayStand = false
+        log.consensus?.canCampaign = false
         bridge.tellOwner(.storeFailed(batch: batch), now: now)
     }
 }

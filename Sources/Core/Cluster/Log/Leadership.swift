@@ -133,7 +133,7 @@ final class Leadership {
 
     /// After an election, the leader that has just died still counts as alive, but is not in step.
     private var agreeingHeir: NodeID? {
-        heirs.first { outlines.outliers[$0] == nil && (!isOutlier || log.consensus?.isInStep($0) == true) }
+        heirs.first { outlines.outliers[$0] == nil && (!isOutlier || log.consensus?.isInSync($0) == true) }
     }
 
     func reportOutliers() { coordinator?.know(outliers: Set(outlines.outliers.keys)) }

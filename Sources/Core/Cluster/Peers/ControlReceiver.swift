@@ -83,7 +83,7 @@ final class ControlReceiver {
         case .membership: break
         case .consensus where !directory.takesPart: break
         case .consensus(let message):
-            guard log.consensus?.canBe(message, wallMilliseconds: now.wallMilliseconds) != false else {
+            guard log.consensus?.isPlausible(message, wallMilliseconds: now.wallMilliseconds) != false else {
                 return outbox.counters.leaps += 1
             }
             guard trust.hears(message, from: header.sender, now: now.bootMilliseconds) else {

@@ -62,8 +62,8 @@ final class CoordinationReceiver {
                 message, header, state: log.state, lastIndex: log.consensus?.lastIndex ?? 0,
                 voters: log.consensus?.voters.voters ?? [],
                 hasQuorum: log.hasQuorum(now: now), now: now)
-        case .lease(_, let term, _, _, _) where !canBe(term: term, now): outbox.counters.leaps += 1
-        case .leaseRefused(_, let term, _) where !canBe(term: term, now): outbox.counters.leaps += 1
+        case .lease(_, let term, _, _, _) where !isPlausible(term: term, now): outbox.counters.leaps += 1
+        case .leaseRefused(_, let term, _) where !isPlausible(term: term, now): outbox.counters.leaps += 1
         case .lease, .leaseRefused, .notCoordinator:
             let isNewTerm = lease.handle(message, from: header.sender, now: now.bootMilliseconds)
             // The report on this node's shards that was sent at the election may have arrived before the new leader
@@ -127,8 +127,8 @@ final class CoordinationReceiver {
         membership.meet(member, cluster: header.cluster, now: lease.clock.uncorrected(now))
     }
 
-    private func canBe(term: UInt64, _ now: Moment) -> Bool {
-        log.consensus?.canBe(term: term, wallMilliseconds: now.wallMilliseconds) ?? true
+    private func isPlausible(term: UInt64, _ now: Moment) -> Bool {
+        log.consensus?.isPlausible(term: term, wallMilliseconds: now.wallMilliseconds) ?? true
     }
 
     /// Whether membership considers the sender dead although its messages arrive. A node that receives no pings would

@@ -67,10 +67,10 @@ final class ReplicationReceiver {
     func credible(_ message: ReplicationMessage) -> ReplicationMessage? {
         switch message {
         case .promise(let requests):
-            let known = requests.filter { canBe($0.epoch, of: $0.shard) }
+            let known = requests.filter { isPlausible($0.epoch, of: $0.shard) }
             return known.isEmpty ? nil : .promise(known)
         case .promised(let responses):
-            let known = responses.filter { canBe($0.epoch, of: $0.shard) }
+            let known = responses.filter { isPlausible($0.epoch, of: $0.shard) }
             return known.isEmpty ? nil : .promised(known)
         case .rows(let piece):
             let isPossible = piece.to.epoch <= piece.epoch && piece.rows.allSatisfy { $0.version <= piece.to }
@@ -79,7 +79,7 @@ final class ReplicationReceiver {
         }
     }
 
-    private func canBe(_ epoch: UInt64, of shard: UInt16) -> Bool {
+    private func isPlausible(_ epoch: UInt64, of shard: UInt16) -> Bool {
         let before = Int(shard) < promisedBefore.count ? promisedBefore[Int(shard)] : 0
         let known = max(log.state.placement[shard].epoch, before)
         return epoch <= known || epoch - known <= Self.epochsAhead

@@ -74,7 +74,7 @@ struct ClusterView {
             rebalance.isSwitching = true
         }
         guard core.role(of: shard) == .owner(.active) else { return }
-        let inStep = entry.replicas.filter { $0 == owner || core.isInStep(shard, $0) && up.contains($0) }
+        let inStep = entry.replicas.filter { $0 == owner || core.isInSync(shard, $0) && up.contains($0) }
         if isMoving, inStep.count < entry.replicas.count || !entry.former.isEmpty { rebalance.isSwitching = true }
         replicas.add(entry, inStep: inStep, isMoving: isMoving)
     }

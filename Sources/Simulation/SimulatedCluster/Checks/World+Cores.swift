@@ -139,7 +139,7 @@ extension World {
                 owner.core.role(of: shard) == .owner(.active)
             else { return false }
             return entry.replicas.dropFirst().allSatisfy { replica in
-                homes[replica]?.core.isValid(shard) ?? false && owner.core.isInStep(shard, replica)
+                homes[replica]?.core.isValid(shard) ?? false && owner.core.isInSync(shard, replica)
             }
         }
     }

@@ -76,10 +76,10 @@ struct ConsensusWorld {
         settings.entriesPerMessage = Int(dice.between(1, 8))
         settings.entryBytesMax = 64
         settings.inflightMessagesMax = Int(dice.between(1, 6))
-        settings.snapshotPieceBytes = Int(dice.between(8, 64))
+        settings.snapshotChunkBytes = Int(dice.between(8, 64))
         settings.logEntriesMax = 64
         settings.keptEntriesMax = Int(dice.below(8))
-        settings.inStepEntries = 8
+        settings.inSyncEntries = 8
         settings.mutant = mutant
         return settings
     }

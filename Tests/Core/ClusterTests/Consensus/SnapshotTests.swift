@@ -63,7 +63,7 @@ import Wire
     @Test func aMemberWhoseNextEntryIsGoneGetsTheState() {
         var settings = ConsensusSettings()
         settings.keptEntriesMax = 0
-        settings.snapshotPieceBytes = 2
+        settings.snapshotChunkBytes = 2
         var node = ConsensusDriver(settings: settings)
         node.append(term: 1, entries: (1...4).map { .test(1, $0) }, committed: 4)
         node.consensus.compact(upTo: 4, state: [1, 2, 3, 4, 5])

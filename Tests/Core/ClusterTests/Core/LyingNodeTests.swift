@@ -205,9 +205,9 @@ import Wire
         consensus.enter(term: 7)
         let year: UInt64 = 365 * 86_400
         let now: Int64 = 1_800_000_000_000
-        #expect(consensus.canBe(term: 7 + year * 2, wallMilliseconds: now))
-        #expect(consensus.canBe(term: 1_000, wallMilliseconds: 0))
-        #expect(!consensus.canBe(term: 1 << 62, wallMilliseconds: now))
-        #expect(!consensus.canBe(term: 1 << 62, wallMilliseconds: .min))
+        #expect(consensus.isPlausible(term: 7 + year * 2, wallMilliseconds: now))
+        #expect(consensus.isPlausible(term: 1_000, wallMilliseconds: 0))
+        #expect(!consensus.isPlausible(term: 1 << 62, wallMilliseconds: now))
+        #expect(!consensus.isPlausible(term: 1 << 62, wallMilliseconds: .min))
     }
 }

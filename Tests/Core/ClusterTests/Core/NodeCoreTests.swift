@@ -343,7 +343,7 @@ import Wire
         let heir = try #require(leader.value.core.voters.first { $0 != leader.value.core.identity?.id })
         let until = net.now.bootMilliseconds + 1_000
         // While another is to lead the log takes nothing.
-        leader.value.core.consensus?.succession = Consensus.Succession(target: heir, deadline: until)
+        leader.value.core.consensus?.leadershipTransfer = Consensus.LeadershipTransfer(target: heir, deadline: until)
         let key = try #require(Key(app: "cricket", kind: .channel, name: "match/1"))
         net.give(leader.key, .channel(.create(origin: 1, app: 0, key: key, policy: .none)))
         #expect(net.managed.isEmpty)
@@ -351,7 +351,7 @@ import Wire
             Issue.record("\(String(describing: net.replies[1]))")
             return
         }
-        leader.value.core.consensus?.succession = nil
+        leader.value.core.consensus?.leadershipTransfer = nil
         net.advance(50)
         net.give(leader.key, .channel(.create(origin: 2, app: 0, key: key, policy: .none)))
         guard case .channel? = net.replies[2] else {

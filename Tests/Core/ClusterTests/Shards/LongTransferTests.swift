@@ -31,7 +31,7 @@ import Wire
         for _ in 0..<20 { step() }
     }
 
-    private var isCopied: Bool { sets[0].isInStep(Shard.registry, ids[1]) }
+    private var isCopied: Bool { sets[0].isInSync(Shard.registry, ids[1]) }
 
     private func write(_ key: UInt64, _ value: [UInt8]?) -> ShardWrite {
         ShardWrite(shard: Shard.registry, kind: 1, key: Array("\(key)".utf8), value: value)

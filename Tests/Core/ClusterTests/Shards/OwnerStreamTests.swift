@@ -13,9 +13,9 @@ import Wire
         owner.write(1)
         owner.store()
         #expect(owner.refuse().asked == [shard])
-        #expect(owner.committed == .at(1, 1) && !owner.isInStep(1))
+        #expect(owner.committed == .at(1, 1) && !owner.isInSync(1))
         #expect(owner.report(.at(1, 2)).pieces.isEmpty)
-        #expect(owner.committed == .at(1, 2) && owner.isInStep(1))
+        #expect(owner.committed == .at(1, 2) && owner.isInSync(1))
     }
 
     @Test func theRefusalOfAnotherShardHoldsNothingUp() {
@@ -44,7 +44,7 @@ import Wire
         owner.write(2)
         owner.refuse(stream: owner.stream(to: 1) - 1)
         owner.report(.at(1, 3))
-        #expect(owner.refuse().asked.isEmpty && owner.isInStep(1))
+        #expect(owner.refuse().asked.isEmpty && owner.isInSync(1))
     }
 
     @Test func aRefusalThatNamesALaterEpochClosesTheShard() {
@@ -53,7 +53,7 @@ import Wire
         #expect(turn.effects.contains(.deactivated(shard: shard)))
         #expect(turn.reports.flatMap(\.released) == [Progress.ShardEpoch(shard: shard, epoch: 1)])
         #expect(owner.role == .owner(.closed) && owner.set.counters.fenced == 1)
-        #expect(owner.committed == .zero && owner.set.opened(shard) == nil && !owner.isInStep(1))
+        #expect(owner.committed == .zero && owner.set.opened(shard) == nil && !owner.isInSync(1))
         #expect(owner.set.closedCount == 1 && owner.set.activeCount == 0)
         #expect(owner.write(2).effects.isEmpty && owner.set.counters.writesDropped == 1)
     }
@@ -70,7 +70,7 @@ import Wire
         owner.write(1)
         owner.store()
         owner.receive(.copied(stream: stream, refused: []))
-        #expect(owner.committed == .at(1, 1) && owner.isInStep(1))
+        #expect(owner.committed == .at(1, 1) && owner.isInSync(1))
     }
 
     @Test func theStreamContinuesAboveALaterOneThatThePeerKnows() {
@@ -85,16 +85,16 @@ import Wire
         owner.tick(at: 200)
         owner.write(1)
         owner.receive(.copied(stream: 1 << 32, refused: []))
-        #expect(owner.set.counters.streamsLost == 1 && !owner.isInStep(1))
+        #expect(owner.set.counters.streamsLost == 1 && !owner.isInSync(1))
         #expect(owner.tick(at: 400).asked == [shard])
     }
 
     @Test func aSilentReplicaIsProbedEachSecondAndThenGivenUp() {
         owner.write(1)
         let probes = stride(from: Int64(0), to: 5_000, by: 200).filter { !owner.tick(at: $0).messages().isEmpty }
-        #expect(probes == [1_000, 2_000, 3_000, 4_000] && owner.isInStep(1))
+        #expect(probes == [1_000, 2_000, 3_000, 4_000] && owner.isInSync(1))
         owner.tick(at: 5_000)
-        #expect(owner.set.counters.streamsLost == 1 && !owner.isInStep(1))
+        #expect(owner.set.counters.streamsLost == 1 && !owner.isInSync(1))
     }
 
     @Test func aRestartedReplicaMustReportAgainAndItsEarlierRunIsIgnored() {

@@ -42,9 +42,9 @@ import Wire
         let owner = refusedOwner()
         #expect(owner.report(watermark, isValid: isValid).pieces.map(\.isWhole) == [true])
         owner.store()
-        #expect(owner.committed == .at(1, 1) && !owner.isInStep(1))
+        #expect(owner.committed == .at(1, 1) && !owner.isInSync(1))
         owner.receive(taken())
-        #expect(owner.committed == .at(1, 3) && owner.isInStep(1))
+        #expect(owner.committed == .at(1, 3) && owner.isInSync(1))
     }
 
     @Test func changesDuringATransferFollowIt() {

@@ -38,7 +38,7 @@ final class ShardDriver {
     var watermark: ShardVersion { self.set.watermark(Self.shard) }
     var keys: [UInt8] { self.set.rows(of: Self.shard).flatMap(\.content.key).sorted() }
 
-    func isInStep(_ node: UInt64) -> Bool { set.isInStep(Self.shard, Self.id(node)) }
+    func isInSync(_ node: UInt64) -> Bool { set.isInSync(Self.shard, Self.id(node)) }
 
     /// The number of the last `copies` message to `node`.
     func stream(to node: UInt64) -> UInt64 { streams[Self.id(node)] ?? 0 }

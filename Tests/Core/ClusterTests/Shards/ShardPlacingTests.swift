@@ -71,7 +71,7 @@ import Wire
         let entry = ShardEntry(epoch: 1, replicas: [0, 1].map(ShardDriver.id), learners: [ShardDriver.id(2)])
         let turn = node.turn { node.set.place(shard, entry, batch: $0, now: 0) }
         #expect(turn.messages(to: 2) == [.promise([PromiseRequest(shard: shard, epoch: 1)])])
-        #expect(turn.asked.isEmpty && node.isInStep(1))
+        #expect(turn.asked.isEmpty && node.isInSync(1))
     }
 
     @Test(arguments: [false, true]) func aReplayedEntryDoesNotMakeADamagedTableTrusted(isReplayed: Bool) {
@@ -111,7 +111,7 @@ import Wire
         let turn = promise(2)
         #expect(turn.effects.contains(.deactivated(shard: shard)) && node.set.counters.fenced == 1)
         #expect(turn.reports.flatMap(\.released).map(\.epoch) == [1])
-        #expect(node.committed == .zero && !node.isInStep(1))
+        #expect(node.committed == .zero && !node.isInSync(1))
     }
 
     @Test func aReleaseLeavesAReplicaAlone() {

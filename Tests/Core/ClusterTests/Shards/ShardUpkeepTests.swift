@@ -316,8 +316,8 @@ extension ShardSetTests {
         let next = ShardEntry(epoch: 2, replicas: [Self.ids[0]], learners: [Self.ids[1]])
         let effects = placed(sets, next, batch: 11)
         #expect(sets[0].counters.piecesSent - before >= 20)
-        let isInStep = sets[0].isInStep(shard, Self.ids[1])
-        #expect(isInStep)
+        let isInSync = sets[0].isInSync(shard, Self.ids[1])
+        #expect(isInSync)
         #expect(sets[0].digest(shard) == sets[1].digest(shard))
         let rows = effects.compactMap { effect -> Int? in
             if case .send(.rows(let piece), _) = effect { piece.rows.count } else { nil }

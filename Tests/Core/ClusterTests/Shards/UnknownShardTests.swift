@@ -38,7 +38,7 @@ import Wire
         #expect([set.epoch(unknown), set.promised(unknown)] == [0, 0])
         #expect([set.watermark(unknown), set.purged(unknown), set.committed(unknown)] == [.zero, .zero, .zero])
         #expect(!set.isActive(unknown) && !set.isAfterLoss(unknown) && !set.isRenewing(unknown))
-        #expect(!set.isValid(unknown) && !set.isInStep(unknown, ShardDriver.id(1)))
+        #expect(!set.isValid(unknown) && !set.isInSync(unknown, ShardDriver.id(1)))
         #expect(set.row(unknown, named: RowContent(kind: 1, key: [1], value: nil)) == nil)
     }
 }
