@@ -16,7 +16,7 @@ package final class CSVDeviceReader {
     package let columns: CSVColumns
     /// How many rows were left out for each reason.
     package private(set) var skipped: [CSVExclusion: Int] = [:]
-    private var conflicts: CSVConflicts = CSVConflicts()
+    private var conflicts = CSVConflicts()
     private var hasSurveyed: Bool = false
     private var warnedFields: Set<String> = []
     private let lines: CSVLines

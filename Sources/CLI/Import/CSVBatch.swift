@@ -4,7 +4,7 @@ internal import Wire
 
 /// The rows of a CSV file that go into one request.
 struct CSVBatch {
-    private(set) var lines: JSONLines = JSONLines()
+    private(set) var lines = JSONLines()
     /// The file's line number for each of `lines`.
     private(set) var numbers: [Int] = []
 

@@ -13,7 +13,7 @@ package final class CSVImport {
     private let reader: CSVDeviceReader
     private let console: Console
     private var progress: ProgressLine
-    private var total: BulkResult = BulkResult()
+    private var total = BulkResult()
     /// Rows that count as accepted, but yield to another row or to what the cluster knows.
     private var superseded: Int = 0
     /// Whether the cluster has shown that the app sends to Android.

@@ -14,14 +14,14 @@ package final class Importer {
     /// Each channel is looked up at APNs, so several are in flight.
     private static let channelsAtOnce: Int = 32
 
-    private(set) var result: BulkResult = BulkResult()
-    package private(set) var plans: PlanList = PlanList()
+    private(set) var result = BulkResult()
+    package private(set) var plans = PlanList()
     private let console: Console
     private let client: CarillonProducer
     private var options: ImportOptions
     private let progress: TransferProgress
     private var group: Group = .channels
-    private var lines: JSONLines = JSONLines()
+    private var lines = JSONLines()
     private var numbers: [Int] = []
     /// The audiences to open at the end; nil if there are none.
     private var audiences: Spool?

@@ -40,7 +40,7 @@ package struct PlanList: Sendable {
 
     /// A plan that is named more than once, as by the parts of a split activity, is lost if any part has lost it.
     mutating func add(_ imported: ImportedPlan, of key: Key) {
-        let row: Row = Row(app: key.app, name: key.name, isChannel: key.kind == .channel, plan: imported.plan)
+        let row = Row(app: key.app, name: key.name, isChannel: key.kind == .channel, plan: imported.plan)
         isLost[row] = imported.isLost || isLost[row] == true
     }
 

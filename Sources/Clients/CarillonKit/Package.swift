@@ -2,7 +2,7 @@
 import PackageDescription
 
 // The kit without the server's targets. The repository's Package.swift declares the same target.
-let package: Package = Package(
+let package = Package(
     name: "CarillonKit",
     platforms: [.iOS(.v15), .macOS(.v12), .tvOS(.v15), .watchOS(.v8)],
     products: [.library(name: "CarillonKit", targets: ["CarillonKit"])],

@@ -52,7 +52,7 @@ extension Store.State {
 
     /// Keeps the user and their choices. A token from `file` would make the server move the other phone's record here.
     fileprivate func separated(from file: Store.State) -> Store.State {
-        var state: Store.State = Store.State(user: user, isSignedOut: isSignedOut, choices: choices)
+        var state = Store.State(user: user, isSignedOut: isSignedOut, choices: choices)
         state.startTokens = startTokens.filter { $0.value != file.startTokens[$0.key] }
         if notificationToken != file.notificationToken { state.notificationToken = notificationToken }
         for choice in choices ?? [] { state.outbox.put(choice) }

@@ -9,8 +9,8 @@ import Foundation
         var isSignedOut: Bool = false
         var startTokens: [String: String] = [:]
         var notificationToken: String?
-        var cards: CardLedger = CardLedger()
-        var outbox: Outbox = Outbox()
+        var cards = CardLedger()
+        var outbox = Outbox()
         /// The guest's choices, while the server may still know the phone as a guest's although a user has signed in.
         var guestChoices: [Report]?
         /// Whether the server has refused statuses in the list of cards, as 0.3 does.
@@ -25,7 +25,7 @@ import Foundation
         var appBuild: String?
     }
 
-    var state: State = State()
+    var state = State()
     private var saved: State?
     private var readFailure: CarillonError?
     private let file: any StateFile

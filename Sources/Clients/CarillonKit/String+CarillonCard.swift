@@ -30,7 +30,7 @@ extension String {
             let generation = UInt16(fields[2]), ["token", "channel"].contains(fields[3]),
             let name = fields[4].removingPercentEncoding, !name.isEmpty
         else { return nil }
-        var card: CarillonCard = CarillonCard(
+        var card = CarillonCard(
             activity: name, instance: Int(fields[1]), generation: Int(generation), channel: fields[3] == "channel")
         guard let before = unicodeScalars[..<start].lastIndex(where: { $0 == "#" || $0 == "&" }),
             case let field = String(unicodeScalars[before..<start].dropFirst()), field.hasPrefix(Self.timeField),

@@ -39,7 +39,7 @@ package final class NodeCore {
     package let description: NodeDescription
     /// The part that serves the shards this node owns.
     package let owner: OwnerCore
-    package private(set) var memory: MemoryWatch = MemoryWatch()
+    package private(set) var memory = MemoryWatch()
     let log: ClusterLog
     private let outbox: Outbox
     private let seed: UInt64

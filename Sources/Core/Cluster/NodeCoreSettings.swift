@@ -16,7 +16,7 @@ package struct NodeCoreSettings: Sendable {
     /// The cluster-wide rate limits at startup: apps' `cluster_per_second` and Firebase projects' quotas.
     package var ceilings: [Ceiling] = []
     /// What the node compares with its peers, as of its start.
-    package var outline: SettingsOutline = SettingsOutline()
+    package var outline = SettingsOutline()
     /// The cluster's configured name. Nodes configured with another cluster name are refused.
     package var clusterName: String
     /// Names of the nodes that vote at bootstrap, in the configuration's order.

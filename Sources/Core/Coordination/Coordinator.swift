@@ -47,7 +47,7 @@ package final class Coordinator {
     var leases: [NodeID: Lease] = [:]
     var asks: [NodeID: Ask] = [:]
     var heard: [NodeID: (generation: UInt64, at: Int64)] = [:]
-    var shares: ShareLedger = ShareLedger()
+    var shares = ShareLedger()
     var watch: MemberWatch
     var facts = ShardFacts()
     var pending = PendingProposals()
@@ -58,7 +58,7 @@ package final class Coordinator {
     /// Members that cannot serve and have ignored a handoff request for `deafMilliseconds`. They get no lease until
     /// other members own their shards.
     var withheld: Set<NodeID> = []
-    var outliers: Outliers = Outliers()
+    var outliers = Outliers()
     /// The operators' acceptances of data loss that are still in effect, by shard.
     var accepted: [UInt16: AcceptedLoss] = [:]
 

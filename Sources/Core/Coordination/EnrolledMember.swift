@@ -12,7 +12,7 @@ package struct EnrolledMember: Hashable, Sendable {
     package var isRemoved: Bool
     /// An admin's drain or weight for the member. Snapshots store it apart from the other fields, so that release 0.2
     /// can still read those.
-    package var override: MemberOverride = MemberOverride()
+    package var override = MemberOverride()
 
     /// The member's weight in the placement: 0 if it is leaving, else an admin's override or the configured weight.
     /// Draining does not change it; see `takesShards`.

@@ -75,7 +75,7 @@ package final class LeaseClient {
     /// When the lease ends, in milliseconds since boot; a past time when there is none.
     package private(set) var until = Int64.min
     /// This node's shares of the cluster-wide rate limits, which are granted with the lease.
-    package var shares: HeldShares = HeldShares()
+    package var shares = HeldShares()
     /// The node that is believed to be the coordinator.
     package private(set) var coordinator: NodeID?
     /// The effects that `takeEffects` has not returned yet.

@@ -27,11 +27,11 @@ struct Situation {
         /// The member's disk or data port is failing, so it cannot hold replicas either.
         static let takesNoReplicas = Ability(rawValue: 512)
         /// The member's lease has expired, but it keeps its shards for now (`Coordinator.isLate`).
-        static let late: Ability = Ability(rawValue: 1024)
+        static let late = Ability(rawValue: 1024)
         /// The member is copying the device registry, and cannot start cards yet.
-        static let copiesRegistry: Ability = Ability(rawValue: 2048)
+        static let copiesRegistry = Ability(rawValue: 2048)
         /// The member is one of the `Outliers`.
-        static let outlier: Ability = Ability(rawValue: 4096)
+        static let outlier = Ability(rawValue: 4096)
         /// The member has announced that it stops.
         static let stops = Ability(rawValue: 8192)
         /// The member is alive and was not removed, so its replicas count towards a quorum.

@@ -53,7 +53,7 @@ extension Gateway {
 }
 
 extension WireFinding {
-    static let pushesPaused: WireFinding = WireFinding(warning: .pushesPaused, at: "app")
+    static let pushesPaused = WireFinding(warning: .pushesPaused, at: "app")
 }
 
 extension ProducerMessage {

@@ -171,7 +171,7 @@ extension Gateway {
     private mutating func welcome(_ session: Session, _ hello: Hello) {
         let lacking: [String] = session.connection.isLockstep ? Self.dealerCapabilities : []
         effects.append(.session(session.who, client: hello.client, refusal: nil))
-        var ready: Ready = Ready(
+        var ready = Ready(
             sequence: hello.sequence, node: settings.node, software: settings.software,
             cluster: settings.cluster, producer: session.user, role: session.role?.rawValue ?? "",
             credit: backpressure.credit,

@@ -33,7 +33,7 @@ extension Gateway {
     /// role, and again on the node that responds.
     private func payloadApps(_ query: DocumentQuery, _ call: Call, role: Role?) -> Set<String> {
         guard query.wantsPayloads, query.name != nil || query.wantsCardContents else { return [] }
-        let user: String = String(decoding: call.user, as: UTF8.self)
+        let user = String(decoding: call.user, as: UTF8.self)
         return Set(query.name.map { [$0.app] } ?? settings.apps).filter {
             settings.access.showsPayloads(user: user, role: role, app: $0, name: query.name?.ownNameBytes ?? [])
         }

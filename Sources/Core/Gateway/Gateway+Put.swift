@@ -28,7 +28,7 @@ extension Gateway {
             if core.owner.pauses.isPaused(app) { warnings.insert(.pushesPaused, at: 0) }
             warnings += review.notes(settings.phoneNotes(app: app, nowMilliseconds: now.wallMilliseconds))
             if !settings.repeatsPriority5, publish.priority != 10 { warnings.append(WireFinding(note: .lowPriority)) }
-            let call: Call = Call(
+            let call = Call(
                 caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt,
                 subject: handled?.subject)
             accept(review.routed, inspection, call, app: app, core, now: now)

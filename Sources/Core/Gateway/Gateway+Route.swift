@@ -139,7 +139,7 @@ extension Gateway {
     mutating func carry(_ request: ProducerMessage, _ call: Call, _ core: NodeCore, now: Moment) {
         // A request that names no app gets the placeholder index 0, which nothing reads.
         guard let app = request.traits.app.map({ appIndex($0) }) ?? 0 else {
-            let name: String = String(decoding: request.traits.app ?? [], as: UTF8.self)
+            let name = String(decoding: request.traits.app ?? [], as: UTF8.self)
             return refuse(pending(request.sequence, .get, call), Fault(missingApp: name, on: settings.node))
         }
         guard let request = directToParts(request, app, call, core, now: now) else { return }

@@ -19,7 +19,7 @@ extension Gateway {
         let (access, app) = (settings.access, settings.apps[Int(app)])
         for user in publish.recipients.map(\.user)
         where !access.allows(user: session.user, role: session.role, app: app, startsFor: user) {
-            let name: String = String(decoding: user, as: UTF8.self)
+            let name = String(decoding: user, as: UTF8.self)
             let detail = "\(session.user) may not start activities for the user '\(name)': add its prefix to `starts`"
             return Nack(.notAllowed, sequence: publish.sequence, detail: detail, field: "user")
         }
@@ -40,7 +40,7 @@ extension Gateway {
         let names: [String] = [first.user, first.device].map { String(decoding: $0, as: UTF8.self) }
         let device: String = first.device.isEmpty ? "device" : "device '\(names[1])'"
         let others: String = unknown.count > 1 ? " Other recipients without one: \(unknown.count - 1)." : ""
-        var warning: WireFinding = WireFinding(warning: .noDevices, at: "user")
+        var warning = WireFinding(warning: .noDevices, at: "user")
         warning.text = "No \(device) is registered for the user '\(names[0])'.\(others)"
         return warning
     }

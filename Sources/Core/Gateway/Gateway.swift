@@ -41,11 +41,11 @@ package struct Gateway {
     var requests = RequestTable()
     var forwards = ForwardTable()
     var joints = JointTable()
-    var completeSteps: FIFO<Step> = FIFO()
+    var completeSteps = FIFO<Step>()
     var receiptRoutes = ReceiptRoutes()
     var movedEvents = MovedEvents()
     var newChannels = NewChannels()
-    var listRelay: ListRelay = ListRelay()
+    var listRelay = ListRelay()
     var phoneQueue: PhoneQueue
     /// The live members to which this node has no connection. Requests for them go through a relay.
     package var gaps = MeshGaps()

@@ -58,12 +58,12 @@ final class TimelineReview {
         let defaults: LifecycleOptions = publish.lifecycle
         return entries.enumerated().map { index, entry in
             let own: LifecycleOptions = entry.lifecycle
-            var lifecycle: LifecycleOptions = LifecycleOptions(
+            var lifecycle = LifecycleOptions(
                 staleAfterSeconds: own.staleAfterSeconds ?? defaults.staleAfterSeconds,
                 dismissAfterSeconds: own.dismissAfterSeconds ?? defaults.dismissAfterSeconds,
                 endAfterIdleSeconds: own.endAfterIdleSeconds ?? defaults.endAfterIdleSeconds)
             lifecycle.isStaleFromEvent = own.isStaleFromEvent || defaults.isStaleFromEvent
-            var routed: TimelineEntry = TimelineEntry(
+            var routed = TimelineEntry(
                 atMilliseconds: entry.atMilliseconds, payload: reports[index][0].payloadWithoutNulls ?? entry.payload,
                 priority: entry.priority, fallback: entry.fallback && canFallBack(index), lifecycle: lifecycle)
             routed.alertID = entry.alertID
@@ -106,7 +106,7 @@ final class TimelineReview {
         return warnings
     }
 
-    private static let droppedAlert: Finding = Finding(
+    private static let droppedAlert = Finding(
         .bodyTooLarge, .warning, at: 0, path: "aps.alert",
         detail: "the alert does not fit beside the state before it, and will be dropped unless that state shrinks")
 

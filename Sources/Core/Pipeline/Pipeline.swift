@@ -125,7 +125,7 @@ package final class Pipeline {
     /// Reads as many of a listener's requests as `IngestBudget` allows.
     private func ingest(from listener: RequestSource, _ io: inout some PipelineIO, now: Moment) {
         guard io.beginRequests(from: listener, now: now) else { return }
-        var budget: IngestBudget = IngestBudget(limits, nanoseconds: io.readNanoseconds())
+        var budget = IngestBudget(limits, nanoseconds: io.readNanoseconds())
         var hasMore: Bool
         repeat {
             // Read the clocks again, because the process may have been paused since this turn began.
@@ -142,7 +142,7 @@ package final class Pipeline {
 
     /// Reads as many data frames as `MeshBudget` allows.
     private func receiveData(_ io: inout some PipelineIO, now: Moment) {
-        var budget: MeshBudget = MeshBudget(
+        var budget = MeshBudget(
             limits, forwardsTaken: gateway.counters.forwardsTaken, nanoseconds: io.readNanoseconds())
         repeat {
             let step: ReadStep = io.receiveData(atMost: limits.framesPerStep, now: now)

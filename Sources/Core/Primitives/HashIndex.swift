@@ -5,7 +5,7 @@
 public struct HashIndex: Sendable {
     private static let undividedMax: Int = 1 << 18
 
-    @usableFromInline var whole: ProbingTable = ProbingTable()
+    @usableFromInline var whole = ProbingTable()
     /// Once the index is divided, one table for each value of a hash's high byte. They hold the other three bytes.
     @usableFromInline var parts: [ProbingTable] = []
 

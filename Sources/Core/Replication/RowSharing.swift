@@ -27,7 +27,7 @@ struct SharingSweep {
     /// its own, because a node has several turns a second.
     mutating func advance(through shards: [HeldShard], _ sharing: any RowSharing, now: Int64) {
         guard now > lastStepAt, sharing.hasLenders else { return }
-        var left: Int = Int(min(Self.rowsAtOnce, (now - lastStepAt) * Self.rowsPerMillisecond))
+        var left = Int(min(Self.rowsAtOnce, (now - lastStepAt) * Self.rowsPerMillisecond))
         lastStepAt = now
         while left > 0, shard < shards.count {
             let count: Int = shards[shard].table.rows.count

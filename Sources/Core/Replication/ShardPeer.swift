@@ -181,7 +181,7 @@ struct RowsArrival {
     /// if the transfer is partial, or the table was emptied for it.
     var comparison: TableComparison?
     /// Rows that are held back until the last piece arrives, so that a valid table stays valid meanwhile.
-    var staged: FIFO<[ShardRow]> = FIFO()
+    var staged = FIFO<[ShardRow]>()
     var byteCount = 0
 
     func includes(_ piece: RowsPiece, from sender: ShardPeer) -> Bool {

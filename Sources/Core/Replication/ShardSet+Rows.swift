@@ -77,7 +77,7 @@ extension ShardSet {
         // Tombstones that the peer needs may have been dropped since the job was queued.
         if !job.isWhole, !extends(shard.table, job.from) { (job.isWhole, job.from) = (true, .zero) }
         if job.isWhole { counters.wholeTransfers += 1 }
-        let transfer: RowsTransfer = RowsTransfer(job, of: shard, settings, now: now)
+        let transfer = RowsTransfer(job, of: shard, settings, now: now)
         peer.transfers.append(transfer)
         retryAt = min(retryAt, now + fetchMilliseconds)
         sendPieces(of: transfer, to: peer)

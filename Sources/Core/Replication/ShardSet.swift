@@ -42,7 +42,7 @@ package final class ShardSet {
     let shards: [HeldShard]
     let sizes: ReplicaSizes
     var sharing: (any RowSharing)?
-    var sharingSweep: SharingSweep = SharingSweep()
+    var sharingSweep = SharingSweep()
     /// The shards that this run has ever owned, sorted by number. Periodic work for owners looks only at these.
     var led: [HeldShard] = []
     /// The owned shards that stay in service across a change of their placement (see ShardSet+Renewal.swift).
@@ -59,7 +59,7 @@ package final class ShardSet {
     var arrivals: [UInt16: RowsArrival] = [:]
     var stagedBytes = 0
     var merges: [RowsMerge] = []
-    var registryCopy: RegistryCopy = RegistryCopy()
+    var registryCopy = RegistryCopy()
     var promises = FIFO<PromiseUnderWay>()
     var ownChanges = FIFO<OwnChange>()
     var toCheck: [HeldShard] = []

@@ -49,7 +49,7 @@ struct ShardTable {
     private var readers: [Reader] = []
     private var index = HashIndex()
     /// All rows, including tombstones, in an arbitrary but deterministic order.
-    private(set) var rows: Rows = Rows()
+    private(set) var rows = Rows()
     /// The tombstones, ordered by version. An entry is stale if its row has been written again since.
     private var tombstones = FIFO<ShardRow>()
     /// The number of rows without a value.
@@ -90,7 +90,7 @@ struct ShardTable {
 
     /// The present rows, or those after `version`.
     mutating func snapshot(after version: ShardVersion?) -> TableSnapshot {
-        let snapshot: TableSnapshot = TableSnapshot(count: rows.count, after: version)
+        let snapshot = TableSnapshot(count: rows.count, after: version)
         readers = readers.filter { $0.snapshot != nil } + [Reader(snapshot: snapshot)]
         return snapshot
     }

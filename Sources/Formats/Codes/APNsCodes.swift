@@ -110,19 +110,19 @@ extension Code {
         retryable: true, exit: .temporary)
 
     /// The service account file is missing or invalid.
-    public static let fcmKeyInvalid: Code = Code(
+    public static let fcmKeyInvalid = Code(
         "CRL-A125", "fcm-key-invalid", "The Firebase service account cannot be used.",
         "Set fcm_key_file to the JSON key from Firebase (Project settings, Service accounts).", exit: .config)
     /// Google is unreachable, or refuses the service account or the project.
-    public static let fcmUnavailable: Code = Code(
+    public static let fcmUnavailable = Code(
         "CRL-A126", "fcm-unavailable", "Cannot send to FCM.", "Run carillon doctor. The node keeps retrying.",
         retryable: true, exit: .unavailable)
     /// FCM accepts requests again.
-    public static let fcmReachable: Code = Code(
+    public static let fcmReachable = Code(
         "CRL-A127", "fcm-reachable", "FCM is reachable again.", "No action is needed.")
 
     /// A warning: users other than the owner can read the service account's key.
-    public static let fcmKeyExposed: Code = Code(
+    public static let fcmKeyExposed = Code(
         "CRL-A128", "fcm-key-exposed", "Other users of this machine can read the Firebase service account's key.",
         "Run chmod 600 on the file, or chmod 440 if root owns it and the process is in its group.", exit: .config)
 

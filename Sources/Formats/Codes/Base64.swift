@@ -29,7 +29,7 @@ package enum Base64 {
         }
     }
 
-    private static let padding: UInt8 = UInt8(ascii: "=")
+    private static let padding = UInt8(ascii: "=")
 
     /// Encodes with the standard alphabet and padding.
     package static func encode(_ bytes: [UInt8]) -> String {

@@ -60,7 +60,7 @@ extension Code {
         "A start needs a push-to-start token; an update or end needs an update token.",
         "Send the event to the other kind of token.")
     /// A null field in aps or in an alert, other than a date.
-    public static let apsNull: Code = Code(
+    public static let apsNull = Code(
         "CRL-L206", "aps-null", "A field of aps is null, so Carillon sends the payload without it.", "Omit the key.")
 
     /// `aps.timestamp` is missing.
@@ -155,7 +155,7 @@ extension Code {
         "CRL-L425", "schema-unknown-key", "A key is not a property of the app's type; the device ignores it.",
         "Check its spelling, or remove it.")
     /// The value for a numeric property seems to be an encoded Swift `Date`.
-    public static let schemaDateInNumber: Code = Code(
+    public static let schemaDateInNumber = Code(
         "CRL-L426", "schema-date-in-number",
         "A numeric property holds seconds since 2001, like a Swift Date. The app probably expects Unix time.",
         "Send a number in the unit that the app reads. If it does count from 2001, declare it as Date in the schema.")
@@ -289,7 +289,7 @@ extension Code {
         "CRL-L911", "source-without-attributes", "No type in the Swift source conforms to ActivityAttributes.",
         "Pass the files that declare the type and its conformance.")
     /// A part of a type whose decoding cannot be derived from the source.
-    public static let sourceUnchecked: Code = Code(
+    public static let sourceUnchecked = Code(
         "CRL-L912", "source-unchecked", "The schema does not check part of a Swift type.",
         "See \"Unchecked parts\" in Docs/Reference/Lint.md.")
 

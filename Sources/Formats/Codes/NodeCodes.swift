@@ -41,17 +41,17 @@ extension Code {
         exit: .temporary)
 
     /// A drain or a change of weight was refused, and nothing was changed.
-    public static let placementRefused: Code = Code(
+    public static let placementRefused = Code(
         "CRL-N209", "placement-refused", "The shards cannot be moved as requested.",
         "Nothing was changed. Fix the cause and repeat the command.")
     /// A command stopped waiting for shards to move.
-    public static let movesUnfinished: Code = Code(
+    public static let movesUnfinished = Code(
         "CRL-N210", "moves-unfinished", "The shards have not finished moving.",
         "Run carillon rebalance to see the progress. A timeout does not stop the moves.", retryable: true,
         exit: .temporary)
 
     /// `--url` does not lead to a node's HTTP API.
-    public static let urlUnusable: Code = Code(
+    public static let urlUnusable = Code(
         "CRL-N211", "url-unusable", "The cluster cannot be reached at this URL.",
         "Use the address of the HTTP API of version 0.3 or later. For a private certificate authority, pass --ca-file.",
         exit: .config)

@@ -141,58 +141,58 @@ extension Code {
         "Use a channel ID from carillon channel list --app APP.")
 
     /// A channel was requested for a device that cannot subscribe to it.
-    public static let channelOtherEnvironment: Code = Code(
+    public static let channelOtherEnvironment = Code(
         "CRL-P135", "channel-other-environment", "The app's channels do not exist in the device's APNs environment.",
         "Start the activity with a push token on this device, and register the token with its `environment`.")
 
     /// A node of the cluster has no memory for more data.
-    public static let memoryLimit: Code = Code(
+    public static let memoryLimit = Code(
         "CRL-P136", "memory-limit", "The cluster is short of memory and accepts no new devices, tokens or keys.",
         "Retry later, or give the nodes more memory.", retryable: true, exit: .temporary)
 
     /// The request needs a feature that some node lacks, because it still runs an older release.
-    public static let upgradeIncomplete: Code = Code(
+    public static let upgradeIncomplete = Code(
         "CRL-P137", "upgrade-incomplete", "The request needs every node to be upgraded.",
         "Finish the rolling upgrade, then send the request again.", retryable: true, exit: .temporary)
 
     /// A warning: a start without `instance` has begun a new instance shortly after an end.
-    public static let activityReopened: Code = Code(
+    public static let activityReopened = Code(
         "CRL-P138", "activity-reopened",
         "The activity ended shortly before this start, which has begun a new instance and shows a new card.",
         "If the start was only late, end the activity again. Set `instance` so that late starts are refused.")
 
     /// A warning: the event was taken for a retry of one in an earlier instance.
-    public static let idOfEarlierRun: Code = Code(
+    public static let idOfEarlierRun = Code(
         "CRL-P153", "id-of-earlier-run",
         "The event was not sent, because an earlier run had its ID and payload. If it is no retry, put the run into "
             + "its ID, or set the app's `reuse_event_ids`.",
         "Unless it was a retry, put the run into each event's ID, or set the app's `reuse_event_ids`.")
 
     /// A warning: a `put` has other attributes than the call that started the run's first cards.
-    public static let attributesChanged: Code = Code(
+    public static let attributesChanged = Code(
         "CRL-P170", "attributes-changed",
         "The attributes differ from those of the run's first cards, which keep theirs. Only users, devices and topics "
             + "that a call adds get these.",
         "Move what changes into the state, or begin a new `run`.")
 
     /// A warning: a `put` has opened a run whose cards cannot be renewed.
-    public static let notRenewed: Code = Code(
+    public static let notRenewed = Code(
         "CRL-P171", "not-renewed",
         "The cards will not be renewed, so iOS ends them after eight hours: the app's `identify_cards` is off.",
         "Set `identify_cards = true` in the app's settings if its activities can last that long.")
 
     /// A warning: a `put` names users, but neither starts cards for them nor notifies them.
-    public static let noAttributesType: Code = Code(
+    public static let noAttributesType = Code(
         "CRL-P172", "no-attributes-type", "The call starts no cards, because it has no `attributes_type`.",
         "Add `attributes_type` to start cards. If the app starts them, add `fallback` or leave the users out.")
 
     /// A warning: a `put` has an attributes type, but nobody to start a card for.
-    public static let noAudience: Code = Code(
+    public static let noAudience = Code(
         "CRL-P173", "no-audience", "The call starts no cards, because it names nobody.",
         "Add `users`, `devices` or `topics`. If the app starts the cards, leave `attributes_type` out.")
 
     /// A warning: an event was accepted for an app that an admin has paused.
-    public static let pushesPaused: Code = Code(
+    public static let pushesPaused = Code(
         "CRL-P174", "pushes-paused", "The event is stored, but not sent while its app is paused.",
         "Keep publishing. Each card gets its latest state after `carillon app resume`.")
 
@@ -214,47 +214,47 @@ extension Code {
         "Move that value to the top level of the state, or leave it out.")
 
     /// A warning: an update or end has an alert without text or sound.
-    public static let alertBlank: Code = Code(
+    public static let alertBlank = Code(
         "CRL-P154", "alert-blank",
         "The alert has no text or sound. Android stays silent, but an iPhone or watch may still vibrate.",
         "Leave out `alert` in a silent update.")
 
     /// A warning: the event fits into an APNs push, but not into an FCM message.
-    public static let tooLargeForFCM: Code = Code(
+    public static let tooLargeForFCM = Code(
         "CRL-P139", "too-large-for-fcm",
         "Android devices will not get this state, because it exceeds FCM's 4,096 bytes. iOS devices will.",
         "Shorten the state or the alert.")
 
     /// A warning: the app has `card_attribute`, and a start leaves that attribute empty.
-    public static let startWithoutLink: Code = Code(
+    public static let startWithoutLink = Code(
         "CRL-P140", "start-without-link",
         "The start has no link in the attribute that `card_attribute` names, so a tap may not open the right screen.",
         "Set that attribute to the link that the card should open.")
 
     /// A warning: an update has replaced one that was scheduled for later.
-    public static let scheduleDropped: Code = Code(
+    public static let scheduleDropped = Code(
         "CRL-P141", "schedule-dropped", "The update has replaced a scheduled update, which will not be sent.",
         "Publish future states in a `timeline`, which later updates leave in place.")
 
     /// A warning: a start names a user or device that is not registered.
-    public static let noDevices: Code = Code(
+    public static let noDevices = Code(
         "CRL-P145", "no-devices", "The start names a user or device that is not registered.",
         "Check the spelling, and that the app registers under that ID. The console lists devices.")
 
     /// A warning: a timeline entry is due already.
-    public static let timelineInPast: Code = Code(
+    public static let timelineInPast = Code(
         "CRL-P150", "timeline-in-past",
         "The entry's time has passed. It is skipped if it is no later than the previous event, or else is due at once.",
         "That is normal when you publish a whole plan again. Otherwise check the backend's clock.")
 
     /// A warning: the payload has a `timeline` beside `aps`.
-    public static let timelineInPayload: Code = Code(
+    public static let timelineInPayload = Code(
         "CRL-P151", "timeline-in-payload",
         "A `timeline` inside the payload is sent to the phones as data, and schedules nothing.",
         "To schedule it, put `timeline` beside `payload`, as in `{\"payload\":{\"aps\":…},\"timeline\":[…]}`.")
 
     /// A warning: a start has a timeline or `replace`, and names a channel that the producer has made.
-    public static let ownChannelNotReached: Code = Code(
+    public static let ownChannelNotReached = Code(
         "CRL-P152", "own-channel-not-reached",
         "Cards on the start's channel get neither its timeline nor the end that `replace` sends. Publish those to the "
             + "channel too, or start by topic without a channel.",
@@ -262,13 +262,13 @@ extension Code {
             + "before the next run.")
 
     /// A warning: an event has a `fallback` that no device can get.
-    public static let fallbackUnreachable: Code = Code(
+    public static let fallbackUnreachable = Code(
         "CRL-P160", "fallback-unreachable",
         "The fallback can reach nobody: the run has no start, or no device that was started has an ordinary token.",
         "Publish a start that names the users or topics, and register their devices' ordinary push tokens.")
 
     /// A warning: the app's schema has several types, and none of them decodes an event's state.
-    public static let fitsNoType: Code = Code(
+    public static let fitsNoType = Code(
         "CRL-P161", "fits-no-type", "None of the schema's types can decode the state, so phones will drop the event.",
         "Correct the state. To have such events refused, map names to types with `attributes_types`.")
 

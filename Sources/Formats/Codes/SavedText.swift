@@ -61,7 +61,7 @@ public struct SavedText: Sendable {
         for scalar in string.unicodeScalars {
             (line, column) = scalar == "\n" ? (line + 1, 0) : (line, column + 1)
             guard line == wanted ?? line, let (name, ascii) = Self.substitute(for: scalar) else { continue }
-            let hex: String = String(scalar.value, radix: 16, uppercase: true)
+            let hex = String(scalar.value, radix: 16, uppercase: true)
             let number: String = String(repeating: "0", count: 4 - hex.count) + hex
             let fix: String = ascii.isEmpty ? "remove it" : "replace it with \(ascii == " " ? "a normal space" : ascii)"
             return Lookalike(line: line, column: column, advice: "has \(name) (U+\(number)); \(fix)")

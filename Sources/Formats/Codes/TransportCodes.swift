@@ -57,22 +57,22 @@ extension Code {
         "CRL-H113", "issue-failed", "A certificate could not be created.",
         "Check the host names and the OpenSSL error in the message.", exit: .internalError)
     /// The outbound proxy cannot be resolved or connected to.
-    public static let proxyUnreachable: Code = Code(
+    public static let proxyUnreachable = Code(
         "CRL-H114", "proxy-unreachable", "The proxy cannot be reached.",
         "Check that the proxy is running, and its host and port in network.proxy or HTTPS_PROXY.", retryable: true,
         exit: .unavailable)
     /// The outbound proxy responded with 407 or 401.
-    public static let proxyAuthentication: Code = Code(
+    public static let proxyAuthentication = Code(
         "CRL-H115", "proxy-authentication", "The proxy requires valid credentials.",
         "Set CARILLON_NETWORK_PROXY_CREDENTIALS to USER:PASSWORD. The proxy must offer Basic authentication.",
         retryable: true, exit: .permission)
     /// The outbound proxy did not open the tunnel.
-    public static let proxyRefused: Code = Code(
+    public static let proxyRefused = Code(
         "CRL-H116", "proxy-refused", "The proxy did not open a tunnel to APNs.",
         "Check the proxy's log. It must allow CONNECT to APNs on port 443, and on 2195 or 2196 for channels.",
         retryable: true, exit: .unavailable)
     /// No network interface has the address that a listener is to bind.
-    public static let addressMissing: Code = Code(
+    public static let addressMissing = Code(
         "CRL-H117", "address-missing", "This machine does not have the address to listen on.",
         "Use one of its own addresses. Behind NAT or in a container, listen on * and set advertise_host.",
         retryable: true, exit: .unavailable)

@@ -40,23 +40,23 @@ extension Code {
         "CRL-W108", "unsupported-encoding", "The Content-Encoding is not supported.",
         "Send the body uncompressed, or use gzip or deflate.")
     /// A missing, invalid or expired JWT on the phone listener.
-    public static let phoneTokenInvalid: Code = Code(
+    public static let phoneTokenInvalid = Code(
         "CRL-W120", "phone-token-invalid", "The phone's JWT is missing, invalid or expired.",
         "Get a new JWT from your backend (Docs/Protocol/Phones.md).", exit: .permission)
     /// A request outside the claims of a phone's JWT.
-    public static let phoneNotAllowed: Code = Code(
+    public static let phoneNotAllowed = Code(
         "CRL-W121", "phone-not-allowed", "The phone's JWT does not permit this request.",
         "Check the claims that your backend signs (Docs/Protocol/Phones.md).", exit: .permission)
     /// A device has reached a limit of the phone listener.
-    public static let phoneLimit: Code = Code(
+    public static let phoneLimit = Code(
         "CRL-W122", "phone-limit", "The device or its user has reached a limit.",
         "Retry after the time in Retry-After.", retryable: true, exit: .temporary)
     /// A file in `phone_keys` that cannot verify JWTs.
-    public static let phoneKeyUnusable: Code = Code(
+    public static let phoneKeyUnusable = Code(
         "CRL-W123", "phone-key-unusable", "A key file in phone_keys cannot be used.",
         "Create a secret with openssl rand -hex 32, or a public key with openssl pkey -pubout.", exit: .config)
     /// A node on a new volume does not know yet whether a credential from the cluster secret has been revoked.
-    public static let credentialUnconfirmed: Code = Code(
+    public static let credentialUnconfirmed = Code(
         "CRL-W220", "credential-unconfirmed", "This new node is waiting for its peers to confirm the credential.",
         "Retry, or use another node. If it lasts, run carillon status.", retryable: true, exit: .temporary)
 

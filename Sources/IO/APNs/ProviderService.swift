@@ -202,7 +202,7 @@ public final class ProviderService: Sendable {
     private static func sum(_ parts: [LoopMetrics.App], _ context: AppContext, among appCount: Int, _ boot: Int64)
         -> ProviderStatistics.App
     {
-        var app: ProviderStatistics.App = ProviderStatistics.App(sumOf: parts, among: appCount, boot)
+        var app = ProviderStatistics.App(sumOf: parts, among: appCount, boot)
         app.management = context.management.problem(bootMilliseconds: boot)
         app.managementReplaced = context.management.replacements
         (app.tokenAgeMilliseconds, app.tokensSigned) = context.tokens.metrics(bootMilliseconds: boot)

@@ -22,7 +22,7 @@ package final class HTTPEndpoint: Sendable {
     private let headers: [String]
     private let caFile: String?
     private let usesProxy: Bool
-    private let idle: Lock<[UnsafeMutableRawPointer]> = Lock([])
+    private let idle = Lock<[UnsafeMutableRawPointer]>([])
 
     /// Each header is `Name: value`, with no line break. `usesProxy` makes libcurl honor proxy environment variables
     /// such as `HTTPS_PROXY`.

@@ -20,7 +20,7 @@ package final class LookupPool<Key: Hashable & Sendable, Value: Sendable>: Senda
     private let waitersPerKeyMax: Int
     private let wakeup: Wakeup
     private let lookUp: @Sendable (Key) -> Value
-    private let state: Lock<State> = Lock(State())
+    private let state = Lock<State>(State())
 
     /// `wakeup` is given to every `LoopThread` of the pool, so that starting one needs no new file descriptor.
     package init(

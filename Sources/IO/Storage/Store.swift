@@ -21,8 +21,8 @@ public final class Store: Sendable {
     private let phase = Lock(Phase.opened)
     /// Whether `submit` has refused a batch, and so refuses all others until it accepts one with `isRetry`.
     private let isBehind = Lock(false)
-    private let wantsRewrite: Lock<Bool> = Lock(false)
-    private let wantedLayout: Lock<Int> = Lock(0)
+    private let wantsRewrite = Lock<Bool>(false)
+    private let wantedLayout = Lock<Int>(0)
 
     /// The interval between checks of the free space and of whether the database file is still in place.
     private static let lookMilliseconds: Int32 = 3_000

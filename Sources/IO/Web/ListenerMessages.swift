@@ -81,7 +81,7 @@ public struct ListenerNode: Sendable {
     public let warn: @Sendable (Fault) -> Void
     /// How the console reaches the APNs simulator. Nil unless an app is configured to send to it.
     package var simulator: SimulatorAccess?
-    package var credentials: CredentialGate = CredentialGate()
+    package var credentials = CredentialGate()
     /// Reports a refused request of an authenticated phone.
     package var phoneRefused: @Sendable (PhoneRefusal) -> Void = { _ in }
     /// Reports a refusal that a caller of the API gets.

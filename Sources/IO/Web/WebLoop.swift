@@ -33,14 +33,14 @@ actor WebLoop {
     nonisolated var unownedExecutor: UnownedSerialExecutor { thread.asUnownedSerialExecutor() }
     /// The mailbox for the core's responses. Closing it ends the loop.
     nonisolated let responses: Mailbox<ListenerResponse>
-    nonisolated let stage: Lock<Stage> = Lock(.serving)
+    nonisolated let stage = Lock<Stage>(.serving)
     /// Signalled when the stage is `finishing` and no request is left.
-    nonisolated let finished: Wakeup = Wakeup()
+    nonisolated let finished = Wakeup()
     /// The counters of the listener for the API or for phones; nil without that listener.
     nonisolated let counts: Lock<ListenerCounts>?
     nonisolated let apiPort: UInt16?
     nonisolated let probePort: UInt16?
-    nonisolated let phoneCertificate: Lock<WebService.CertificateState> = Lock((nil, nil))
+    nonisolated let phoneCertificate = Lock<WebService.CertificateState>((nil, nil))
 
     private let settings: WebSettings
     private let node: ListenerNode
@@ -99,7 +99,7 @@ actor WebLoop {
         if let place = settings.probes {
             var limits = HTTPServer.Limits()
             (limits.connections, limits.connectionsPerAddress) = (64, 16)
-            let listener: HTTPListener = HTTPListener(try place.listen(), limits)
+            let listener = HTTPListener(try place.listen(), limits)
             probeServers = try Self.serve(listener, nil, poller, .probes, handler: probes)
             probePort = listener.port
         } else {

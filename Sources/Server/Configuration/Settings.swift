@@ -37,7 +37,7 @@ public struct Settings: Sendable, Hashable {
     /// `[delivery]`.
     public var delivery = DeliverySettings()
     /// `[network]`.
-    package var network: NetworkSettings = NetworkSettings()
+    package var network = NetworkSettings()
     /// The `[webhook.NAME]` sections, sorted by name, except those whose `url` is empty.
     package var webhooks: [WebhookSettings] = []
     /// `[budget.…]`.

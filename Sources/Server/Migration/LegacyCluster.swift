@@ -22,7 +22,7 @@ struct LegacyCluster {
         var rank: (Int, ShardVersion) { (isComplete ? 1 : 0, newest) }
     }
 
-    private(set) var log: LegacyLog = LegacyLog()
+    private(set) var log = LegacyLog()
     private var shards: [UInt16: Replica] = [:]
     private var nodes: Set<NodeID> = []
     private var clusterID: ArraySlice<UInt8>?

@@ -7,7 +7,7 @@ struct LegacyEvent {
 
     private(set) var recent: [TransferRecord.RecentEvent] = []
     private(set) var isPushToStart: Bool = false
-    private var event: TransferRecord.Event = TransferRecord.Event()
+    private var event = TransferRecord.Event()
     /// The version that the event was first given. Intent rows refer to the event by it.
     private var originalSequence: UInt64 = 0
 

@@ -219,7 +219,7 @@ actor CoreLoop {
             io.eventLog.use(settings)
             io.senders.use(keys)
             core.use(settings.ceilings + io.senders.fcm.ceilings)
-            var apps: OwnerSettings = OwnerSettings(settings)
+            var apps = OwnerSettings(settings)
             apps.firebaseProjects = io.senders.fcm.projectNames
             core.useApps(of: apps, now: Moment.now())
             core.reload(settings.outline)

@@ -53,7 +53,7 @@ package struct BudgetReport {
                 continue
             }
             for row in rows {
-                let budget: StatusReport.Budget = StatusReport.Budget(json: row)
+                let budget = StatusReport.Budget(json: row)
                 guard let fields = row.object, !budget.app.isEmpty else { continue }
                 nodes[budget.app, default: []].append(Node(name: response.name, budget: budget, fields: fields))
             }

@@ -78,8 +78,8 @@ public struct ClusterHealth: Sendable {
     private mutating func adviseOnSilence(_ responses: [NodeResponse]) {
         let listed: [String] = responses.flatMap { $0.status?.members ?? [] }.map(\.name)
         let enrolled: [String] = responses.flatMap { $0.status?.cluster?.enrolled ?? [] }
-        let members: Set<String> = Set(enrolled.isEmpty ? listed : enrolled)
-        let silent: Set<String> = Set(conditions.filter { $0.code == .nodeSilent }.map(\.about))
+        let members = Set<String>(enrolled.isEmpty ? listed : enrolled)
+        let silent = Set<String>(conditions.filter { $0.code == .nodeSilent }.map(\.about))
         for (index, condition) in conditions.enumerated() {
             if condition.code == .nodeSilent {
                 conditions[index].remedy = HealthCondition.remedy(
@@ -185,7 +185,7 @@ public struct ClusterHealth: Sendable {
         (status.cluster?.conditions ?? []).map { found in
             let (id, about, text): (String, String, String) = (found.codeID, found.about, found.text)
             if let code = Code.named(id) {
-                var condition: HealthCondition = HealthCondition(code, about: about, text)
+                var condition = HealthCondition(code, about: about, text)
                 condition.remedy = found.action
                 return condition
             }

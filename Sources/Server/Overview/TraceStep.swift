@@ -18,7 +18,7 @@ public struct TraceStep: Equatable, Sendable {
     public private(set) var key: String = ""
     /// The identifying headers of an APNs response, by header name.
     public var identifiers: [String: String] { headers.byHeader }
-    private var headers: TraceReport.Identifiers = TraceReport.Identifiers()
+    private var headers = TraceReport.Identifiers()
     private var keyHash: String = ""
 
     /// Makes a step.
@@ -29,7 +29,7 @@ public struct TraceStep: Equatable, Sendable {
     /// The steps of all nodes, sorted by time and then by stage. Each time is from that node's own clock.
     public static func all(_ responses: [NodeResponse]) -> [TraceStep] {
         let steps = responses.flatMap { response -> [TraceStep] in
-            let report: TraceReport = TraceReport(json: response.document ?? .null)
+            let report = TraceReport(json: response.document ?? .null)
             return report.steps.map { step in
                 var found = TraceStep(
                     stage: step.stage, node: report.node ?? response.name, atMilliseconds: step.time, text: step.text)

@@ -34,7 +34,7 @@ import Testing
             (0.4, false, true, .play), (0.9, false, true, .wait), (0.9, false, true, .wait), (0.9, true, true, .join),
             (1.2, true, false, .wait), (1.3, true, true, .play), (1.3, false, false, .play),
         ]
-        var drinks: DrinksBreak = DrinksBreak()
+        var drinks = DrinksBreak()
         for row in rows {
             let step: DrinksBreak.Step = try drinks.step(
                 at: row.share, now: 0, isChannelCurrent: { row.isCurrent }, haveAllStarted: { row.haveStarted })
@@ -43,7 +43,7 @@ import Testing
     }
 
     @Test func theBreakEndsEvenIfNothingArrives() throws {
-        var drinks: DrinksBreak = DrinksBreak()
+        var drinks = DrinksBreak()
         let times: [Int64] = [0, 59_999, 60_000, 119_999, 120_000]
         let steps: [DrinksBreak.Step] = try times.map {
             try drinks.step(at: 0.5, now: $0, isChannelCurrent: { false }, haveAllStarted: { false })
@@ -68,7 +68,7 @@ import Testing
     }
 
     @Test func aFailoverNeedsAnotherNodeInALaterEpoch() {
-        var outage: Outage = Outage(victim: "n1", epoch: 2, killedAt: 1000)
+        var outage = Outage(victim: "n1", epoch: 2, killedAt: 1000)
         let others: [Outage.Owner?] = [
             nil, .init(name: "n2", epoch: 2, since: 0), .init(name: "n1", epoch: 3, since: 0),
         ]
@@ -81,13 +81,13 @@ import Testing
     }
 
     @Test func aFailoverNeedsAnUpdate() {
-        var outage: Outage = Outage(victim: "n1", epoch: 1, killedAt: 0)
+        var outage = Outage(victim: "n1", epoch: 1, killedAt: 0)
         outage.observe(owner: .init(name: "n3", epoch: 2, since: 3000), hasNewUpdate: false, now: 3000)
         #expect(!outage.isOver && !outage.isRestartDue(now: 60_000))
     }
 
     @Test func anEventThatIsStillRetriedIsNotAnswered() {
-        var ledger: Commentary.Ledger = Commentary.Ledger()
+        var ledger = Commentary.Ledger()
         (ledger.published, ledger.acknowledged, ledger.overtaken) = (185, 168, 16)
         #expect(!ledger.isAnswered)
         ledger.refused = ["timed out"]

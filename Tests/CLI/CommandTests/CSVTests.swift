@@ -16,7 +16,7 @@ import Wire
         var warning: String?
     }
 
-    private let token: String = String(repeating: "a1", count: 32)
+    private let token = String(repeating: "a1", count: 32)
     private let fcm: String = "dQw4w9WgXcQ:APA91b-" + String(repeating: "x_", count: 60)
 
     /// Reads one byte at a time, so that every line ending and quote lies at the edge of a chunk.
@@ -220,7 +220,7 @@ import Wire
         "user,device,Address,ChannelType,os_version,environment\na,d,$,GCM,14,debug",
     ])
     func androidRowsNeedNoKind(text: String) throws {
-        var device: DeviceRegistration = DeviceRegistration(user: "a", device: "d", osVersion: "14")
+        var device = DeviceRegistration(user: "a", device: "d", osVersion: "14")
         device.fcmToken = FCMToken(fcm)
         let file = try read(text, android: true)
         #expect(file.devices == [device] && file.refused.isEmpty)
@@ -329,7 +329,7 @@ import Wire
     }
 
     @Test func onlyARefusedFCMTokenMeansThatTheAppLacksAndroid() {
-        var result: BulkResult = BulkResult()
+        var result = BulkResult()
         result.refuse(line: 1, Fault(.notAllowed, at: "user"))
         #expect(!CSVBatch.refusesAndroid(result))
         result.refuse(line: 2, Fault(.badField, "the app does not send to Android", at: "fcm_token"))

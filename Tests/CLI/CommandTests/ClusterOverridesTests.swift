@@ -39,7 +39,7 @@ import Testing
     }
 
     @Test func plainHTTPMovesToLoopbackUnlessTheUserChoseItsAddress() throws {
-        var node: NodeSettings = NodeSettings()
+        var node = NodeSettings()
         (node.http, node.phones) = ("tcp://*:7781", "tcp://*:7771")
         func moved(_ given: [String: String] = [:]) throws -> [String: String] {
             try overrides(of: "n2", given).confiningPlainHTTP(of: node)

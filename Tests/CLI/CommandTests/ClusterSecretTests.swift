@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct ClusterSecretTests {
     private let folder: ScratchFolder
-    private let text: String = String(repeating: "a", count: 32)
+    private let text = String(repeating: "a", count: 32)
     /// Computed from `text` with Python's hmac.
     private let expected: String = "5eb3df0970a07110df76f6405685c9a55eaf4df20b9b1dfbb56f9f61fc7843b8"
 

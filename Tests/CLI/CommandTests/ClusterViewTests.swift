@@ -35,7 +35,7 @@ import Wire
     @Test func whatANodeDoesNotReportIsUnknown() {
         let sparse: JSONValue = ["node": "n1", "members": [["name": "n1", "owned": 7]], "budgets": [["app": "a"]]]
         let responses: [NodeResponse] = [NodeResponse(name: "n1", result: .success(sparse))]
-        let status: StatusReport = StatusReport(json: sparse)
+        let status = StatusReport(json: sparse)
         #expect(StatusCommand.head(status).contains("newest unsent state: unknown"))
         #expect(MemberText.table(status).rows[0][4...6].map(\.text) == ["unknown", "7", "unknown"])
         #expect(BudgetCommand.table(BudgetReport(responses)).rows[1][2...10].allSatisfy { $0.text == "unknown" })

@@ -11,13 +11,13 @@ import Testing
     private static let password: String = "crl_" + String(repeating: "0", count: 64)
 
     private func scene(_ act: Act, nodes: Int = 3, phones: Int = 2850, kills: Bool = true) -> DemoScene {
-        var scene: DemoScene = DemoScene(
+        var scene = DemoScene(
             nodes: (1...nodes).map { "n\($0)" }, phoneCount: phones, killShare: kills ? 0.75 : nil, seconds: 60)
         scene.console = DemoScene.ConsoleLink(url: "http://127.0.0.1:17229/", password: Self.password)
         if act == .opening { return scene }
         for ball in Ball.final().prefix(150) { scene.board.bowl(ball) }
         (scene.owner, scene.responding, scene.progress) = ("n1", Set(scene.nodes), 0.5)
-        let card: DemoScene.Card = DemoScene.Card(ball: 148, score: "KKR 46/1 (4.3)", target: 114, news: "dot ball")
+        let card = DemoScene.Card(ball: 148, score: "KKR 46/1 (4.3)", target: 114, news: "dot ball")
         scene.fans = DemoScene.Fans(card: card, online: phones, withCard: phones, behindMilliseconds: 600)
         if act == .playing { return scene }
         scene.outage = Outage(victim: "n1", epoch: 1, killedAt: 0)

@@ -14,7 +14,7 @@ struct FurtherCredentialsTests {
 
     private func start(_ given: [String: String]) throws {
         let variables: [String: String] = given.merging(["CARILLON_EXTRA_CONFIG": extra]) { $1 }
-        let place: InitPlace = InitPlace(configuration: folder.path + "/cluster.toml")
+        let place = InitPlace(configuration: folder.path + "/cluster.toml")
         let settings: Settings = try Settings.parse(
             Array(NewCluster().configuration.utf8), file: place.configuration, environment: variables
         ).get().settings
@@ -56,7 +56,7 @@ struct FurtherCredentialsTests {
     }
 
     @Test func aFurtherAppsKeyIsNotTheFirstApps() throws {
-        let variables: ContainerVariables = ContainerVariables([
+        let variables = ContainerVariables([
             "CARILLON_EXTRA_CONFIG": "[app.ride]\n[app.cricket-beta]", "CARILLON_APP_RIDE_KEY": "k",
             "CARILLON_APP_CRICKET_BETA_KEY": "k", "CARILLON_APP_CRICKET_KEY_ID": "i",
         ])

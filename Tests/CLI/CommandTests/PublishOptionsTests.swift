@@ -23,7 +23,7 @@ import Wire
     }
 
     private func receive(_ options: String) throws -> Publish {
-        var limits: SocketOptions = SocketOptions()
+        var limits = SocketOptions()
         limits.framesMax = ProducerProtocol.requestFramesMax
         let port = try ProducerPort(
             context: MessagingContext(), endpoint: "tcp://127.0.0.1:*", security: .insecure, options: limits)

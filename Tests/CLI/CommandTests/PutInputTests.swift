@@ -16,7 +16,7 @@ import Testing
         guard case .run(let invocation) = try Grammar.carillon.parse(words, environment: [:]).get() else {
             throw Fault(.internalTrouble)
         }
-        let program: Program = Program(environment: [:], invocation: invocation)
+        let program = Program(environment: [:], invocation: invocation)
         do throws(Fault) {
             _ = try command == "put" ? PutCommands.put(program, invocation) : PutCommands.end(program, invocation)
             return ""

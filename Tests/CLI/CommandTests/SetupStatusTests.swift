@@ -15,7 +15,7 @@ struct SetupStatusTests {
         }
         let own: JSONValue = SampleResponses.status(of: "n1").with("cluster", "troubles", value: .array(troubles))
             .with("cluster", "coordinator", value: .null).with("members", value: [])
-        let health: ClusterHealth = ClusterHealth(
+        let health = ClusterHealth(
             SampleResponses.status { name, _ in name == "n1" ? own : Optional.none })
         #expect(!health.isHealthy && !mistake.isUnhealthy)
         #expect(health.conditions.contains { $0.advice.lowercased().contains("recover") } == (mistake == .secretWeak))

@@ -4,7 +4,7 @@ import Wire
 @testable import CarillonDeviceCSV
 
 @Suite struct UnnamedColumnTests {
-    private let token: String = String(repeating: "a1", count: 32)
+    private let token = String(repeating: "a1", count: 32)
 
     /// The field's name, with "?" if it is uncertain.
     private func guess(_ header: String, _ cells: String...) -> String? {

@@ -12,7 +12,7 @@ import Testing
 
     init() throws {
         folder = try ScratchFolder()
-        var keys: KeySettings = KeySettings()
+        var keys = KeySettings()
         (keys.directory, keys.sharedNodeKey) = (folder.path + "/keys", "cluster")
         volume = VolumeCredentials(InitPlace(configuration: folder.path + "/cluster.toml"), keys)
     }
@@ -29,7 +29,7 @@ import Testing
     }
 
     @Test func derivedCredentialsFollowTheSecret() throws {
-        let nodeKey: VolumeFile = VolumeFile(folder.path + "/keys/node/cluster.key")
+        let nodeKey = VolumeFile(folder.path + "/keys/node/cluster.key")
         #expect(try start("a", isNew: true).isEmpty)
         let former: String? = try nodeKey.read()
         #expect(try start("b").count { $0.contains("has changed with the secret") } == ContainerCredential.all.count)
@@ -40,7 +40,7 @@ import Testing
     }
 
     @Test func aGivenCredentialWinsAndOutlastsItsVariable() throws {
-        let text: String = String(repeating: "t", count: 32)
+        let text = String(repeating: "t", count: 32)
         try start("a", isNew: true)
         #expect(try start("a", given: [token: text]).isEmpty)
         try start("a")
@@ -106,9 +106,9 @@ import Testing
     }
 
     @Test func aFurtherCredentialHasANextValueInAVariableOrAFile() throws {
-        let further: ContainerCredential = ContainerCredential(
+        let further = ContainerCredential(
             variable: "CARILLON_APP_RIDE_PHONE_SECRET", file: "", kind: .phoneSecret)
-        let text: String = String(repeating: "t", count: 32)
+        let text = String(repeating: "t", count: 32)
         for (suffix, value) in [("_NEXT", text), ("_NEXT_FILE", try folder.file("next", text + "\n"))] {
             #expect(try further.next(in: ContainerVariables([further.variable + suffix: value])) == text)
         }

@@ -47,7 +47,7 @@ import Testing
 
     @Test func aTextThatCannotBeMovedIntoPlaceIsAnError() {
         // With the slash, the text can be written, but its destination has become a directory.
-        let blocked: VolumeFile = VolumeFile(file.path + "/")
+        let blocked = VolumeFile(file.path + "/")
         let fault: Fault? = #expect(throws: Fault.self) { try blocked.store("one", mode: 0o600) }
         #expect(fault?.code == .outputUnwritable && fault?.place == blocked.path)
     }

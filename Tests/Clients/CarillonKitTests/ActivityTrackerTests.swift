@@ -6,7 +6,7 @@ import Testing
 /// A phone whose properties and streams a test sets by hand.
 @MainActor final class MemoryPhone: Phone, ActivitySource, StateFile {
     let attributesType: String = "T"
-    let now: Date = Date(timeIntervalSince1970: 0)
+    let now = Date(timeIntervalSince1970: 0)
     var activities: [ActivitySnapshot] = []
     var startToken: String?
     var isEnabled: Bool = true

@@ -5,9 +5,9 @@ import Foundation
 /// Calls Tests/harness/backend.py, which runs a node and the APNs simulator until this process exits.
 @MainActor final class Backend {
     private static let shared: Result<Backend, any Error> = Result { try Backend() }
-    private let process: Process = Process()
-    private let input: Pipe = Pipe()
-    private let output: Pipe = Pipe()
+    private let process = Process()
+    private let input = Pipe()
+    private let output = Pipe()
 
     private init() throws {
         let tests = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()

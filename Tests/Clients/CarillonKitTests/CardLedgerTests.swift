@@ -140,7 +140,7 @@ struct CardLedgerTests {
         row("and for an hour more", [end, .accepted, .wait(3_599)], listed: ["a1"], current: ["a1"])
         row("from the first report", [end, .accepted, .wait(3_600), .accepted], listed: [], current: ["a1"])
         let swipes: [LedgerStep] = (1...64).flatMap { [.wait(1), .add("b\($0)"), .stop("b\($0)", .dismissed)] }
-        let newest: Set<String> = Set((2...64).map { "b\($0)" } + ["a1"])
+        let newest = Set<String>((2...64).map { "b\($0)" } + ["a1"])
         row("a full list drops the oldest stop", swipes, listed: newest, current: ["b64", "a1"])
     }
 }

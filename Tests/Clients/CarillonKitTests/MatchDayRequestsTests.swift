@@ -8,10 +8,10 @@ import Testing
     let attributesType: String = "Match"
     let startToken: String? = "START_TOKEN"
     let settings: PhoneSettings
-    var now: Date = Date(timeIntervalSince1970: 1_767_225_600)
+    var now = Date(timeIntervalSince1970: 1_767_225_600)
     var activities: [ActivitySnapshot] = []
     private var timers: [(due: Date, action: @MainActor () -> Void)] = []
-    private var state: Store.State = Store.State(device: "DEVICE", user: "USER")
+    private var state = Store.State(device: "DEVICE", user: "USER")
 
     init(osVersion: String) {
         settings = PhoneSettings(

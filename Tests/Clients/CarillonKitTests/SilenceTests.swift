@@ -6,7 +6,7 @@ import Testing
 /// An app that last ran a week ago, while a match was on. A test launches it again with the next match's card.
 @MainActor private final class Fan: Phone, ActivitySource, StateFile {
     let attributesType: String = "T"
-    var now: Date = Date(timeIntervalSince1970: 1_800_000_000)
+    var now = Date(timeIntervalSince1970: 1_800_000_000)
     var activities: [ActivitySnapshot] = []
     var startToken: String? = "aa"
     var language: String = "en"

@@ -15,7 +15,7 @@ import Testing
     }
 
     let attributesType: String
-    var process: AppProcess = AppProcess()
+    var process = AppProcess()
     var startToken: String?
     /// Makes `pushToken` nil, as it is before iOS has issued one.
     var withholdsTokens: Bool = false
@@ -30,11 +30,11 @@ import Testing
     private(set) var logged: [String] = []
     /// What the kit has passed to `show`. The simulator has no local updates.
     private(set) var shown: [CardContent] = []
-    private(set) var now: Date = Date()
+    private(set) var now = Date()
     private let bundle: String
     private let ios: Int
     private let index: Int
-    private var device: JSON = JSON(value: nil)
+    private var device = JSON(value: nil)
     private var snapshots: [ActivitySnapshot] = []
 
     init(app: String, ios: Int, attributesType: String = "MatchAttributes") throws {

@@ -5,7 +5,7 @@ import Testing
 
 @MainActor struct StateReportsTests {
     private let settings: PhoneSettings = MemoryPhone().settings
-    private let now: Date = Date(timeIntervalSince1970: 0)
+    private let now = Date(timeIntervalSince1970: 0)
     private let start: Report = .startToken("s", type: "T", in: .sandbox)
     private let follow: Report = .topic("x", isFollowed: true)
     private let live: [LedgerStep] = [.add("a1"), .token("a1")]

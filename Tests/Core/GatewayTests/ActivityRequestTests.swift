@@ -6,7 +6,7 @@ import Wire
 
 /// The rights and the feature level that cards, schedules and the list of activities need.
 @Suite struct ActivityRequestTests {
-    private let node: LoneNode = LoneNode()
+    private let node = LoneNode()
 
     private func signIn(_ user: String, _ role: Role) {
         node.change { $0.ended(1) }

@@ -5,7 +5,7 @@ import Wire
 
 /// Who may change, list and start devices and topics.
 @Suite struct DeviceRightsTests {
-    private static let access: AccessControl = AccessControl(
+    private static let access = AccessControl(
         producers: [
             "all": .init(apps: ["shop"], prefixes: [], devices: [""], starts: [""]),
             "fans": .init(apps: ["shop"], prefixes: [], devices: ["fan-"], starts: ["fan-"]),

@@ -6,8 +6,8 @@ import Wire
 
 /// The refusals and acknowledgements that the gateway reports to the event log.
 @Suite struct EventLogFeedTests {
-    private let node: LoneNode = LoneNode()
-    private let scores: Principal = Principal(user: "scores", credential: "scores#key", role: .producer)
+    private let node = LoneNode()
+    private let scores = Principal(user: "scores", credential: "scores#key", role: .producer)
     private let hello: ProducerMessage = .hello(Hello(sequence: 1, client: "test"))
 
     init() { node.change { $0.feedsEventLog = true } }

@@ -6,7 +6,7 @@ import Wire
 
 /// Which events are accepted, and with which warnings.
 @Suite struct EventReviewTests {
-    private let node: LoneNode = LoneNode()
+    private let node = LoneNode()
     private let start: String = #""event":"start","attributes-type":"T","attributes":{},"alert":{"title":"a"}"#
 
     init() {

@@ -6,7 +6,7 @@ import Wire
 
 /// Starts with topics, several recipients and translated alerts: permissions, lint and size.
 @Suite struct StartAudienceTests {
-    private let linters: AppLinters = AppLinters([
+    private let linters = AppLinters([
         [AppLinters.Rule(linter: PayloadLinter(inspector: PayloadInspector()))]
     ])
     private static let fields: String = #""event":"start","attributes-type":"T","attributes":{},"alert":{"title":"a"}"#

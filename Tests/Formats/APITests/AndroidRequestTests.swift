@@ -33,7 +33,7 @@ import Wire
         #expect(throws: APIRequest.Refused.self) {
             try PhoneChain(call, body: Array(#"{"fcm_token":"short"}"#.utf8)).message(claims, sequence: 2)
         }
-        var quotas: PhoneQuotas = PhoneQuotas(requestsPerMinute: 2, tokensPerDay: 1)
+        var quotas = PhoneQuotas(requestsPerMinute: 2, tokensPerDay: 1)
         let refusals: [Bool] = (0..<3).map { _ in
             (quotas.chargeRequest(claims, now: 0) ?? quotas.chargeStorage(for: call, claims, now: 0)) != nil
         }

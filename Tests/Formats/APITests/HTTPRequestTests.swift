@@ -14,7 +14,7 @@ import Testing
     }
 
     @Test func aHeaderFieldCanBeReplacedAndRemoved() {
-        var fields: HTTPFields = HTTPFields(["origin": "a", "prefer": "b"])
+        var fields = HTTPFields(["origin": "a", "prefer": "b"])
         fields["prefer"] = "c"
         #expect(fields["origin"] == "a" && fields["prefer"] == "c")
         fields["prefer"] = nil

@@ -16,7 +16,7 @@ import Wire
         let most: Int = ProducerProtocol.payloadBytesMax
         for (name, id) in Self.names.flatMap({ [($0, "e"), ("a", $0)] }) {
             for size in [0, most, most + 1] {
-                let request: HTTPRequest = HTTPRequest(
+                let request = HTTPRequest(
                     method: "POST", target: "/v1/apps/app/\(segment)/\(escaped(name))/events",
                     header: ["idempotency-key": id], body: [UInt8](repeating: 0x61, count: size))
                 try compare(request, with: "publish", [field: name, "id": id])
@@ -28,7 +28,7 @@ import Wire
     func aPutIsTheDecodersPut(method: String, suffix: String, command: String) throws {
         for name in Self.names {
             for body in [#"{"state":{"n":1}}"#, #"{"stat":{}}"#, "{", ""] {
-                let request: HTTPRequest = HTTPRequest(
+                let request = HTTPRequest(
                     method: method, target: "/v1/apps/app/activities/\(escaped(name))\(suffix)", body: Array(body.utf8))
                 try compare(request, with: command, ["activity": name])
             }

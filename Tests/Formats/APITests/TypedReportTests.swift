@@ -10,7 +10,7 @@ import Wire
         var count: Int64?
         var leader: String?
         var isRare: Bool = false
-        var byReason: ReportMap<Int64> = ReportMap()
+        var byReason = ReportMap<Int64>()
         var zones: [StatusReport.ZoneShards] = []
 
         mutating func code(_ fields: inout ReportCoder) {
@@ -38,8 +38,8 @@ import Wire
     }
 
     @Test func aMissingMetricIsNotZero() {
-        let read: StatusReport = StatusReport(json: ["uptime_ms": 5, "shards": ["owned": 0, "total": 9]])
-        let status: StatusReport = StatusReport(json: read.json)
+        let read = StatusReport(json: ["uptime_ms": 5, "shards": ["owned": 0, "total": 9]])
+        let status = StatusReport(json: read.json)
         #expect(status.shards[.owned] == 0)
         #expect([status.shards[.owned], status.shards[.total]].total == 9)
         #expect([status.shards[.active], status.shards[.total]].total == nil)

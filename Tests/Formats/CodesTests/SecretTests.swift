@@ -4,7 +4,7 @@ import Testing
 
 /// Keys are read in every form that people supply, and no form reaches a message.
 struct SecretTests {
-    private static let der: Data = Data([0x30, 0x81, 0x93, 2, 1, 0, 0x30] + (113...255).map { UInt8($0) })
+    private static let der = Data([0x30, 0x81, 0x93, 2, 1, 0, 0x30] + (113...255).map { UInt8($0) })
     private static let body: String = der.base64EncodedString(options: [.lineLength64Characters, .endLineWithLineFeed])
     private static let pem: String = "-----BEGIN PRIVATE KEY-----\n\(body)\n-----END PRIVATE KEY-----\n"
     private static let forms: [String] =

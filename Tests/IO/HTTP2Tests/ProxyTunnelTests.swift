@@ -5,7 +5,7 @@ import Testing
 
 /// Responses to CONNECT that tinyproxy does not send.
 struct ProxyTunnelTests {
-    private let fresh: ProxyTunnel = ProxyTunnel(target: "apns.test:443", credentials: nil)
+    private let fresh = ProxyTunnel(target: "apns.test:443", credentials: nil)
 
     @Test(arguments: [
         "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n", "HTTP/1.0 204\n\n",

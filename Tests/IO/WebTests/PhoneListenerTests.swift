@@ -18,9 +18,9 @@ struct PhoneListenerTests {
 
         let service: WebService
         /// A thread that reports an invalid JWT signals `isHeld`, and then waits for `release`.
-        private let isHeld: Wakeup = Wakeup()
-        private let release: Wakeup = Wakeup()
-        private let mailbox: Mailbox<ListenerRequest> = Mailbox(capacity: 1000)
+        private let isHeld = Wakeup()
+        private let release = Wakeup()
+        private let mailbox = Mailbox<ListenerRequest>(capacity: 1000)
 
         init(connections: Int = 1000, requestsPerMinute: Int = 120, delayMillisecondsMax: Int64 = 60_000) throws {
             let place = WebSettings.Place(host: "127.0.0.1", port: 0)

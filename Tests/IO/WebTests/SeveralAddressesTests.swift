@@ -9,8 +9,8 @@ import Testing
 struct SeveralAddressesTests {
     @Test func eachSocketIsServedAndCountedTogether() throws {
         let sockets: [Listener] = try (0..<2).map { _ in try Listener(host: "127.0.0.1", port: 0) }
-        let listener: HTTPListener = HTTPListener(sockets, HTTPServer.Limits())
-        let node: ListenerNode = ListenerNode(
+        let listener = HTTPListener(sockets, HTTPServer.Limits())
+        let node = ListenerNode(
             asked: Mailbox(capacity: 1), limitReached: { _, _, _ in nil }, batchRefused: { _ in },
             workRefused: { _ in }, linter: { _, _ in .failure(Fault(.notAllowed)) }, metrics: { _ in "" },
             refused: { _, _ in }, warn: { _ in })

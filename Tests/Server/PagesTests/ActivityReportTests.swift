@@ -28,14 +28,14 @@ import Wire
     }
 
     @Test func aPayloadIsWrittenAsItWasPublished() {
-        var state: KeyPageReport.SentState = KeyPageReport.SentState()
+        var state = KeyPageReport.SentState()
         state.payload = .stored(Array(#"{"price": 1.50}"#.utf8))
         #expect(String(decoding: state.bytes, as: UTF8.self) == #"{"payload":{"price": 1.50}}"#)
         #expect(KeyPageReport.SentState(json: state.json).payload?.value == state.payload?.value)
     }
 
     @Test func aPhoneMayShowTheDeepestState() {
-        var card: SimulatedPhoneReport.Card = SimulatedPhoneReport.Card()
+        var card = SimulatedPhoneReport.Card()
         for _ in 0..<JSONLimits.standard.depthMax { card.state = [card.state] }
         #expect(card.json["state"] == card.state)
     }

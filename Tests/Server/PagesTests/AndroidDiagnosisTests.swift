@@ -75,10 +75,10 @@ import Wire
         let page: Page = try #require(Page("/console/devices?phone=" + secret))
         let empty: JSONValue = ["is_whole": true]
         for (answer, words) in [(document("shown", more: token("")), "<dd>Android</dd>"), (empty, "this FCM token")] {
-            let data: PageData = PageData(
+            let data = PageData(
                 own: "n1", nodes: [NodeResponse(name: "n1", result: .success(["node": "n1"]))],
                 responses: [Question(.phone(secret), of: "n1"): .success(answer)], earlier: [:], now: 0)
-            let html: String = String(decoding: page.response(data).body, as: UTF8.self)
+            let html = String(decoding: page.response(data).body, as: UTF8.self)
             #expect(html.contains(words) && !html.contains(secret))
         }
     }

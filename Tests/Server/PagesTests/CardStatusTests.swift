@@ -147,7 +147,7 @@ import Wire
         let found: Answer = why(["names": [key]])
         expect(found, isWell: count == 1, count == 1 ? "APNs accepted" : "failed for some")
         for part in ["BadDeviceToken", "hourly limit", "Allow"] { #expect(found.text.contains(part)) }
-        let page: NowPage = NowPage(pageData(Question(.waiting, of: "n1"), ["missed": [key], "missed_count": 1]))
+        let page = NowPage(pageData(Question(.waiting, of: "n1"), ["missed": [key], "missed_count": 1]))
         #expect((page.verdict.word == "Some updates failed") == (count > 1))
     }
 
@@ -170,7 +170,7 @@ import Wire
     @Test func datesAndAxesAreReadable() {
         #expect(Format.date(1_709_251_199_000).plain == "2024-02-29 23:59:59 UTC")
         #expect(Format.date(.max).plain == "9999-12-31 23:59:59 UTC")
-        let chart: Chart = Chart(title: "", points: [130], format: Format.rate)
+        let chart = Chart(title: "", points: [130], format: Format.rate)
         #expect(
             chart.body.text.contains("<span>200</span><span>100</span><span>0</span>")
                 && chart.body.text.contains("M0 35"))

@@ -16,8 +16,8 @@ import Testing
     }
 
     private func firstFact(_ fields: String, event: String = "") throws -> String {
-        let report: KeyReport = KeyReport(json: try parse(#""kind":"activity","name":"ride","# + fields))
-        let key: KeyListRow = KeyListRow(report, node: "n1")
+        let report = KeyReport(json: try parse(#""kind":"activity","name":"ride","# + fields))
+        let key = KeyListRow(report, node: "n1")
         let events: [RecentEventReport] = event.isEmpty ? [] : [RecentEventReport(json: try parse(event))]
         return DiagnosisFinding.all(of: key, events: events, now: 9_000)[0].fact.text
             .replacing(key.link.text, with: "ride")

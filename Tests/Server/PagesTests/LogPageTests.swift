@@ -17,10 +17,10 @@ import Wire
         let page: Page = try #require(Page("/console/log?prefix=%22%3E%3Cx%3E"))
         let results: [PageData.Response] = [.success(report.json), .success(report.json), .failure(Fault(.badField))]
         let questions: [Question] = page.questions(["n1", "n2", "n3"], now: now)
-        let data: PageData = PageData(
+        let data = PageData(
             own: "n1", nodes: (1...4).map { NodeResponse(name: "n\($0)", result: .success([:])) },
             responses: Dictionary(uniqueKeysWithValues: zip(questions, results)), earlier: [:], now: now)
-        let html: String = String(decoding: page.response(data).body, as: UTF8.self)
+        let html = String(decoding: page.response(data).body, as: UTF8.self)
         for text in ["1,200, 1 h ago", "and 599 similar", "n3 runs an older release", "n4 is not responding"] {
             #expect(html.contains(text))
         }

@@ -54,7 +54,7 @@ import Wire
             ("fcm", 5_000, true, "from FCM"), ("", 5_000, true, "from APNs"),
         ] as [(String, Int64, Bool, String)])
     func theRealWaitIsNamed(service: String, age: Int64, isLate: Bool, words: String) {
-        let row: KeyListRow = KeyListRow(
+        let row = KeyListRow(
             ["unsent_ms": .integer(age), "waits_for": "apns-answer", "awaits": .string(service)], node: "")
         #expect(row.isLate == isLate && row.wait.contains(words))
     }
@@ -73,12 +73,12 @@ import Wire
 
     @Test func aNodesRemedyIsShownAsText() {
         let trouble: JSONValue = ["code": .string(Code.statesLate.id), "about": "shop", "action": "Ask why <b>."]
-        let health: ClusterHealth = ClusterHealth(nodes(["n1", "n2"], troubles: [trouble]))
+        let health = ClusterHealth(nodes(["n1", "n2"], troubles: [trouble]))
         #expect(HTML.conditions("", health.conditions, atMost: 1).text.contains("Ask why &lt;b&gt;."))
     }
 
     @Test func aCardsContentStaysText() throws {
-        let key: KeyListRow = KeyListRow(["name": "a", "content_state": #"{"<i>": "\u001b\u009b<b>"}"#], node: "")
+        let key = KeyListRow(["name": "a", "content_state": #"{"<i>": "\u001b\u009b<b>"}"#], node: "")
         let content: CardContent = try #require(CardContent(of: key, now: 0))
         #expect(content.html.text.contains("&lt;i&gt;") && !content.html.text.contains("<b>"))
         #expect(content.line.contains("<b>") && !content.line.contains("\u{1B}") && !content.line.contains("\u{9B}"))

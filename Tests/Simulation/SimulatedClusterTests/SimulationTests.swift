@@ -61,7 +61,7 @@ import Testing
         var world = World(seed: 1, options: options)
         let report = world.live()
         #expect(report.violations.isEmpty, "\(report.violations.map(\.text))")
-        let hasToken: Set<Bool> = Set(world.phones.filter { $0.name != nil }.map { $0.token != nil })
+        let hasToken = Set<Bool>(world.phones.filter { $0.name != nil }.map { $0.token != nil })
         let guests: Int = world.fans.count { $0.isGuest && !$0.device.phones.isEmpty }
         #expect(hasToken == [true, false] && guests > 0 && report.startsOwed > 0)
     }

@@ -6,7 +6,7 @@ import Testing
 
     /// A phone with a clock. The state of each message is its timestamp.
     private final class Scene {
-        var phone: AndroidPhone = AndroidPhone()
+        var phone = AndroidPhone()
         var now: Int64 = 100_000
         var card: AndroidCard? { phone.shade(at: now).first }
         var listed: ListedCard? { phone.cards(at: now).first }
@@ -26,7 +26,7 @@ import Testing
         func wantsListing() -> Bool { phone.takeListingRequest(at: now) }
     }
 
-    private let scene: Scene = Scene()
+    private let scene = Scene()
 
     @Test func otherMessagesAreNotRead() {
         let results: [Bool] = [["title": "x"], ["carillon": "update", "activity": "match"]].map {

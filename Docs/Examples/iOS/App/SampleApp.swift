@@ -3,7 +3,7 @@ import SwiftUI
 import UIKit
 
 /// The app's one connection to Carillon's phone listener. The closure fetches its JWT.
-@MainActor let carillon: Carillon = Carillon(url: Backend.url(port: 7771), app: "cricket") { device in
+@MainActor let carillon = Carillon(url: Backend.url(port: 7771), app: "cricket") { device in
     let jwt = try await Backend.post("jwt", ["user": Backend.user, "device": device])
     return String(decoding: jwt, as: UTF8.self)
 }

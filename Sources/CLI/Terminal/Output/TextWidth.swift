@@ -71,7 +71,7 @@ public enum TextWidth {
     package static func wrapped(_ text: String, to columns: Int) -> [String] {
         let indent: String = text.hasPrefix(" ") ? "    " : "  "
         var lines: [String] = []
-        var line: String = String(text.prefix { $0 == " " })
+        var line = String(text.prefix { $0 == " " })
         for (index, word) in text.split(separator: " ").enumerated() {
             if index == 0 {
                 line += word

@@ -6,7 +6,7 @@ internal import LiveActivity
 
 /// `carillon budget`: each app's rate limit, its use, the nodes' shares and what waits.
 enum BudgetCommand {
-    static let command: Command = Command(
+    static let command = Command(
         "budget", "Show each app's rate limit, its use, the nodes' shares and what waits.",
         details: """
             Rates are requests per second. LIMIT is the lowest of `per_second`, the node's share of \
@@ -27,7 +27,7 @@ enum BudgetCommand {
         defer { connections.close() }
         let responses = connections.askStatus()
         _ = try responses.documents()
-        let report: BudgetReport = BudgetReport(responses)
+        let report = BudgetReport(responses)
         program.console.show(table(report), json: report.json)
         for (node, reason) in report.missing { program.console.say("\(node) is not included: \(reason)") }
         return report.missing.isEmpty ? .success : .failed

@@ -161,7 +161,7 @@ struct ClusterText {
             .number("REPLICAS"), .number("BEHIND"), .number("UNSENT"), .number("LEASE", wide: true), .text("UP"),
             .text("CONFIGURATION", wide: true),
         ])
-        let founders: Founders = Founders(responses)
+        let founders = Founders(responses)
         for response in responses {
             let isWaiting: Bool = founders.waiting.contains(response.name)
             table.append(isWaiting ? [.init(response.name), .init("waiting", .yellow)] : row(response))

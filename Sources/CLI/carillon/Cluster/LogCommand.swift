@@ -25,7 +25,7 @@ enum LogCommand {
         CommandOption.integer("limit", 1...LogQuery.limitMax, "Number of latest entries to show.").fallback("50"),
     ]
 
-    static let command: Command = Command(
+    static let command = Command(
         "log", "Show refused requests, failed pushes and admin actions.",
         details: """
             Merges the event logs of all nodes, which also have a sample of accepted events. An entry with a COUNT \
@@ -47,7 +47,7 @@ enum LogCommand {
         defer { connections.close() }
         let responses: [NodeResponse] = connections.ask(log: query)
         _ = try responses.documents()
-        let report: LogReport = LogReport(query, merging: responses.map { ($0.name, $0.result) })
+        let report = LogReport(query, merging: responses.map { ($0.name, $0.result) })
         let console: Console = program.console
         for sentence in report.omissions(time: { TimeText.utc(milliseconds: $0) }) { console.say(sentence) }
         if invocation.flag("follow") { return follow(query, from: report, connections, console) }
@@ -93,7 +93,7 @@ enum LogCommand {
             }
             return text
         }
-        var query: LogQuery = LogQuery()
+        var query = LogQuery()
         (query.since, query.until) = (try time("since", invocation, now: now), try time("until", invocation, now: now))
         (query.app, query.prefix, query.user) = (try text("app"), try text("prefix"), try text("user"))
         (query.producer, query.reason) = (try text("producer"), try text("reason"))

@@ -6,7 +6,7 @@ internal import Wire
 /// The output of `carillon log`.
 enum LogTable {
     static func entries(_ entries: [LoggedEvent]) -> Table {
-        var table: Table = Table([
+        var table = Table([
             .text("TIME"), .text("KIND"), .number("COUNT"), .text("PRODUCER"), .text("REQUEST"), .text("APP"),
             .text("NAME"), .text("USER"), .text("REASON"), .text("NODE", wide: true),
         ])
@@ -15,7 +15,7 @@ enum LogTable {
     }
 
     static func totals(_ totals: [LogCount]) -> Table {
-        var table: Table = Table([.text("KIND"), .number("COUNT"), .text("PRODUCER"), .text("REASON")])
+        var table = Table([.text("KIND"), .number("COUNT"), .text("PRODUCER"), .text("REASON")])
         for total in totals {
             let cause: LogCause = total.cause
             let texts: [String] = [cause.kind.rawValue, Humanised.count(total.count), cause.producer, cause.reason]

@@ -27,7 +27,7 @@ struct LossAcceptance {
 
     /// Records a coordinator's reply.
     mutating func confirm(_ groups: [StuckShards]) {
-        let known: Set<Int64> = Set(confirmed.flatMap(\.shards))
+        let known = Set<Int64>(confirmed.flatMap(\.shards))
         for group in groups {
             for shard in group.shards { scopes[shard]?.survivors.formUnion(group.living) }
             let added: [Int64] = group.shards.filter { !known.contains($0) }

@@ -18,7 +18,7 @@ enum MembersCommand {
             CommandExample("carillon members", "Lists all members with state, zone and shards."),
             CommandExample("carillon members --node n2 -o wide", "Lists them as n2 sees them, with addresses."),
         ])
-    static let alias: Command = Command(
+    static let alias = Command(
         "node list", "The same as carillon members.", options: Program.askingOptions,
         examples: [CommandExample("carillon node list", "Lists all members with state, zone and shards.")])
 
@@ -28,7 +28,7 @@ enum MembersCommand {
         let responses = connections.ask(.status)
         let documents = try responses.documents()
         guard let document = documents.first else { return .unavailable }
-        let status: StatusReport = StatusReport(json: document)
+        let status = StatusReport(json: document)
         let flapping = MemberText.flapping(responses.compactMap(\.status))
         program.console.show(
             MemberText.table(status, flapping: flapping), json: document["members"] ?? .array([]))

@@ -27,7 +27,7 @@ final class NodeConnections: Sendable {
     private let entrance: (url: String, client: CarillonProducer)?
     /// Whether to query the cluster's other members too, by relay.
     private let discovers: Bool
-    private let relay: Lock<Relay?> = Lock(nil)
+    private let relay = Lock<Relay?>(nil)
 
     /// The cluster's members as of the last query; nil if they are unknown.
     var roster: Roster? { relay.withLock { $0?.roster } }

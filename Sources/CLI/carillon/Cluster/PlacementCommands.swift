@@ -4,7 +4,7 @@ import Wire
 
 /// `carillon node drain`, `node resume`, `node weight` and `rebalance`.
 enum PlacementCommands {
-    private static let names: CommandArgument = CommandArgument(
+    private static let names = CommandArgument(
         "NAME", "Node names, as listed by carillon members.", repeated: true)
     private static let ignoreUnknown: CommandOption = .flag("ignore-unknown", "Skip names that are not members.")
 
@@ -18,7 +18,7 @@ enum PlacementCommands {
         ] + Program.askingOptions
     }
 
-    static let drain: Command = Command(
+    static let drain = Command(
         "node drain", "Move all shards off nodes, and wait until they are empty.",
         details: """
             A drained node still accepts requests and keeps its vote. It stays drained across restarts until you run \
@@ -34,13 +34,13 @@ enum PlacementCommands {
             CommandExample("carillon node drain n4 --dry-run", "Shows how many shards would move."),
         ])
 
-    static let resume: Command = Command(
+    static let resume = Command(
         "node resume", "Let drained nodes take shards again.",
         details: "Also cancels a drain in progress. A stopped node gets its shards once it is back.",
         arguments: [names], options: [ignoreUnknown] + common(waits: false),
         examples: [CommandExample("carillon node resume n4 --wait", "Resumes n4 and waits for its shards.")])
 
-    static let weight: Command = Command(
+    static let weight = Command(
         "node weight", "Set a node's share of the shards, and wait for the moves.",
         details: "The weight is stored in the cluster and overrides `weight` in the node's configuration.",
         arguments: [
@@ -49,7 +49,7 @@ enum PlacementCommands {
         ], options: common(waits: true),
         examples: [CommandExample("carillon node weight n4 200", "Gives n4 twice the usual share.")])
 
-    static let rebalance: Command = Command(
+    static let rebalance = Command(
         "rebalance", "Show, pause or resume the movement of shards.",
         details: """
             The cluster rebalances automatically when nodes or weights change. A pause stops those moves and drains. \

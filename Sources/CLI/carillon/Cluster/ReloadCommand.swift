@@ -58,7 +58,7 @@ enum ReloadText {
                 table.append([.init(response.name), .init("no response", .red)])
                 continue
             }
-            let reload: ReloadResponse = ReloadResponse(json: document)
+            let reload = ReloadResponse(json: document)
             let (isGood, isTrial): (Bool, Bool) = (reload.isTaken, reload.isTrial)
             let state = !isGood ? "rejected" : !isTrial ? "applied" : isRefused ? "valid, not applied" : "valid"
             table.append([

@@ -15,7 +15,7 @@ struct Roster: Sendable {
 
     /// Returns nil for a node of 0.2 or older, which cannot relay all requests.
     init?(_ document: JSONValue) {
-        let status: StatusReport = StatusReport(json: document)
+        let status = StatusReport(json: document)
         guard let cluster = status.cluster, cluster.rebalance != nil, let own = status.node else { return nil }
         reachable = Set(status.members.filter(\.isAlive).map(\.name) + [own])
         retired = Set(RebalanceState([status]).spare).subtracting(reachable)

@@ -45,9 +45,9 @@ enum ShardRecoverCommand {
         guard invocation.flag("accept-loss"), !invocation.flag("dry-run") else {
             return try explain(shard, unserved, program, invocation)
         }
-        var loss: LossAcceptance = LossAcceptance(of: view?.stuckGroups(of: shard) ?? [], epochs: view?.epochs ?? [:])
+        var loss = LossAcceptance(of: view?.stuckGroups(of: shard) ?? [], epochs: view?.epochs ?? [:])
         loss.confirm(try accept(shard, program, invocation))
-        var lost: PlanList = PlanList()
+        var lost = PlanList()
         let isJSON: Bool = program.console.format == .json
         defer { if isJSON { program.console.show(Table([]), json: json(loss.confirmed, lost)) } }
         let shards = loss.shards

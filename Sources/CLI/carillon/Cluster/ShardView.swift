@@ -63,7 +63,7 @@ struct ShardView {
         var words: [String: [Int64: String]] = [:]
         for response in responses {
             guard let document = response.document else { continue }
-            let report: ShardsReport = ShardsReport(json: document)
+            let report = ShardsReport(json: document)
             for row in report.shards ?? [] { words[report.node ?? response.name, default: [:]][row.shard] = row.state }
         }
         return words

@@ -24,7 +24,7 @@ enum ActivityListCommand {
         .text("cursor", "CURSOR", "Continue a previous listing."),
     ]
 
-    static let command: Command = Command(
+    static let command = Command(
         "activity list", "List activities and their scheduled starts.",
         options: [Program.appOption, AppCoverage.option] + filters + Program.askingOptions,
         examples: [
@@ -34,7 +34,7 @@ enum ActivityListCommand {
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let selection: ActivitySelection = ActivitySelection(
+        let selection = ActivitySelection(
             app: try program.app(invocation), prefix: invocation.text("prefix") ?? "",
             topic: invocation.text("topic") ?? "",
             status: invocation.text("status").flatMap(ActivityListing.Status.init))

@@ -7,9 +7,9 @@ internal import Wire
 
 /// `carillon app pause` and `carillon app resume`.
 enum AppPauseCommands {
-    private static let app: CommandArgument = CommandArgument("APP", "Name of the app.")
+    private static let app = CommandArgument("APP", "Name of the app.")
 
-    static let pause: Command = Command(
+    static let pause = Command(
         "app pause", "Stop an app's pushes on all nodes.",
         details: """
             Within 2 seconds, nothing more goes to APNs or FCM, except the ends of a sign-out and of carillon \
@@ -18,7 +18,7 @@ enum AppPauseCommands {
         arguments: [app], options: Program.askingOptions,
         examples: [CommandExample("carillon app pause cricket", "Stops the pushes of a bad deploy.")])
 
-    static let resume: Command = Command(
+    static let resume = Command(
         "app resume", "Let a paused app send again.",
         details: """
             Each card gets its latest state, within the budgets. Alerts that are over two minutes old stay silent, \
@@ -51,7 +51,7 @@ enum AppPauseCommands {
     {
         let bytes: [UInt8] = try program.ask(invocation) { client throws(Refusal) in
             try await client.requestDocument { sequence in
-                var request: PlacementRequest = PlacementRequest(action, app: invocation.argument("APP") ?? "")
+                var request = PlacementRequest(action, app: invocation.argument("APP") ?? "")
                 request.sequence = sequence
                 return .placement(request)
             }
@@ -60,11 +60,11 @@ enum AppPauseCommands {
     }
 
     private static func countHeld(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let selection: ActivitySelection = ActivitySelection(app: invocation.argument("APP") ?? "", status: .held)
+        let selection = ActivitySelection(app: invocation.argument("APP") ?? "", status: .held)
         let held: [ActivityList.Entry] = try program.ask(invocation) { client throws(Refusal) in
             try await selection.read(with: client).activities
         }
-        let updates: ActivityTally = ActivityTally(held.filter { $0.isHeld && $0.cardCount > 0 })
+        let updates = ActivityTally(held.filter { $0.isHeld && $0.cardCount > 0 })
         let (channels, starts): (Int, Int) = (held.count(where: \.isChannel), held.reduce(0) { $0 + $1.heldStartCount })
         let text: String = """
             Would update or end \(updates.text), start about \(starts) more, \

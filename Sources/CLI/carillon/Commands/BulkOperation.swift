@@ -7,7 +7,7 @@ internal import Wire
 /// Sends an admin's end or reset for many activities, and shows its progress.
 struct BulkOperation: Sendable {
     struct Summary: Sendable {
-        var changed: ActivityTally = ActivityTally()
+        var changed = ActivityTally()
         /// The first refusal, after which no further request was sent.
         var failure: Refusal?
     }
@@ -22,7 +22,7 @@ struct BulkOperation: Sendable {
 
     func send(with client: CarillonProducer) async -> Summary {
         await withTaskGroup(of: Result<Int, Refusal>.self) { group in
-            var bar: ProgressLine = ProgressLine(title, isTerminal: isTerminal, at: Clock.bootMilliseconds())
+            var bar = ProgressLine(title, isTerminal: isTerminal, at: Clock.bootMilliseconds())
             defer { Descriptor.writeAll(2, bar.finish() ?? "") }
             var (summary, rest, done): (Summary, ArraySlice<Target>, Int) = (
                 Summary(), targets.dropFirst(Self.window), 0

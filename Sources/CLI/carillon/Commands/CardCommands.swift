@@ -12,7 +12,7 @@ enum CardCommands {
         .integer("instance", 1...Int(UInt32.max), "Instance number. Defaults to the latest."),
     ]
 
-    static let restart: Command = Command(
+    static let restart = Command(
         "card restart", "Start the card of one user or device again, without an alert.",
         details: "Also brings back a card that was swiped away or ended. The app needs `identify_cards`.",
         arguments: [CommandArgument("NAME", "Activity name.")], options: holder + Program.askingOptions,
@@ -20,7 +20,7 @@ enum CardCommands {
             CommandExample("carillon card restart match/7 --user u1", "Restarts it on all devices of the user."),
             CommandExample("carillon card restart match/7 --user u1 --device d1", "Restarts it on one phone."),
         ])
-    static let end: Command = Command(
+    static let end = Command(
         "card end", "End the card of one user or device.",
         details: "It stays away until `card restart`. A card on a channel goes when the app next runs.",
         arguments: [CommandArgument("NAME", "Activity name.")], options: holder + Program.askingOptions,

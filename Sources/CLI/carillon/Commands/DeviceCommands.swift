@@ -36,7 +36,7 @@ enum DeviceCommands {
     private static let channelNote: String =
         "Only the app can end an activity that uses a channel: call Activity.end when the user signs out."
 
-    static let add: Command = Command(
+    static let add = Command(
         "device add", "Register or change a device, or load many from a file.",
         details: """
             Only the given fields change. A file has the fields of POST devices. Its valid lines are kept; if any line \
@@ -50,14 +50,14 @@ enum DeviceCommands {
                 "Makes a device follow a topic."),
             CommandExample("carillon device add --app cricket --file devices.ndjson", "Loads a file of any size."),
         ])
-    static let list: Command = Command(
+    static let list = Command(
         "device list", "List devices by user or topic.",
         options: [[Program.appOption, AppCoverage.option], identity, paging, Program.askingOptions].flatMap { $0 },
         examples: [
             CommandExample("carillon device list --app cricket --user u1", "Lists a user's devices."),
             CommandExample("carillon device list --app cricket --topic team.red -o json", "Lists a topic's devices."),
         ])
-    static let remove: Command = Command(
+    static let remove = Command(
         "device remove", "Sign out a device, or all devices of a user.",
         details: "Removes the profile, topics and tokens. " + channelNote,
         options: [[Program.appOption], identity, [end], Confirmation.optional, Program.askingOptions].flatMap { $0 },
@@ -65,7 +65,7 @@ enum DeviceCommands {
             CommandExample("carillon device remove --app cricket --user u1 --device d1 --end", "Signs out one phone."),
             CommandExample("carillon device remove --app cricket --user u1", "Removes all devices of a user."),
         ])
-    static let topic: Command = Command(
+    static let topic = Command(
         "topic show", "Show how many devices follow a topic.", arguments: [CommandArgument("TOPIC", "The topic.")],
         options: [Program.appOption, AppCoverage.option] + Program.askingOptions,
         examples: [

@@ -9,7 +9,7 @@ internal import Wire
 
 /// `carillon doctor`: checks everything that a push depends on.
 enum DoctorCommand {
-    static let command: Command = Command(
+    static let command = Command(
         "doctor", "Check the setup, from the configuration to APNs.",
         details: """
             Checks the configuration, keys, DNS, TLS, APNs credentials, clock, Broadcast capability, Firebase \
@@ -106,7 +106,7 @@ enum DoctorCommand {
 
     private static func cardIdentity(_ app: AppSettings) -> DoctorDiagnosis? {
         guard !app.tracksCards else { return nil }
-        var found: DoctorDiagnosis = DoctorDiagnosis(
+        var found = DoctorDiagnosis(
             .configuration, .warning,
             "identify_cards is off, so a card that a push starts gets no updates with CarillonKit",
             remedy:

@@ -106,7 +106,7 @@ enum IncidentCommands {
         throws(Fault)
         -> [ActivityList.Entry]
     {
-        let names: Set<String> = Set(invocation.arguments("NAME"))
+        let names = Set<String>(invocation.arguments("NAME"))
         let filters: [String] = ["prefix", "topic"].filter { invocation.text($0) != nil }
         guard names.isEmpty != filters.isEmpty else {
             throw Fault(.argumentMissing, "specify either activity names, or --prefix or --topic")
@@ -115,7 +115,7 @@ enum IncidentCommands {
         for filter in filters where invocation.text(filter) == "" {
             throw Fault(.argumentMissing, "must not be empty", at: "--\(filter)")
         }
-        let selection: ActivitySelection = ActivitySelection(
+        let selection = ActivitySelection(
             app: app, prefix: invocation.text("prefix") ?? commonPrefix(of: names),
             topic: invocation.text("topic") ?? "")
         let found: [ActivityList.Entry] = try program.ask(invocation) { client throws(Refusal) in

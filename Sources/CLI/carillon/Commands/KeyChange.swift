@@ -41,7 +41,7 @@ struct KeyChange {
     mutating func read(_ responses: [NodeResponse]) {
         sights = responses.map { response in
             guard let document = response.document else { return Sight(node: response.name, known: nil) }
-            let report: KeysReport = KeysReport(json: document)
+            let report = KeysReport(json: document)
             var known = Sight.Known(own: report.ownKey)
             for key in report.keys where key.role == role {
                 if key.publicKey == former { known.former = key.connections }

@@ -11,7 +11,7 @@ internal import Wire
 
 /// `carillon keys export`: what a ZeroMQ producer, or another container of the cluster, needs to connect.
 enum KeysExportCommand {
-    static let command: Command = Command(
+    static let command = Command(
         "keys export", "Write a ZeroMQ producer's keys and the nodes' endpoints.",
         details: """
             Writes JSON with `public_key`, `secret_key`, `apps` and `nodes`, each with `name`, `endpoint` and \
@@ -46,7 +46,7 @@ enum KeysExportCommand {
     {
         try invocation.refuse(["host"], because: "does not apply with --env")
         guard invocation.argument("NAME") == nil else { throw Fault(.tooManyArguments, "--env takes no name") }
-        let stored: VolumeCredentials = VolumeCredentials(InitPlace(configuration: settings.file), settings.keys)
+        let stored = VolumeCredentials(InitPlace(configuration: settings.file), settings.keys)
         var text: String = ""
         for credential in ContainerCredential.all {
             if let value = try stored.value(of: credential) { text += "\(credential.variable)=\(value)\n" }
@@ -85,7 +85,7 @@ enum KeysExportCommand {
             client throws(Refusal) in try await client.nodeStatus()
         }
         let document: JSONValue = try NodeResponse.read(bytes).get()
-        let status: StatusReport = StatusReport(json: document)
+        let status = StatusReport(json: document)
         var nodes: [JSONValue] = []
         for name in Roster(document)?.names ?? [] {
             guard var endpoint = status.member(named: name).flatMap({ Endpoint($0.producers) }) else {
@@ -115,7 +115,7 @@ enum KeysExportCommand {
     }
 
     private static func key(of name: String, _ program: Program, _ settings: Settings) throws(Fault) -> Certificate {
-        let files: CertificateFiles = CertificateFiles(settings, .producer, name)
+        let files = CertificateFiles(settings, .producer, name)
         if files.exists {
             let next: NextCredentials = try NextCredentials(settings, ContainerVariables(program.environment))
             if let key = try next.key(of: name) { return key }
@@ -135,7 +135,7 @@ enum KeysExportCommand {
 
     /// The node rereads its keys every two seconds, and libzmq does not connect again after a refusal.
     private static func awaitAcceptance(of name: String, _ program: Program, _ settings: Settings) throws(Fault) {
-        let connections: NodeConnections = NodeConnections([
+        let connections = NodeConnections([
             (name, try program.connection(settings, NodeReach(), settings.nodes))
         ])
         defer { connections.close() }

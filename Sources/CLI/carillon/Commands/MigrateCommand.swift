@@ -5,7 +5,7 @@ internal import LiveActivity
 
 /// `carillon migrate`: converts the data directories of a stopped 0.1 cluster.
 enum MigrateCommand {
-    static let command: Command = Command(
+    static let command = Command(
         "migrate", "Migrate the data of a stopped 0.1 cluster.",
         details: """
             Run it on the host of the first voter, which gets all data. The other nodes then replicate it when they \

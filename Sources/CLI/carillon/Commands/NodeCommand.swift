@@ -108,7 +108,7 @@ enum NodeCommand {
     }
 
     private static func awaitAddresses(of node: NodeSettings, _ console: Console) throws(Fault) {
-        let hosts: ListenerHosts = ListenerHosts(node)
+        let hosts = ListenerHosts(node)
         try hosts.wait { console.warn($0) }
         for warning in hosts.warnings { console.warn(warning) }
     }

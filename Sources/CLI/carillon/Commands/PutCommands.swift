@@ -7,7 +7,7 @@ internal import Wire
 
 /// `carillon put` and `carillon end`.
 enum PutCommands {
-    private static let name: CommandArgument = CommandArgument("NAME", "Activity name.")
+    private static let name = CommandArgument("NAME", "Activity name.")
     private static let sharedOptions: [CommandOption] = [
         Program.appOption,
         .text("run", "ID", "Your ID for this job, ride or match."),
@@ -21,7 +21,7 @@ enum PutCommands {
         .duration("dismiss-after", "Remove the card this long after the end, at most 4h; 0s for immediately."),
     ]
 
-    static let put: Command = Command(
+    static let put = Command(
         "put", "State what an activity shows now.",
         details: """
             The node opens the activity's run or updates it, and a repeated call costs no push. STATE, --alert and \
@@ -55,7 +55,7 @@ enum PutCommands {
                 "carillon put parking/7 @paid.json --timeline expiry.json", "Reads the state and a plan from files."),
         ])
 
-    static let end: Command = Command(
+    static let end = Command(
         "end", "End an activity's run.",
         details: """
             The command also succeeds if the run has ended already. With --run, it ends only that run, and later \
@@ -91,11 +91,11 @@ enum PutCommands {
     static func end(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         try checkStandardInput(invocation, options: ["alert"])
         let (state, alert): ([UInt8]?, JSONValue?) = (try state(program, invocation), try alert(invocation))
-        var request: EndRequest = EndRequest(
+        var request = EndRequest(
             activity: try program.activity(invocation), state: state, alert: alert, run: invocation.text("run"),
             missingOK: true)
         (request.id, request.revision) = (try invocation.eventID(), try invocation.revision())
-        let lifecycle: LifecycleOptions = LifecycleOptions(dismissAfterSeconds: try invocation.dismissAfterSeconds())
+        let lifecycle = LifecycleOptions(dismissAfterSeconds: try invocation.dismissAfterSeconds())
         request.options = try options(invocation, lifecycle: lifecycle)
         request.alertID = invocation.text("alert-id")
         request.allowReopen = invocation.flag("allow-reopen")
@@ -136,7 +136,7 @@ enum PutCommands {
         let isObject: Bool = first == UInt8(ascii: "{")
         // An inline value that is no object is more likely a file's name than broken JSON.
         if isObject || path != nil && first != nil, let fault = JSONScanner.validate(text.span) {
-            let location: JSONLocation = JSONLocation(of: fault.offset, in: text.span)
+            let location = JSONLocation(of: fault.offset, in: text.span)
             throw Fault(fault.code, fault.explanation(in: text.span), at: "\(place):\(location)")
         }
         guard isObject else {

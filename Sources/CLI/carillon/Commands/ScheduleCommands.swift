@@ -13,7 +13,7 @@ enum ScheduleCommands {
         "to", "TIME", "The new time, like 2027-03-01T18:30:00Z or in seconds since 1970."
     ).required()
 
-    static let move: Command = Command(
+    static let move = Command(
         "schedule move", "Change the time of an activity's scheduled starts.",
         arguments: [CommandArgument("NAME", "Activity name.")],
         options: [time, .flag("with-timeline", "Move the timeline's entries by as much.")] + selection
@@ -22,7 +22,7 @@ enum ScheduleCommands {
             CommandExample("carillon schedule move match/7 --to 2027-03-01T18:30:00Z", "Postpones a match."),
             CommandExample("carillon schedule move match/7 --id toss --to 1803925800", "Moves one start."),
         ])
-    static let cancel: Command = Command(
+    static let cancel = Command(
         "schedule cancel", "Cancel an activity's scheduled starts.",
         details: "Nothing is sent to the phones. To tell the audience, publish an end with an alert and --fallback.",
         arguments: [CommandArgument("NAME", "Activity name.")], options: selection + Program.askingOptions,

@@ -63,7 +63,7 @@ enum SimulateCommand {
     /// Refuses a plan that the cluster is too small to survive, and warns of one that would miss its aim.
     private static func checkSize(_ options: SimulationOptions, _ console: Console) throws(Fault) {
         guard let plan = options.plan, options.nodes < plan.nodesNeeded else { return }
-        let fault: Fault = Fault(
+        let fault = Fault(
             .badOptionValue, "--plan \(plan.rawValue) needs at least \(plan.nodesNeeded) nodes, got \(options.nodes)",
             at: "--nodes")
         if plan.breaksSmallerClusters { throw fault }

@@ -99,7 +99,7 @@ enum StatusCommand {
     }
 
     private static func showNode(_ document: JSONValue, _ program: Program) -> ExitStatus {
-        let status: StatusReport = StatusReport(json: document)
+        let status = StatusReport(json: document)
         if program.console.format == .json {
             program.console.write(document.pretty + "\n")
         } else {

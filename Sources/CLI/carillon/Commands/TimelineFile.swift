@@ -47,7 +47,7 @@ struct TimelineFile {
     /// The entries of a file for `carillon put`, which have `state` and `alert` instead of a payload, as a JSON array.
     static func putEntries(path: String, nowMilliseconds: Int64) throws(Fault) -> [UInt8] {
         let (text, name): ([UInt8], String) = (SavedText(try read(path)).bytes, name(of: path))
-        var array: JSONWriter = JSONWriter()
+        var array = JSONWriter()
         array.beginArray()
         for (index, element) in try elements(in: text, name: name, contentField: "state").enumerated() {
             do throws(Fault) {

@@ -6,7 +6,7 @@ internal import Wire
 
 /// `carillon user erase`.
 enum UserEraseCommand {
-    static let command: Command = Command(
+    static let command = Command(
         "user erase", "Permanently erase a user's data.",
         details: """
             Removes the user's devices, tokens and start records, and the activities that were for that user alone. \

@@ -24,7 +24,7 @@ final class AndroidCrowd {
         guard count > 0 else { return }
         let added: [String] = try control.addAndroidPhones(count)
         let devices: [DeviceRegistration] = zip(tokens.count..., added).map { index, token in
-            var device: DeviceRegistration = DeviceRegistration(
+            var device = DeviceRegistration(
                 user: "android-fan-\(index)", device: "android-\(index)", osVersion: "16",
                 topics: Commentary.topics(ofFan: index))
             device.fcmToken = FCMToken(token)

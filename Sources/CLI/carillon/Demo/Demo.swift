@@ -13,7 +13,7 @@ final class Demo {
     private let cluster: DemoCluster
     private var board = Scoreboard()
     private var wickets = 0
-    private var drinks: DrinksBreak = DrinksBreak()
+    private var drinks = DrinksBreak()
     /// What the screen shows until the first ball.
     private var opening: DemoScene
 

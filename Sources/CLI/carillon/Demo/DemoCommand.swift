@@ -56,7 +56,7 @@ enum DemoCommand {
             ? try DemoCluster(program, orders: invocation.text("orders"))
             : try DemoCluster(program: try ownPath(), nodes: invocation.integer("nodes") ?? 3)
         InterruptedDemo.watch(signals, removing: invocation.flag("keep") ? nil : cluster.directory)
-        let output: DemoOutput = DemoOutput(screen, painter: program.console.painter)
+        let output = DemoOutput(screen, painter: program.console.painter)
         let hasPassed: Bool = try Demo(plan, cluster, output).run(keepsFiles: invocation.flag("keep"))
         let calledAs: String = CommandLine.arguments.first ?? "carillon"
         output.printNextStep(

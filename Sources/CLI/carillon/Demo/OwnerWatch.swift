@@ -16,8 +16,8 @@ final class OwnerWatch: Sendable {
         var mustStop: Bool = false
     }
 
-    private let shared: Lock<State> = Lock(State())
-    private let thread: LoopThread = LoopThread(name: "demo-owner")
+    private let shared = Lock<State>(State())
+    private let thread = LoopThread(name: "demo-owner")
     private let nodes: [String]
     private let connections: NodeConnections
     private let commentary: Commentary

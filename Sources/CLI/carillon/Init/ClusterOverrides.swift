@@ -28,7 +28,7 @@ struct ClusterOverrides {
 
     /// Whether all nodes send to one simulator. With Google's key it only stands in for Apple, and each has its own.
     private var sharesSimulator: Bool {
-        let variables: ContainerVariables = ContainerVariables(given)
+        let variables = ContainerVariables(given)
         let names: [String] = (try? variables.names(meantFor: variables["CARILLON_APP"] ?? NewCluster().app)) ?? []
         return !names.contains { name in
             let key: String = name.hasSuffix("_FILE") ? String(name.dropLast("_FILE".count)) : name
@@ -56,7 +56,7 @@ struct ClusterOverrides {
     }
 
     private var mesh: [String: String] {
-        var bound: NodeSettings = NodeSettings()
+        var bound = NodeSettings()
         (bound.producers, bound.control, bound.data) = ("tcp://*:7701", "tcp://*:7711", "tcp://*:7721")
         let offset: Int = peers.own.control.port - ContainerPeers.controlPort
         return [

@@ -70,7 +70,7 @@ struct ContainerPeers {
     private static func peer(_ entry: Substring) -> Peer? {
         let parts: [Substring] = entry.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
         guard let address = HostAndPort(parts[parts.count - 1].trimmingPrefix("tcp://")) else { return nil }
-        let name: String = String(parts.count == 2 ? parts[0] : address.host.prefix { $0 != "." })
+        let name = String(parts.count == 2 ? parts[0] : address.host.prefix { $0 != "." })
         let port: Int = address.port.map(Int.init) ?? controlPort
         guard NodeSettings.isName(name), let control = Endpoint("tcp://*:\(port)")?.at(String(address.host)),
             control.isDestination

@@ -9,7 +9,7 @@ struct ContainerPlan {
 
     /// The cluster to configure, or nil if the volume's `apps` stay. A simulator gives way to Apple or Google.
     func cluster(replacing apps: [AppSettings]) throws(Fault) -> NewCluster? {
-        var cluster: NewCluster = NewCluster(listensToPhones: true)
+        var cluster = NewCluster(listensToPhones: true)
         cluster.app = try appName(apps.map(\.name))
         guard apps.count <= 1, apps.allSatisfy({ $0.environment == .simulator }) else { return nil }
         let prefix: String = ContainerVariables.prefix("app", cluster.app)

@@ -33,7 +33,7 @@ struct ContainerVolume {
             given[credential] = try credential.given(in: variables)
         }
         let secret: ClusterSecret? = try clusterSecret()
-        let file: VolumeFile = VolumeFile(place.configuration)
+        let file = VolumeFile(place.configuration)
         let former: String? = try file.read()
         let cluster: NewCluster? = try newCluster(replacing: former.map(storedSettings))
         let text: String = ContainerPlan.openingListeners(in: cluster?.configuration ?? former ?? "")
@@ -119,8 +119,8 @@ struct ContainerVolume {
 
     private func writeSimulatorKeys(_ settings: Settings, secret: ClusterSecret, next: ClusterSecret?) throws(Fault) {
         guard settings.apps.contains(where: { $0.environment == .simulator }) else { return }
-        let simulation: SimulatorSettings = SimulatorSettings(settings)
-        let files: SimulatorCredentials = SimulatorCredentials(
+        let simulation = SimulatorSettings(settings)
+        let files = SimulatorCredentials(
             directory: simulation.credentialsDirectory, keyID: simulation.keyID)
         try files.derive(serverNames: simulation.serverNames, seed: secret.bytes)
         try files.trust(seed: next?.bytes)

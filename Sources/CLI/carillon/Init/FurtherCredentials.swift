@@ -29,7 +29,7 @@ struct FurtherCredentials {
 
     /// For a trial: leaves out the phone secrets that only a start writes.
     static func omitUnwritten(from settings: inout Settings) {
-        let place: InitPlace = InitPlace(configuration: settings.file)
+        let place = InitPlace(configuration: settings.file)
         for secret in settings.furtherSecrets where !VolumeFile(place.path(secret.file)).exists {
             for index in settings.apps.indices { settings.apps[index].phoneKeys.removeAll { $0 == secret.phoneKey } }
         }
@@ -37,7 +37,7 @@ struct FurtherCredentials {
 
     /// Revokes those of an earlier start whose variable or section is gone. Call it before `given` is stored.
     func revokeFormer(in place: InitPlace) throws(Fault) {
-        let record: VolumeFile = VolumeFile(place.path(Self.recordFile))
+        let record = VolumeFile(place.path(Self.recordFile))
         guard record.exists || !given.isEmpty else { return }
         let current: [String] = given.keys.flatMap { [place.path($0.file)] + keyFiles(of: $0) }.sorted()
         let former: [String] = try record.read()?.split(separator: "\n").map(String.init) ?? []

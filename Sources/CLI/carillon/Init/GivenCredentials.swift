@@ -17,7 +17,7 @@ struct GivenCredentials {
 
     /// Reads the files again. Credentials of a removed section, or whose file is gone, stay until the next start.
     func reread(_ settings: Settings, _ variables: ContainerVariables) throws(Fault) -> GivenCredentials {
-        let described: Set<String> = Set(settings.furtherSecrets.map(\.variable))
+        let described = Set<String>(settings.furtherSecrets.map(\.variable))
         var current: GivenCredentials = self
         for credential in ContainerCredential.all + first.keys.filter({ described.contains($0.variable) }) {
             current.second[credential] = try credential.next(in: variables)

@@ -15,7 +15,7 @@ struct Carillon {
     static func run(_ arguments: [String], _ environment: [String: String]) -> ExitStatus {
         crl_survive_failed_writes()
         let (environment, warnings): ([String: String], [Fault]) = ProcessEnvironment.unquoted(environment)
-        let console: Console = Console(format: format(arguments, environment), environment: environment)
+        let console = Console(format: format(arguments, environment), environment: environment)
         if let fault = misplacedSecret(arguments, environment) { return console.fail(fault) }
         for warning in warnings + strayText(in: arguments) { console.warn(warning) }
         switch Grammar.carillon.parse(arguments, environment: environment) {

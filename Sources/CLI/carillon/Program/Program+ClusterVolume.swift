@@ -5,7 +5,7 @@ internal import Codes
 extension Program {
     /// Without the cluster's variables, the volume's file describes a single node whose key does not exist.
     func requireClusterVariables(_ settings: Settings, node name: String) throws(Fault) {
-        let record: VolumeFile = VolumeFile(InitPlace(configuration: configPath).path(VolumeCredentials.recordFile))
+        let record = VolumeFile(InitPlace(configuration: configPath).path(VolumeCredentials.recordFile))
         guard peers == nil, record.exists, !settings.cluster.insecure, let node = settings.node(name),
             !VolumeFile(settings.secretKeyFile(of: node)).exists
         else { return }

@@ -88,7 +88,7 @@ struct Program {
     /// Reads the configuration whenever it is called.
     var loader: @Sendable () -> Result<LoadedSettings, SettingsProblems> {
         let variables = Grammar.carillon.variables.union(Self.ownVariables).union(ContainerVariables.own)
-        let environment: Result<[String: String], Fault> = Result(catching: overrides)
+        let environment = Result<[String: String], Fault>(catching: overrides)
         return { [configPath] in
             environment.mapError(SettingsProblems.init).flatMap {
                 Settings.load(path: configPath, environment: $0, otherVariables: variables)

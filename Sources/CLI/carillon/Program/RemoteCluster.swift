@@ -25,7 +25,7 @@ struct RemoteCluster: Sendable {
         + "--http NAME"
     private static let retryMilliseconds: Int64 = 200
     /// The URL that has responded last, so that a command waits for a silent node only once.
-    private static let preferred: Lock<String> = Lock("")
+    private static let preferred = Lock<String>("")
 
     private let nodes: [(url: String, endpoint: HTTPEndpoint)]
     /// The evident reason if the token is refused.
@@ -63,7 +63,7 @@ struct RemoteCluster: Sendable {
 
     /// Splits lists of URLs. A comma in a path belongs to that path, unless a URL follows it.
     static func urls(_ lists: [String]) throws(Fault) -> [String] {
-        let fault: Fault = Fault(
+        let fault = Fault(
             .badOptionValue, "expected http://HOST:PORT or https://HOST, without credentials or a query", at: "--url")
         var urls: [String] = []
         for list in lists {

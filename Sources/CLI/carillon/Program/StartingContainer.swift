@@ -10,7 +10,7 @@ enum StartingContainer {
     /// Returns once the container's node has written its configuration, and at once outside such a container.
     /// Until then, a command would find no configuration, or the image's example.
     static func awaitConfiguration(for invocation: Invocation) {
-        let file: VolumeFile = VolumeFile(ContainerVolume.configPath)
+        let file = VolumeFile(ContainerVolume.configPath)
         guard invocation.command != "node", invocation.origin("config") == .fallback, !file.exists, runsNode else {
             return
         }

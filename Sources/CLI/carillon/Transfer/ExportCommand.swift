@@ -11,7 +11,7 @@ enum ExportCommand {
         $0.name == "timeout" ? $0.fallback("30s") : $0
     }
 
-    static let command: Command = Command(
+    static let command = Command(
         "export", "Back up a running cluster as NDJSON.",
         details: """
             Writes channels, devices, topics, tokens, audiences, start records and newest states. The output contains \

@@ -15,7 +15,7 @@ enum ImportCommand {
             "Send unsent events and keep audiences open. Only if the old cluster has sent nothing since the export."),
     ]
 
-    static let command: Command = Command(
+    static let command = Command(
         "import", "Restore an export, or load device tokens from CSV.",
         details: """
             Adds what the cluster lacks and keeps what it has, so it is safe to repeat. Nothing is sent to phones, \
@@ -43,7 +43,7 @@ enum ImportCommand {
             var options = ImportOptions()
             (options.isDryRun, options.resumes) = (invocation.flag("dry-run"), invocation.flag("resume"))
             options.exportedAt = reader.header.exportedAt
-            let importer: Importer = Importer(client, options, console, total: total)
+            let importer = Importer(client, options, console, total: total)
             return (try await importer.addAll(from: &reader), importer.plans)
         }
         show(result, plans, isDryRun: invocation.flag("dry-run"), console)

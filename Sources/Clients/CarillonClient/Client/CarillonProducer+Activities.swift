@@ -66,7 +66,7 @@ extension CarillonProducer {
         app: String, prefix: String = "", topic: String = "", status: ActivityListing.Status?, cursor: String?,
         limit: Int
     ) async throws(Refusal) -> ActivityList {
-        var listing: ActivityListing = ActivityListing(prefix: prefix, status: status, limit: limit)
+        var listing = ActivityListing(prefix: prefix, status: status, limit: limit)
         listing.topic = topic
         if let cursor {
             guard let place = ActivityListing.Cursor(cursor) else {

@@ -14,7 +14,7 @@ extension CarillonProducer {
     /// A document with the apps that the caller may use. A node older than 0.6 refuses the request.
     package func apps() async throws(Refusal) -> [UInt8] {
         try await requestDocument {
-            var query: DocumentQuery = DocumentQuery(sequence: $0)
+            var query = DocumentQuery(sequence: $0)
             query.wantsApps = true
             return .nodeStatus(query)
         }

@@ -24,7 +24,7 @@ public struct EndRequest: Sendable {
     /// Nil uses a random ID, so that a retry cannot end a run that has opened since the first attempt.
     public var id: EventID?
     /// How the end is delivered. Of the lifecycle, it takes only `dismissAfterSeconds`.
-    public var options: DeliveryOptions = DeliveryOptions()
+    public var options = DeliveryOptions()
 
     /// Creates the request.
     public init(
@@ -35,7 +35,7 @@ public struct EndRequest: Sendable {
 
     /// Checks the request, and returns it as an event for `submit`. Do not change the event's fields.
     public func event() throws(Fault) -> Publish {
-        var body: PutWriter = PutWriter()
+        var body = PutWriter()
         try body.content(state: state, alert: alert, alertID: alertID, options)
         let random: EventID? = EventID("end-" + String(UInt64.random(in: .min ... .max), radix: 36))
         body.identity(run: run, id: id ?? random, revision: revision)

@@ -18,7 +18,7 @@ public struct PutRequest: Sendable {
         /// Makes the entry the end. Only the last one can be.
         public var isEnd: Bool
         /// How the entry is delivered.
-        public var options: DeliveryOptions = DeliveryOptions()
+        public var options = DeliveryOptions()
 
         /// Creates an entry.
         public init(
@@ -30,7 +30,7 @@ public struct PutRequest: Sendable {
         }
     }
 
-    private static let lastRevision: Lock<Int64> = Lock(0)
+    private static let lastRevision = Lock<Int64>(0)
 
     /// The activity, without an instance.
     public var activity: Target
@@ -57,7 +57,7 @@ public struct PutRequest: Sendable {
     /// None is needed. A call with a known one changes nothing.
     public var id: EventID?
     /// How the state is delivered.
-    public var options: DeliveryOptions = DeliveryOptions()
+    public var options = DeliveryOptions()
     /// The JSON array that takes the place of `timeline`.
     package var encodedTimeline: [UInt8]?
     /// Whether the time stands in for a missing `revision`. A call by hand must not outrank the backend's revisions.
@@ -74,7 +74,7 @@ public struct PutRequest: Sendable {
 
     /// Checks the request, and returns it as an event for `submit`. Changing the event's fields has no effect.
     public func event() throws(Fault) -> Publish {
-        var body: PutWriter = PutWriter()
+        var body = PutWriter()
         try body.content(state: state, alert: alert, alertID: alertID, options)
         let isClock: Bool = revision == nil && usesClockRevision
         body.identity(run: run, id: id, revision: isClock ? Self.nextRevision() : revision)

@@ -4,7 +4,7 @@ import Wire
 
 /// Writes the JSON body of a `put` or an `end`, or one of its timeline entries. Absent values are left out.
 struct PutWriter {
-    private var writer: JSONWriter = JSONWriter()
+    private var writer = JSONWriter()
 
     init() { writer.beginObject() }
 
@@ -12,10 +12,10 @@ struct PutWriter {
 
     /// The entries as a JSON array; nil if there are none.
     static func timeline(_ entries: [PutRequest.Entry]) throws(Fault) -> [UInt8]? {
-        var array: JSONWriter = JSONWriter()
+        var array = JSONWriter()
         array.beginArray()
         for (index, entry) in entries.enumerated() {
-            var fields: PutWriter = PutWriter()
+            var fields = PutWriter()
             fields.integer("at_ms", entry.atMilliseconds)
             fields.flag("end", entry.isEnd)
             do throws(Fault) {

@@ -44,8 +44,8 @@ struct DeviceOrder {
         }
     }
 
-    private var devices: Changes = Changes()
-    private var others: Changes = Changes()
+    private var devices = Changes()
+    private var others = Changes()
 
     /// Adds the next request, and returns whether it is free of conflicts with those before it.
     mutating func add(_ footprint: Footprint?) -> Bool {

@@ -6,7 +6,7 @@
     /// The real phone. It avoids `UIApplication`, because the widget extension links this library too.
     @available(iOS 16.2, *)
     @MainActor final class SystemPhone: Phone {
-        private let authorization: ActivityAuthorizationInfo = ActivityAuthorizationInfo()
+        private let authorization = ActivityAuthorizationInfo()
         private let environment: PushEnvironment
         private var hasBeenActive: Bool = false
 
@@ -43,7 +43,7 @@
                 Task { await foreground() }
             }
             // An app without scenes gets only this notification when its user launches it.
-            let active: Notification.Name = Notification.Name("UIApplicationDidBecomeActiveNotification")
+            let active = Notification.Name("UIApplicationDidBecomeActiveNotification")
             _ = NotificationCenter.default.addObserver(forName: active, object: nil, queue: nil) { _ in
                 Task { @MainActor in
                     if !self.hasBeenActive { foreground() }

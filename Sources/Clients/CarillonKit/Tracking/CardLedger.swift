@@ -88,7 +88,7 @@ struct CardLedger: Codable, Equatable {
         let own: [Entry] = entries.filter {
             $0.status != .disowned && now.timeIntervalSince($0.reportedAt ?? now) < Self.listingTime
         }
-        let newest: Set<String> = Set(Self.lastOfEachName(own).map(\.id))
+        let newest = Set<String>(Self.lastOfEachName(own).map(\.id))
         let all: [Entry] = own.filter { newest.contains($0.id) || $0.status == .running || $0.status.isRefusal }
         return Array(
             all.sorted { $0.stoppedAt ?? .distantFuture > $1.stoppedAt ?? .distantFuture }.prefix(Self.reportedCardsMax)

@@ -12,7 +12,7 @@ import Foundation
 
     func schedule(spreadOver spread: TimeInterval = 0, _ action: @escaping @MainActor () -> Void) {
         guard run == nil else { return }
-        let id: UUID = UUID()
+        let id = UUID()
         run = (id, phone.beginBackgroundTask())
         phone.after(Self.delay + phone.random(in: 0...spread)) { [weak self] in
             guard self?.run?.id == id, let due = self?.run.take() else { return }

@@ -13,7 +13,7 @@ import Foundation
 
     private let base: String
     private let fetchToken: @MainActor (String) async throws -> String
-    private let session: URLSession = URLSession(configuration: .ephemeral)
+    private let session = URLSession(configuration: .ephemeral)
     /// By user, because a former user's sign-out can still be pending when the next one sends requests.
     private var tokens: [String: String] = [:]
 

@@ -44,7 +44,7 @@ final class DeviceEditor {
         if update.fcmToken != nil { try checkAndroid(update.name.app) }
         let update: DeviceUpdate =
             context.featureLevel.supports(.cardControl) ? update : try update.withoutCardControl()
-        let own: DeviceRecord = DeviceRecord(of: update.name, in: table)
+        let own = DeviceRecord(of: update.name, in: table)
         let holders: [DeviceRecord] = try otherHolders(of: update, by: caller)
         var merged: DeviceRecord = own
         merged.leaveAndroid(for: update)
@@ -211,7 +211,7 @@ final class DeviceEditor {
             guard holder.user == update.name.user || context.mayManage(holder, producer: caller.producer) else {
                 throw Fault(.notAllowed, "the token belongs to a user of another producer", at: "token")
             }
-            let record: DeviceRecord = DeviceRecord(of: holder, in: table)
+            let record = DeviceRecord(of: holder, in: table)
             if hasLeft(record, before: update.name) { try checkRoomForSignOut(of: holder) }
             found.append(record)
         }

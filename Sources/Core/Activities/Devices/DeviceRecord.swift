@@ -68,7 +68,7 @@ struct DeviceRecord {
         var result: DeviceProfile = newer
         result.traits = older.traits
         result.traits.apply(newer.traits)
-        let ended: Set<[UInt8]> = Set(newer.endedTopics.map(\.name))
+        let ended = Set<[UInt8]>(newer.endedTopics.map(\.name))
         result.topics = union(newer.topics, older.topics.filter { !ended.contains($0) })
         result.mutedTopics = union(newer.mutedTopics, older.mutedTopics, bytesMax: DeviceProfile.mutedBytesMax)
         let decided: Set<[UInt8]> = ended.union(newer.topics)
@@ -77,7 +77,7 @@ struct DeviceRecord {
     }
 
     private static func union(_ newer: [[UInt8]], _ older: [[UInt8]], bytesMax: Int = .max) -> [[UInt8]] {
-        let known: Set<[UInt8]> = Set(newer)
+        let known = Set<[UInt8]>(newer)
         var room: Int = bytesMax
         let all: [[UInt8]] = (newer + older.filter { !known.contains($0) }).prefix { topic in
             room -= topic.count

@@ -26,14 +26,14 @@ package final class DeviceRegistry {
     private static let erasureKeepMilliseconds: Int64 = 86_400_000
 
     package private(set) var table = DeviceTable()
-    package private(set) var signOuts: SignOuts = SignOuts()
-    package private(set) var erasures: Erasures = Erasures()
+    package private(set) var signOuts = SignOuts()
+    package private(set) var erasures = Erasures()
     /// The `Adoption.epoch` with which this node last became the owner of the device registry.
     private(set) var adoptedEpoch: UInt64 = 0
     /// The size of the registry rows written in this turn, in bytes.
     package private(set) var bytesInTurn: Int = 0
-    private lazy var turnEffort: Effort = Effort(in: table)
-    private var unconfirmed: UnconfirmedRows = UnconfirmedRows()
+    private lazy var turnEffort = Effort(in: table)
+    private var unconfirmed = UnconfirmedRows()
     private var isReplaced: Bool = false
     /// Replaced tables, which `endTurn` frees a piece at a time. Freeing a million tokens in one turn would take a
     /// second.
@@ -42,7 +42,7 @@ package final class DeviceRegistry {
     /// Limits how many refused device tokens the next starts may try, by app.
     private var startTrials: [UInt16: StartTrials] = [:]
 
-    private var renewals: TokenRenewals = TokenRenewals()
+    private var renewals = TokenRenewals()
 
     /// The replica's row of the same kind and key, if that is known to be on a write quorum and so survives a failover.
     package var committedRow: (RowContent) -> RowContent? = { $0 }

@@ -34,7 +34,7 @@ package final class DeviceRequests {
     /// register at every launch.
     private static let renewalMilliseconds: Int64 = 86_400_000
 
-    private var waiting: FIFO<Request> = FIFO()
+    private var waiting = FIFO<Request>()
     private var waitingDevices: Int = 0
     /// How far the first waiting request has come with its batch: the index of the next update, and the results so far.
     private var progress: (next: Int, created: Int, refused: [DeviceRefusal]) = (0, 0, [])

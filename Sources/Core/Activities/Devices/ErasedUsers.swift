@@ -16,7 +16,7 @@ package struct ErasedUsers: Sendable {
     /// When the user was erased, in milliseconds since 1970; nil if not within the last day.
     package func time(ofUser user: String, app: String) -> Int64? {
         guard !user.isEmpty, let index = apps[app] else { return nil }
-        let name: DeviceName = DeviceName(app: index, user: Array(user.utf8), device: [])
+        let name = DeviceName(app: index, user: Array(user.utf8), device: [])
         return times[Erasures.pseudonym(of: name, seed: seed)]?.stopsUpTo
     }
 

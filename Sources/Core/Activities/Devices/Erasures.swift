@@ -5,7 +5,7 @@ import Wire
 /// The recent erasures of the cluster. Each is stored like a sign-out, but under a keyed hash of the user's ID, or
 /// of the device ID that the user had as a guest.
 package struct Erasures {
-    private var times: SignOuts = SignOuts()
+    private var times = SignOuts()
     /// Grows whenever an erasure is added, loaded or expired.
     package private(set) var revision: Int = 0
 

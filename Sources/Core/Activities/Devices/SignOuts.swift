@@ -34,8 +34,8 @@ package struct SignOut: Hashable, Sendable {
 package struct SignOuts {
     private static let repeatMilliseconds: Int64 = 60_000
 
-    package private(set) var all: LargeMap<DeviceName, SignOut> = LargeMap()
-    private var news: FIFO<DeviceName> = FIFO()
+    package private(set) var all = LargeMap<DeviceName, SignOut>()
+    private var news = FIFO<DeviceName>()
     /// How many entries the current pass of `findExpired` has left to check. The next pass begins at `searchAt`, in
     /// milliseconds since boot.
     private var unchecked: Int = 0
@@ -56,7 +56,7 @@ package struct SignOuts {
     /// ID is too long to be another phone's too.
     func formerGuest(of name: DeviceName) -> DeviceName? {
         guard !all.isEmpty, name.isNamed, !name.user.isEmpty, let guest = all[name.asGuest] else { return nil }
-        let user: DeviceName = DeviceName(app: name.app, user: name.user, device: [])
+        let user = DeviceName(app: name.app, user: name.user, device: [])
         let allowance: Int64 = name.device.count >= DeviceTable.uniqueIDBytesMin ? Self.repeatMilliseconds : 0
         let times: [Int64] = [name, user].compactMap { all[$0]?.stopsUpTo }
         return times.contains { (0...allowance).contains($0 - guest.stopsUpTo) } ? name.asGuest : nil

@@ -6,9 +6,9 @@ import Wire
 struct UnconfirmedRows {
     /// The rows that this node wrote as the registry's owner and that are not committed yet. They may be lost if it
     /// loses the shard.
-    private var uncommitted: FIFO<(batch: UInt64, row: RowContent)> = FIFO()
+    private var uncommitted = FIFO<(batch: UInt64, row: RowContent)>()
     /// The set of rows that may differ, each as its `RowContent.tombstone`: its kind and key without a value.
-    private var names: LargeMap<RowContent, Void> = LargeMap()
+    private var names = LargeMap<RowContent, Void>()
 
     mutating func noteWrite(_ row: RowContent, batch: UInt64) { uncommitted.append((batch, row)) }
 

@@ -11,10 +11,10 @@ package final class EventLayer {
     package let keys: KeyStore
     package let writer: KeyWriter
     package let tokens: UpdateTokens
-    package let timers: KeyTimers = KeyTimers()
+    package let timers = KeyTimers()
     package let timelines: Timelines
     package let mutes: MuteFilter
-    package let envelopes: CardEnvelopes = CardEnvelopes()
+    package let envelopes = CardEnvelopes()
     package let reminders: StateReminders
     package let signOutEnds: SignOutEnds
     package let monitor: DeliveryMonitor
@@ -44,7 +44,7 @@ package final class EventLayer {
             context: context, keys: keys, tokens: tokens, monitor: monitor, scheduler: scheduler,
             logFeed: LogFeed(context: context, registry: registry))
         recorder = EventRecorder(context: context, keys: keys, monitor: monitor, scheduler: scheduler, settler: settler)
-        let offers: OfferBuilder = OfferBuilder(
+        let offers = OfferBuilder(
             context: context, writer: writer, registry: registry, monitor: monitor, scheduler: scheduler, mutes: mutes,
             reminders: reminders, repeats: repeats)
         dispatcher = Dispatcher(

@@ -6,7 +6,7 @@ package struct HeldToken: Hashable, Sendable {
     package var digits: [UInt8] = []
     /// The shard of the partition that has the token; nil if the activity itself has it.
     package var part: UInt16?
-    package var name: DeviceName = DeviceName(app: 0, user: [], device: [])
+    package var name = DeviceName(app: 0, user: [], device: [])
     package var instance: UInt32 = 1
     package var environment: TokenEnvironment?
 

@@ -86,7 +86,7 @@ package final class OwnerCore {
             activities: splits, publisher: publisher)
         partRequests = PartRequests(context: context, registry: registry, events: events, activities: splits)
         releaser = Releaser(context: context, events: events, cards: cards)
-        let phones: PhoneRules = PhoneRules(keys: events.keys, registry: registry, tokens: events.tokens, cards: cards)
+        let phones = PhoneRules(keys: events.keys, registry: registry, tokens: events.tokens, cards: cards)
         registrar = Registrar(
             context: context, registry: registry, events: events, cards: cards, retention: retention,
             signOuts: signOuts, phones: phones, splits: splits)
@@ -110,7 +110,7 @@ package final class OwnerCore {
             context: context, registry: registry, events: events, cards: cards, retention: retention,
             partitions: partitions, handoff: handoff)
         sharing = TokenSharing(context: context, registry: registry, tokens: events.tokens)
-        let served: Exporter = Exporter(context: context, registry: registry, events: events, cards: cards)
+        let served = Exporter(context: context, registry: registry, events: events, cards: cards)
         replicaExport = ReplicaExport(context: context, registry: registry, served: served)
     }
 

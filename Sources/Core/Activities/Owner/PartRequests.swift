@@ -82,7 +82,7 @@ final class PartRequests {
     /// Looks up an update token, active or quarantined, in this node's parts of the activity; nil if none has it.
     func token(_ token: Destination, of activity: Key) -> HeldToken? {
         guard let (keyState, row) = find(token), keyState.key.whole == activity.base else { return nil }
-        var held: HeldToken = HeldToken()
+        var held = HeldToken()
         (held.digits, held.part, held.name) = (token.address, keyState.share?.part, row.deviceName(app: token.app))
         (held.instance, held.environment) = (row.instance, TokenEnvironment(row.environment))
         return held

@@ -68,18 +68,18 @@ struct ReplicaExport {
 
     private func load(_ adoption: Adoption) -> Exporter? {
         guard !adoption.rows.isEmpty else { return nil }
-        let scratch: OwnerContext = OwnerContext(settings: context.settings, shardSeed: context.shards.shardSeed)
+        let scratch = OwnerContext(settings: context.settings, shardSeed: context.shards.shardSeed)
         scratch.maySend = false
-        let empty: DeviceRegistry = DeviceRegistry(context: scratch)
-        let events: EventLayer = EventLayer(context: scratch, registry: empty, admission: AdmissionSettings())
-        let cards: CardLayer = CardLayer(context: scratch, registry: empty, events: events)
-        let retention: Retention = Retention(context: scratch, registry: empty, events: events, cards: cards)
+        let empty = DeviceRegistry(context: scratch)
+        let events = EventLayer(context: scratch, registry: empty, admission: AdmissionSettings())
+        let cards = CardLayer(context: scratch, registry: empty, events: events)
+        let retention = Retention(context: scratch, registry: empty, events: events, cards: cards)
         let splits = SplitActivities(
             context: scratch, registry: empty, events: events, cards: cards, retention: retention)
-        let partitions: PartitionLayer = PartitionLayer(
+        let partitions = PartitionLayer(
             context: scratch, registry: empty, events: events, cards: cards, retention: retention, activities: splits,
             publisher: Publisher(context: scratch, events: events, cards: cards, retention: retention, splits: splits))
-        let loader: ShardLoader = ShardLoader(
+        let loader = ShardLoader(
             context: scratch, registry: empty, events: events, cards: cards, retention: retention,
             partitions: partitions,
             handoff: ShardHandoff(

@@ -15,9 +15,9 @@ package import Wire
 /// Rebuilds the owner's state from a shard's rows after a restart or failover, or when an app is added.
 package final class ShardLoader {
     private struct Staged {
-        var events: StagedRows = StagedRows()
-        var cards: StagedCards = StagedCards()
-        var splits: StagedSplits = StagedSplits()
+        var events = StagedRows()
+        var cards = StagedCards()
+        var splits = StagedSplits()
     }
 
     private let context: OwnerContext

@@ -9,7 +9,7 @@ package final class OwnerContext {
     package let shards: OwnedShards
     package let buffer: WriteBuffer
     package let outbox: OwnerOutbox
-    package let unread: UnreadRows = UnreadRows()
+    package let unread = UnreadRows()
 
     /// The settings from startup, with the per-app settings of the latest reload.
     package private(set) var settings: OwnerSettings
@@ -31,14 +31,14 @@ package final class OwnerContext {
     /// events conflate in the owner.
     package var lanesAreFull = false
     /// How long small pushes wait for their commit. Large starts and bursts of timers yield by it.
-    package var commitDelay: CommitDelay = CommitDelay()
+    package var commitDelay = CommitDelay()
     /// For each app, when this node last learned that its Firebase project has changed, from a reload or from FCM.
     package var projectChangedAt: [UInt16: Moment] = [:]
     /// The highest feature level that every node of the cluster supports. Rows and messages of a higher level are not
     /// written.
     package var featureLevel: FeatureLevel = .newest
     package var memoryRoom: MemoryRoom = .unlimited
-    package private(set) var pauses: PauseRules = PauseRules()
+    package private(set) var pauses = PauseRules()
     /// Returns one list of shards for each node that owns any. The device registry's shard is left out.
     package var shardsByOwner: () -> [[UInt16]] = { [] }
     /// The time of the input that is being handled.

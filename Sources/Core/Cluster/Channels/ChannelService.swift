@@ -17,7 +17,7 @@ final class ChannelService {
     private let bridge: OwnerBridge
 
     private var controller: ChannelController
-    private var earlyEvents: EarlyEvents = EarlyEvents()
+    private var earlyEvents = EarlyEvents()
     /// Whether this node is the coordinator.
     private var isLeading: Bool = false
 

@@ -17,7 +17,7 @@ final class DataDirectory {
 
     private(set) var identity: NodeIdentity
     /// The check of whether the data directory is the newest that the cluster has seen of this node.
-    private var check: DirectoryCheck = DirectoryCheck()
+    private var check = DirectoryCheck()
     /// The number of the write batch in which `keepDirectory` records that this run has accepted the data directory.
     private var keptBatch: UInt64 = 0
     /// When the directory's mark is next advanced, in milliseconds since boot; `.max` until the check is done.

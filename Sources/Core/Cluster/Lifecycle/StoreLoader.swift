@@ -8,11 +8,11 @@ import Wire
 /// Decodes the stored rows at startup, and decides whether the node may start with them.
 final class StoreLoader {
     private(set) var bootstrapConfig: BootstrapConfiguration?
-    private(set) var log: StoredLog = StoredLog()
+    private(set) var log = StoredLog()
     /// One fault for each corrupt row that was skipped.
     private(set) var faults: [Fault] = []
     private var identity: NodeIdentity?
-    private var shards: LoadedShards = LoadedShards()
+    private var shards = LoadedShards()
     /// Why the node must not start: a stored row has a format that this release cannot read. Nil if there is none.
     private var obstacle: Fault?
 

@@ -27,7 +27,7 @@ final class ClusterLog {
     private let entriesKept: Int
     private var phase: Phase = .joining
     /// The members, placement and channels that result from the log entries applied so far.
-    private(set) var state: ClusterState = ClusterState()
+    private(set) var state = ClusterState()
     /// Whether the coordinator sent a snapshot or entry that needs a newer release. The node then stops taking part.
     private(set) var isLeftBehind: Bool = false
     /// When another node's log replaced this node's because `cluster recover` was run on both, in milliseconds since

@@ -20,7 +20,7 @@ final class LeaseKeeper {
     private let client: LeaseClient
     private(set) var clock: NodeClock
     private(set) var hadLease: Bool = false
-    private var announcedLease: SendingLease = SendingLease(untilBootMilliseconds: .min)
+    private var announcedLease = SendingLease(untilBootMilliseconds: .min)
     /// The apps that the lease does not let send.
     var pausedApps: Set<UInt16> = []
 

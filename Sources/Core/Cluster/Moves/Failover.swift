@@ -23,7 +23,7 @@ final class Failover {
     private let cleanReleases: CleanReleases
 
     /// A summary of what `OwnerCore` found in all the shards that it has loaded since the node started.
-    private(set) var adopted: RecoverySummary = RecoverySummary()
+    private(set) var adopted = RecoverySummary()
     /// How many shards `OwnerCore` has adopted since the last `failoverCompleted` notice, and the longest failover.
     private var unreportedFailovers: (shards: Int, milliseconds: Int64) = (0, 0)
     /// The previous owner of each shard that this node is taking over from another node.

@@ -20,8 +20,8 @@ final class Handoff {
     private let bridge: OwnerBridge
 
     let cleanReleases: CleanReleases
-    private var tracker: HandoffTracker = HandoffTracker()
-    private var moves: PlannedMoves = PlannedMoves()
+    private var tracker = HandoffTracker()
+    private var moves = PlannedMoves()
 
     init(
         _ settings: NodeCoreSettings, _ me: NodeID, _ owner: OwnerCore, _ membership: Membership, _ shards: ShardSet,

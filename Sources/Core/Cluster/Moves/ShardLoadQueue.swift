@@ -26,7 +26,7 @@ final class ShardLoadQueue {
     private let log: ClusterLog
 
     /// Shards whose failover is done, and that `OwnerCore` has not adopted yet.
-    private(set) var activated: ShardQueue = ShardQueue()
+    private(set) var activated = ShardQueue()
     /// The device registry's rows that `OwnerCore` must still reread from the local replica before it serves the
     /// registry. Each element has only the row's kind and key, and no value.
     private var registryRows: [RowContent] = []

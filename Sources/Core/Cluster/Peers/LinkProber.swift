@@ -20,9 +20,9 @@ final class LinkProber {
 
     /// The padding of a large probe, in bytes. It exceeds any MTU, so the probe needs full-sized packets.
     private static let largeBytes = 10_000
-    private var linkWatch: LinkWatch = LinkWatch()
+    private var linkWatch = LinkWatch()
     private var messageAges: MessageAges
-    private var registryWatch: RegistryWatch = RegistryWatch()
+    private var registryWatch = RegistryWatch()
 
     init(
         _ settings: NodeCoreSettings, _ me: NodeID, _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog,

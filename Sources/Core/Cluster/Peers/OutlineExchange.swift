@@ -70,7 +70,7 @@ final class OutlineExchange {
         let members: [NodeID] = log.state.present.map(\.member.id)
         let unknown: [NodeID] = members.filter { !table.knows($0) }
         let absent: [NodeID] = unknown.filter(isDown)
-        let verdict: Verdict = Verdict(
+        let verdict = Verdict(
             stateIndex: log.stateIndex, unknown: unknown, absent: absent,
             outliers: table.outliers(among: members.filter { !absent.contains($0) }),
             ownGaps: table.ownGaps(to: members))

@@ -10,7 +10,7 @@ final class PeerTrust {
     private let membership: Membership
     private let log: ClusterLog
 
-    private var peerFilter: RaftPeerFilter = RaftPeerFilter(names: [], now: 0)
+    private var peerFilter = RaftPeerFilter(names: [], now: 0)
 
     init(_ membership: Membership, _ log: ClusterLog) {
         self.membership = membership

@@ -3,7 +3,7 @@ import CarillonCoreTypes
 
 /// Collects the node's output in order: effects, the rows of the open batch, and effects that wait for those rows.
 final class Outbox {
-    var counters: NodeCounters = NodeCounters()
+    var counters = NodeCounters()
     private(set) var disk: Disk
     /// The effects that `takeEffects` has not returned yet.
     private(set) var effects: [NodeEffect] = []

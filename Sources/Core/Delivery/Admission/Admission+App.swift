@@ -44,7 +44,7 @@ extension Admission {
     /// An app's budget, and the keys that wait for it.
     struct App: Sendable {
         private var bucket: ReservedBucket
-        var queue: Queue = Queue()
+        var queue = Queue()
 
         init(_ budget: Budget, reservePermille: Int, at bootMilliseconds: Int64) {
             bucket = ReservedBucket(budget, reservePermille: reservePermille, at: bootMilliseconds)

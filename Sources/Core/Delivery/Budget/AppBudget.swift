@@ -22,7 +22,7 @@ struct AppBudget: Sendable {
     private var throttled: TokenBucket?
     private var throttle: Throttle
     private var pausedUntil: Int64 = .min
-    private var claims: BudgetClaims = BudgetClaims()
+    private var claims = BudgetClaims()
     private var recent: (since: Int64, sent: Int, perSecond: Double)
 
     init(_ budget: Budget, now: Int64) {

@@ -4,8 +4,8 @@ import CarillonPrimitives
 /// that those that may wait come after the others.
 public struct FairQueue<Sender: Hashable, Element> {
     private struct Queue {
-        var urgent: FIFO<Element> = FIFO()
-        var deferred: FIFO<Element> = FIFO()
+        var urgent = FIFO<Element>()
+        var deferred = FIFO<Element>()
 
         var isEmpty: Bool { urgent.isEmpty && deferred.isEmpty }
 

@@ -72,7 +72,7 @@ final class DevicePacer {
     }
 
     static func device(of destination: Destination) -> Int {
-        var hasher: Hasher = Hasher()
+        var hasher = Hasher()
         destination.withFCMToken { hasher.combine(bytes: $0) }
         return hasher.finalize()
     }

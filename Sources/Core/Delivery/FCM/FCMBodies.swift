@@ -50,7 +50,7 @@ struct FCMBodies {
         // The starts of a large audience may leave in chunks that are too small to be marked as bulk.
         guard item.isBulk || item.event == .start else { return render(item, seconds) }
         if seconds != renderedAt { (tails, renderedAt) = ([:], seconds) }
-        let message: Message = Message(item)
+        let message = Message(item)
         if let known = tails[message] { return known }
         if tails.count == Self.keptMax { tails = [:] }
         let tail: [UInt8]? = render(item, seconds)

@@ -18,7 +18,7 @@ package enum FCMClassifier {
     /// Parses an FCM response. Its reason is `invalidToken`, `deviceQuota` or `projectQuota` if the body shows that, or
     /// else FCM's error code or Google's general status. A 429 without `Retry-After` gets a wait of one minute.
     package static func read(status: UInt16, body: [UInt8], retryAfterMilliseconds: Int64?) -> ProviderResponse {
-        let error: GoogleError = GoogleError(body)
+        let error = GoogleError(body)
         var reason: String? = error.code
         if status == 400, error.blamesToken { reason = invalidToken }
         if status == 429 { reason = error.blamesDevice ? deviceQuota : error.blamesProject ? projectQuota : reason }
@@ -54,7 +54,7 @@ extension LaneSettings {
     /// The lane settings for FCM. Google asks for at least 10 s before a retry, and for no retry after an hour. The
     /// backoffs begin at 20 s, because jitter can halve them.
     package static func fcm(lanesMax: Int) -> LaneSettings {
-        var settings: LaneSettings = LaneSettings(lanesMax: lanesMax)
+        var settings = LaneSettings(lanesMax: lanesMax)
         settings.timestampAgeMaxMilliseconds = 3_600_000
         settings.replay = BackOff(baseMilliseconds: 20_000, maxMilliseconds: 60_000)
         settings.throttled = settings.replay

@@ -68,7 +68,7 @@ package struct FCMMessage {
         guard payload.count + activity.count + additionsMax > bytesMax else { return true }
         var card = CardEnvelope.Content(activity: activity, instance: .max, generation: .max, floor: .max)
         (card.began, card.start) = (9_999_999_999_999, payload)
-        var item: PushItem = PushItem(
+        var item = PushItem(
             keyHandle: 0, sequence: 0, timestampSeconds: 9_999_999_999, event: event, important: false, quiet: false,
             priority: 5, expirationSeconds: 0, expiresAtMilliseconds: nil, payload: payload,
             layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace))

@@ -107,7 +107,7 @@ final class Lane {
     /// The producer that supplied the token (`PushItem.registrant` of the latest offer); 0 once APNs has accepted it.
     var registrant: UInt32 = 0
     /// Which queue of `ReadyLanes` the lane is in while its phase is `ready`.
-    var readyPosition: ReadyLanes.Position = ReadyLanes.Position()
+    var readyPosition = ReadyLanes.Position()
     var flight: UInt64 = 0
     /// The number of consecutive refusals and lost responses, which sets the length of the backoff.
     var failures = 0

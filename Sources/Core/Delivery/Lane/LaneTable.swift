@@ -51,7 +51,7 @@ public final class LaneTable {
     var appCount = 1
     var outlets: [OutletLanes] = []
     /// The outlets that have `OutletLanes.failing` lanes, whose backoff another lane's success can end.
-    var failingOutlets: SortedIndices = SortedIndices()
+    var failingOutlets = SortedIndices()
     var resting = SlotHeap()
     var positions: [Int32] = []
     /// Lanes without work that remember a problem, longest idle first.
@@ -71,7 +71,7 @@ public final class LaneTable {
     var otherEnvironments: [UInt16: Destination.Environment] = [:]
 
     /// Is told of each outlet that gets a ready lane.
-    let agenda: RouteAgenda = RouteAgenda()
+    let agenda = RouteAgenda()
 
     /// Enforces FCM's rate limits for each device; nil for APNs.
     let pacer: DevicePacer?

@@ -32,7 +32,7 @@ struct ReadyLanes {
     }
 
     private struct Line {
-        private var slots: FIFO<Int32> = FIFO()
+        private var slots = FIFO<Int32>()
         /// Removal is lazy: this counts, for each slot, the entries in `slots` that `removeFirst` must skip.
         private var removed: [Int32: Int32] = [:]
         private(set) var count: Int = 0

@@ -59,7 +59,7 @@ public final class ConnectionPool {
     var nextRefundAt = Int64.min
     var isChurnReported = false
     var circuit = Circuit()
-    var spare: SpareConnection = SpareConnection()
+    var spare = SpareConnection()
     /// The number of replacements since a connection last proved healthy, which sets the backoff between them.
     var replacementsSinceHealthy = 0
     var replaceNotBefore = Int64.min

@@ -24,7 +24,7 @@ struct BulkWindow {
     private(set) var size: Int?
     private let floor: Int
     private var inFlight: Int = 0
-    private var round: Round = Round()
+    private var round = Round()
     private var shrinks: Int = 0
 
     init(floor: Int, delay: ResponseDelay) { (self.floor, self.delay) = (floor, delay) }
@@ -69,7 +69,7 @@ struct BulkWindow {
             size = floor
         } else if shrinks > 0 {
             // By Little's law, this many requests sustain the round's rate with just the target's queueing.
-            let enough: Int = Int(Double(round.peak) * (usual + target) / latency)
+            let enough = Int(Double(round.peak) * (usual + target) / latency)
             size = max(floor, enough, min(round.peak, size ?? 0) / 2)
         } else if let current = size, round.peak >= current, queueing < target {
             // Double without any queueing, and approach the target gently.

@@ -6,8 +6,8 @@ final class Dialect {
     private static let accepted: Verdict = ResponseClassifier.classify(.device, ProviderResponse(status: 200))
 
     private let provider: PushProvider
-    private var apnsBodies: BodyCache = BodyCache()
-    private var fcmBodies: FCMBodies = FCMBodies()
+    private var apnsBodies = BodyCache()
+    private var fcmBodies = FCMBodies()
 
     init(_ provider: PushProvider) { self.provider = provider }
 

@@ -41,7 +41,7 @@ public final class PoolRoute {
 
     /// The state of `window`. Routes share their `ResponseDelay`, so only those for proven tokens report it.
     package var yielding: Yielding {
-        var yielding: Yielding = Yielding()
+        var yielding = Yielding()
         yielding.window = window.size ?? 0
         guard trust == .proven else { return yielding }
         yielding.usualMilliseconds = Int(window.delay.usualMilliseconds)

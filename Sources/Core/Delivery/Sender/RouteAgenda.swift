@@ -4,11 +4,11 @@
 /// again when one of its lanes is ready, its pool gets an input, or its deadline passes. Active routes are visited in
 /// the order of their indices, so the effects are those of visiting all routes.
 final class RouteAgenda {
-    private(set) var active: SortedIndices = SortedIndices()
+    private(set) var active = SortedIndices()
     /// The routes that were parked since the last `takeChanged`.
-    private var newlyParked: SortedIndices = SortedIndices()
+    private var newlyParked = SortedIndices()
     /// The parked routes that have a deadline.
-    private var deadlines: SlotHeap = SlotHeap()
+    private var deadlines = SlotHeap()
     private var positions: [Int32] = []
     /// The route of each `Outlet.index`.
     private var routesByOutlet: [Int?] = []

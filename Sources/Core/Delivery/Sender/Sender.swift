@@ -36,7 +36,7 @@ public final class Sender {
     private var budget: (any SendBudgetAccess)?
     private var loopNumber: Int = 0
     private var flights = FlightTable()
-    private var batches: BatchSizer = BatchSizer()
+    private var batches = BatchSizer()
     private let dialect: Dialect
     /// Connections that are being closed because they stopped answering.
     private var silenced: Set<LinkID> = []
@@ -70,7 +70,7 @@ public final class Sender {
         lanes.addApp(app)
         let first = routes.count
         // Starts for new tokens and updates for proven ones have separate routes, but delay each other.
-        let tokenDelay: ResponseDelay = ResponseDelay()
+        let tokenDelay = ResponseDelay()
         func add(_ trust: Outlet.Trust, broadcast kinds: [Bool]) {
             let outlets = kinds.map { Outlet(app: app, broadcast: $0, trust: trust) }
             agenda.addRoute(for: outlets)

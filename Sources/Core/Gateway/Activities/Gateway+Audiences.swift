@@ -22,7 +22,7 @@ extension Gateway {
     }
 
     private func hide(in starts: inout [ScheduledStartView], from request: PendingRequest, app: String) {
-        let user: String = String(decoding: request.user, as: UTF8.self)
+        let user = String(decoding: request.user, as: UTF8.self)
         for index in starts.indices {
             starts[index].keep(
                 users: { settings.access.shows(user: $0, to: user, app: app) },

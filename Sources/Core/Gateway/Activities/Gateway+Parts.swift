@@ -73,7 +73,7 @@ extension Gateway {
                 gateway.remove(removals, thenFinish: request, with: responses[0], core, now: now)
             }
         }
-        let call: Call = Call(caller: .step(step), user: request.call.user, since: request.call.since)
+        let call = Call(caller: .step(step), user: request.call.user, since: request.call.since)
         pass(division.shares, of: request, for: call, core, now: now)
     }
 
@@ -93,11 +93,11 @@ extension Gateway {
     private mutating func pass(
         _ shares: [RequestDivider.Share], of request: SplitRequest, for call: Call, _ core: NodeCore, now: Moment
     ) {
-        let sum: PartsCall = PartsCall(
+        let sum = PartsCall(
             pending(request.message.sequence, .activity, call), lineNumbers: shares.map(\.lineNumbers))
         for (index, share) in shares.enumerated() {
             // The new call starts at zero hops, so the share can be forwarded once more, to its part's owner.
-            var own: Call = Call(caller: .part(sum, index: index), user: call.user, since: call.since)
+            var own = Call(caller: .part(sum, index: index), user: call.user, since: call.since)
             if shares.count == 1, share.lineNumbers == nil {
                 own = Call(caller: call.caller, user: call.user, audited: call.audited, since: call.since)
                 own.subject = call.subject

@@ -39,7 +39,7 @@ final class PartsCall: Hashable {
         guard lineNumbers[0] != nil else {
             return ["devices": .integer(documents.reduce(0) { $0 + ($1["devices"]?.integer ?? 0) })]
         }
-        var result: BulkResult = BulkResult()
+        var result = BulkResult()
         for (document, numbers) in zip(documents, lineNumbers) {
             result.add(BulkResult(document), numbers: numbers ?? [])
         }

@@ -149,7 +149,7 @@ struct RequestDivider {
         if let generation = line.generation {
             members.append(JSONValue.Member("generation", .integer(Int64(generation))))
         }
-        var writer: JSONWriter = JSONWriter()
+        var writer = JSONWriter()
         writer.value(.object(members))
         return writer.bytes
     }

@@ -11,7 +11,7 @@ final class DeviceCall {
     private let app: UInt16
     private let limits: CallerLimits
     private let rights: DeviceRights
-    private var result: BulkResult = BulkResult()
+    private var result = BulkResult()
     /// For each token or device update passed to the core, its 1-based line number in the request.
     private var lineNumbers: [Int] = []
 

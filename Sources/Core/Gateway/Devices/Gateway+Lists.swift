@@ -23,7 +23,7 @@ extension Gateway {
         guard let list = Self.list(in: line, app, rights, now: now), core.owner.isRoutine(list) else { return false }
         effects.append(.input(.cardLists([list])))
         if core.present.count > 1 { listRelay.add(line, of: call.user, app: request.app, now: now.bootMilliseconds) }
-        var result: BulkResult = BulkResult()
+        var result = BulkResult()
         result.accepted = 1
         finish(
             pending(request.sequence, .activity, call), GatewayMessage(devices: result.json, sequence: request.sequence)
@@ -34,7 +34,7 @@ extension Gateway {
     mutating func relayLists(_ core: NodeCore, now: Moment) {
         for batch in listRelay.takeDue(now: now.bootMilliseconds) {
             let request: ProducerMessage = .devices(DeviceRequest(app: batch.app, .update(batch.lines)))
-            let forward: Forward = Forward(
+            let forward = Forward(
                 request: ListRelay.request, hops: 0, user: batch.user, session: 0, content: .frames(request.frames()))
             for row in core.members where row.member.id != core.identity?.id && [.alive, .suspect].contains(row.state) {
                 effects.append(.send(.forward(forward), to: row.member))

@@ -5,7 +5,7 @@ struct ListRelay {
     struct Batch {
         let user: [UInt8]
         let app: String
-        var lines: JSONLines = JSONLines()
+        var lines = JSONLines()
     }
 
     /// The `Forward.request` that marks a batch of card lists. No other request has this number, and it gets no

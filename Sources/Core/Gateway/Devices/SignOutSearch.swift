@@ -34,7 +34,7 @@ struct SignOutSearch {
     /// Decodes a search from forwarded frames; nil if they are not a valid `SignOutSearch`.
     static func decode(_ frames: [[UInt8]]) -> SignOutSearch? {
         guard frames.count == 2, frames[0] == marker else { return nil }
-        var search: SignOutSearch = SignOutSearch()
+        var search = SignOutSearch()
         return Coder.decode(frames[1], { search.code(&$0) }) ? search : nil
     }
 }

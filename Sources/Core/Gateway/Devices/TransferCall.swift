@@ -13,7 +13,7 @@ final class TransferCall {
     /// The apps that another member has, and this node lacks.
     private let missingApps: [String]
     /// The import lines that were not passed to the core, because they are invalid or belong to another node.
-    private var withheld: ImportResult = ImportResult()
+    private var withheld = ImportResult()
 
     init(_ request: TransferRequest, node: String, missingApps: [String]) {
         (self.request, self.node, self.missingApps) = (request, node, missingApps)
@@ -71,7 +71,7 @@ extension Gateway {
     mutating func carry(
         _ transfer: TransferRequest, in request: DeviceRequest, _ call: Call, _ core: NodeCore, now: Moment
     ) {
-        let state: TransferCall = TransferCall(transfer, node: settings.node, missingApps: core.missingApps)
+        let state = TransferCall(transfer, node: settings.node, missingApps: core.missingApps)
         let shard: UInt16 = transfer.shard(by: core.shard)
         guard core.featureLevel.supports(.transfer) else {
             let detail = "Export and import need every node to be upgraded"

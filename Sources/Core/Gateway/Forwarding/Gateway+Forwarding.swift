@@ -177,7 +177,7 @@ extension Gateway {
                 return carry(search, call, core, now: now)
             }
             if let search = SignOutSearch.decode(frames) {
-                let user: String = String(decoding: forward.user, as: UTF8.self)
+                let user = String(decoding: forward.user, as: UTF8.self)
                 guard settings.access.allowsForwarded(user: user, app: search.app, devicesOf: search.user) else {
                     return refuseRight(search.sequence, peer)
                 }

@@ -56,7 +56,7 @@ extension StartView {
 
 extension GatewayMessage {
     init(card response: CardResponse, to request: PendingRequest) {
-        var json: JSONWriter = JSONWriter()
+        var json = JSONWriter()
         json.beginObject()
         switch response {
         case .changed(let count): json.member("devices", Int64(count))

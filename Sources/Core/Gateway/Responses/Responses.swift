@@ -35,7 +35,7 @@ extension GatewayMessage {
             report.isDemoted = status.isDemoted
             self = .outcome(sequence: sequence, report)
         case .registered(let changed, let instance, let tokens, let hasEnded, let needsDevice):
-            var response: Registered = Registered(
+            var response = Registered(
                 sequence: sequence, instance: instance, tokens: UInt32(clamping: tokens), changed: changed)
             response.ended = hasEnded
             if needsDevice { response.warnings = [WireFinding(warning: .tokenWithoutDevice, at: "device")] }

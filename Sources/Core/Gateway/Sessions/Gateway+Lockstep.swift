@@ -19,7 +19,7 @@ extension Gateway {
         }
         if case .hello = request { return true }
         guard known == nil else { return true }
-        let hello: Hello = Hello(sequence: request.sequence, client: "REQ socket")
+        let hello = Hello(sequence: request.sequence, client: "REQ socket")
         guard let principal = who(), let session = open(hello, connection, principal, now: now) else { return false }
         effects.append(.session(session.who, client: hello.client, refusal: nil))
         return true

@@ -8,8 +8,8 @@ struct OfferBacklog: Sendable {
     private static let (eventsWhenBehind, eventsWhenFull): (Int, Int) = (2, 5)
 
     private let smallAudienceMax: Int
-    private var fast: OfferQueue = OfferQueue()
-    private var slow: OfferQueue = OfferQueue()
+    private var fast = OfferQueue()
+    private var slow = OfferQueue()
     /// The keys with offers in `slow`, each with its events (`Offer.event`) for large audiences since `slow` was last
     /// empty. To keep their order, later offers of these keys go to `slow` too, as do those to tokens in `recalled`.
     private var slowKeyHandles: [UInt64: Set<UInt64>] = [:]

@@ -50,7 +50,7 @@ struct OfferFeed {
     /// Drops the offers with these key handles, here and in the sending threads. If a thread's mailbox is full,
     /// `dispatch` tries again.
     mutating func withdraw(_ keyHandles: [UInt64], from senders: inout some SenderMailboxes) {
-        let gone: Set<UInt64> = Set(keyHandles)
+        let gone = Set<UInt64>(keyHandles)
         released.withdraw(gone)
         offers.removeAll { gone.contains($0.shared.item.keyHandle) }
         withdrawn += keyHandles

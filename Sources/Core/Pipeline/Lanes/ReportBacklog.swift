@@ -9,7 +9,7 @@ struct ReportBacklog {
 
     /// A turn takes at least this many reports if there are any.
     private let perTurnMin: Int
-    private var batches: FIFO<[LaneReport]> = FIFO()
+    private var batches = FIFO<[LaneReport]>()
     private var count: Int = 0
 
     init(perTurnMin: Int) { self.perTurnMin = perTurnMin }

@@ -25,7 +25,7 @@ final class RowsTransfer {
     private let purge: ShardVersion
     private let snapshot: TableSnapshot
     private let settings: ShardSettings
-    private var underWay: FIFO<(piece: RowsPiece, credit: Int)> = FIFO()
+    private var underWay = FIFO<(piece: RowsPiece, credit: Int)>()
     private var resends: Int = 0
     private var ignored: Int = 0
 
@@ -45,7 +45,7 @@ final class RowsTransfer {
     func cut() -> (piece: RowsPiece, credit: Int) {
         let slice: (rows: [ShardRow], byteCount: Int) = snapshot.read(
             from: shard.table.rows, bytesMax: settings.pieceBytes, positionsMax: settings.rowsScannedPerPiece)
-        let piece: RowsPiece = RowsPiece(
+        let piece = RowsPiece(
             shard: job.shard, epoch: job.epoch, from: job.from, to: to, base: base, isWhole: job.isWhole,
             piece: pieceCount, isLast: snapshot.isRead, purge: purge, rows: slice.rows)
         // A piece that found few rows counts as full, or one turn could scan the whole table.

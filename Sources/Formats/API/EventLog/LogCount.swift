@@ -8,7 +8,7 @@ package struct LogCount: TypedReport, Hashable {
 
     /// The start of the first hour that is counted, in milliseconds since 1970.
     package var hour: Int64 = 0
-    package var cause: LogCause = LogCause()
+    package var cause = LogCause()
     package var count: Int64 = 0
 
     package init() {}

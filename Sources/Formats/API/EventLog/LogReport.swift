@@ -63,7 +63,7 @@ package struct LogReport: TypedReport, Hashable {
             switch result {
             case .success(let document): add(LogReport(json: document))
             case .failure(let fault):
-                var gap: Gap = Gap()
+                var gap = Gap()
                 // The query is valid, so only a node that does not know it finds a bad field.
                 (gap.name, gap.reason) = (node, (fault.code == .badField ? .upgradeIncomplete : fault.code).slug)
                 missing.append(gap)

@@ -46,7 +46,7 @@ package struct LoggedEvent: TypedReport, Hashable {
     package var node: String = ""
     /// Rises with each entry of a node.
     package var number: Int64 = 0
-    package var cause: LogCause = LogCause()
+    package var cause = LogCause()
     /// The occurrences that the entry stands for, including itself. The others may have had other names and users.
     package var count: Int64 = 1
     package var activity: String = ""

@@ -2,7 +2,7 @@ package import Wire
 
 /// The route that reads the event log.
 extension Route {
-    static let log: Route = Route(
+    static let log = Route(
         .get, "/v1/log", "Get the event log of all nodes", .log,
         query: [
             .time("since_ms", "The start of the period, in milliseconds since 1970."),
@@ -36,7 +36,7 @@ extension APIRequest {
 
 extension LoggedEvent {
     /// The fields and limits that an entry may name. Any other field is the caller's text, perhaps from a payload.
-    private static let knownFields: Set<String> = Set(
+    private static let knownFields = Set<String>(
         (Route.all.flatMap(\.query) + Route.lineMembers).map(\.name) + PutBody.putFields + PutBody.endFields
             + ["Idempotency-Key", "role", "token", "state", "requests_per_second", "connections"])
 

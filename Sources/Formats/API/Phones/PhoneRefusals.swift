@@ -29,7 +29,7 @@ package struct PhoneRefusal: Sendable {
     }
 
     package var report: RefusalReport {
-        var report: RefusalReport = RefusalReport()
+        var report = RefusalReport()
         if let sender { (report.app, report.user, report.deviceID) = (sender.app, sender.user, sender.device) }
         (report.errorCode, report.detail, report.activity) = (code.id, detail, activity)
         (report.isTemporary, report.time) = (isTemporary, atMilliseconds)

@@ -8,12 +8,12 @@ package struct ReportCoder {
 
     /// The object that is read; nil while writing.
     private let source: JSONValue?
-    private var writer: JSONWriter = JSONWriter()
+    private var writer = JSONWriter()
 
     init(reading source: JSONValue?) { self.source = source }
 
     static func write(to json: inout JSONWriter, _ body: (inout ReportCoder) -> Void) {
-        var coder: ReportCoder = ReportCoder(reading: nil)
+        var coder = ReportCoder(reading: nil)
         // Swapping leaves the buffer with one owner, so appending does not copy it.
         swap(&coder.writer, &json)
         body(&coder)

@@ -14,7 +14,7 @@ package protocol TypedReport: ReportValue {
 extension TypedReport {
     package init(json: JSONValue) {
         self.init()
-        var coder: ReportCoder = ReportCoder(reading: json)
+        var coder = ReportCoder(reading: json)
         code(&coder)
     }
 
@@ -36,7 +36,7 @@ extension TypedReport {
     }
 
     package var bytes: [UInt8] {
-        var json: JSONWriter = JSONWriter()
+        var json = JSONWriter()
         write(to: &json)
         return json.bytes
     }
@@ -46,7 +46,7 @@ extension TypedReport {
     package var json: JSONValue {
         let written: [UInt8] = bytes
         // A content state may use the whole standard depth, and a report nests it further.
-        let limits: JSONLimits = JSONLimits(bytesMax: written.count, depthMax: 64, keysPerObjectMax: written.count)
+        let limits = JSONLimits(bytesMax: written.count, depthMax: 64, keysPerObjectMax: written.count)
         return (try? JSONValue(parsing: written.span, limits: limits)) ?? .null
     }
 }

@@ -6,7 +6,7 @@ internal import Wire
 extension APIRequest {
     /// The fields of a batch's item that hold a call's body.
     static let putCommands: [String] = ["put", "end"]
-    private static let putLimits: JSONLimits = JSONLimits(bytesMax: PutCall.bodyBytesMax, depthMax: 33)
+    private static let putLimits = JSONLimits(bytesMax: PutCall.bodyBytesMax, depthMax: 33)
 
     /// The request's body, with its `Idempotency-Key` as the `id` unless it has one.
     func putBody(of request: HTTPRequest) throws(Refused) -> [UInt8] {
@@ -39,7 +39,7 @@ extension APIRequest {
             return .failure(Refused(HTTPResponse(refusing: .malformed, "An item needs an object in `put` or `end`")))
         }
         if let other = names.first(where: { $0 != "activity" && $0 != command }) {
-            let name: String = String(other.prefix(64))
+            let name = String(other.prefix(64))
             let text: String = "An item with `\(command)` can have only `activity` beside it, not '\(name)'"
             return .failure(Refused(HTTPResponse(refusing: .badField, text, field: name)))
         }

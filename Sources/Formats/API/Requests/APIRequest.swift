@@ -216,7 +216,7 @@ public struct APIRequest: Sendable {
     static func beginHeader(_ command: String, sequence: Int64) -> JSONWriter {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(224)
-        var json: JSONWriter = JSONWriter(appendingTo: consume bytes)
+        var json = JSONWriter(appendingTo: consume bytes)
         json.beginObject()
         json.member("command", command)
         json.member("seq", sequence)

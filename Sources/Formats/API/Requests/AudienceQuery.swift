@@ -8,7 +8,7 @@ struct AudienceQuery {
     static let names: [String] = ["topic", "user", "device"]
 
     /// The `topic` query parameter. An event in a batch uses `topics` instead.
-    static let topic: RouteMember = RouteMember(
+    static let topic = RouteMember(
         name: "topic", kind: .array(.text(128)), meaning: "For a start: the devices that follow these topics.")
 
     /// The `topics`, `users` and `devices` fields, with which an event in a batch names a start's audience.

@@ -17,13 +17,13 @@ package struct BulkUpload: Sendable {
     /// The activity for which the upload registers update tokens. Nil if it uploads devices.
     private let activity: Target?
     private var rest: ArraySlice<UInt8>
-    private var splitter: RecordSplitter = RecordSplitter()
+    private var splitter = RecordSplitter()
     private var upcoming: RecordSplitter.Batch?
     /// The line numbers and send time of each unanswered batch, by sequence number.
     private var inFlight: [Int64: (numbers: [Int], sentAt: Int64)] = [:]
     /// How many batches may be in flight. It doubles after a prompt response, and falls to 1 after a slow one.
     private var window: Int = 1
-    private var result: BulkResult = BulkResult()
+    private var result = BulkResult()
     /// The first line number and the nack of the earliest batch that was refused as a whole. Once it is set, no further
     /// batch is sent.
     private var failure: (line: Int, nack: Nack)?
@@ -77,7 +77,7 @@ package struct BulkUpload: Sendable {
         if case .nack(let nack) = message { failure = (line, nack) } else { failure = (line, Self.timeout) }
     }
 
-    private static let timeout: Nack = Nack(.noAnswer, sequence: nil, retryMilliseconds: 1000)
+    private static let timeout = Nack(.noAnswer, sequence: nil, retryMilliseconds: 1000)
 
     /// The HTTP response for the whole upload. Batches that are still in flight count as timed out.
     package var response: HTTPResponse {

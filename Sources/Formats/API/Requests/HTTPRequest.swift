@@ -55,13 +55,13 @@ public struct HTTPTarget {
 
     /// Splits a path at its slashes. It reads bytes, which is many times faster than finding each `Character`.
     private static func segments(of path: Slice<UnsafeBufferPointer<UInt8>>) -> [String]? {
-        let slash: UInt8 = UInt8(ascii: "/")
+        let slash = UInt8(ascii: "/")
         guard path.first == slash else { return nil }
         var segments: [String] = []
         segments.reserveCapacity(path.count { $0 == slash })
         var rest: Slice<UnsafeBufferPointer<UInt8>> = path
         while rest.popFirst() != nil {
-            let segment: UnsafeBufferPointer<UInt8> = UnsafeBufferPointer(rebasing: rest.prefix { $0 != slash })
+            let segment = UnsafeBufferPointer<UInt8>(rebasing: rest.prefix { $0 != slash })
             guard let text = unescaped(segment, plusIsSpace: false) else { return nil }
             segments.append(text)
             rest = rest.dropFirst(segment.count)

@@ -72,7 +72,7 @@ package struct HeldRequests {
     /// Returns the sequence numbers of the requests to resubmit, in order, and the refusals of those that have timed
     /// out or been overtaken. `unanswered` has all requests without a response, held or not.
     package mutating func release(unanswered: [ProducerMessage], now: Int64) -> (due: [Int64], refused: [Nack]) {
-        var blocked: Set<Subject> = Set(unanswered.filter { entries[$0.sequence] == nil }.flatMap(Self.subjects))
+        var blocked = Set<Subject>(unanswered.filter { entries[$0.sequence] == nil }.flatMap(Self.subjects))
         var result: (due: [Int64], refused: [Nack]) = ([], [])
         for (number, entry) in entries.sorted(by: { $0.key < $1.key }) {
             if now >= entry.deadline || entry.subjects.contains(where: { applied[$0, default: 0] > number }) {

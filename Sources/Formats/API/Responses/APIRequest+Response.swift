@@ -7,7 +7,7 @@ extension APIRequest {
     /// Converts a node's message to an HTTP response.
     public func response(_ message: GatewayMessage) -> HTTPResponse {
         if hasEnvelope {
-            var response: HTTPResponse = HTTPResponse(
+            var response = HTTPResponse(
                 200, FrameEnvelope.encode(message.frames()), contentType: FrameEnvelope.contentType)
             if case .nack(let nack) = message { response.refusal = nack }
             return response

@@ -10,7 +10,7 @@ enum BackendDescription {
 
     private static var root: JSONValue {
         let routes: [Route] = Route.all.filter { $0.backend != nil }
-        let schemas: BackendSchemas = BackendSchemas(
+        let schemas = BackendSchemas(
             requests: routes.compactMap { $0.requestContent.first?.schema },
             responses: [.problem] + routes.compactMap { $0.responseContent.first?.schema })
         let operations: [(route: Route, json: JSONValue)] = routes.compactMap { route in

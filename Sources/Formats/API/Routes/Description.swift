@@ -90,7 +90,7 @@ enum Description {
     }
 
     private static func parameter(_ member: RouteMember, in place: String, repeats: Bool = false) -> JSONValue {
-        var schema: Schema = Schema(member.kind)
+        var schema = Schema(member.kind)
         if repeats, case .text = member.kind { schema = .either(.list(schema), schema) }
         return [
             "name": .string(member.name), "in": .string(place), "required": .bool(member.isRequired),

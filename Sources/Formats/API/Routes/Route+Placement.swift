@@ -16,7 +16,7 @@ extension Route {
             .command("placement", ["action": "resume-app"])),
     ]
 
-    private static let weight: RouteMember = RouteMember(
+    private static let weight = RouteMember(
         name: "weight", kind: .integer(PlacementRequest.weights), meaning: "The node's relative share of the shards.",
         isRequired: true)
 

@@ -4,10 +4,10 @@ internal import Wire
 extension Route {
     private static let activity: String = "/v1/apps/{app}/activities/{activity}"
 
-    static let put: Route = Route(
+    static let put = Route(
         .put, activity, "State what an activity shows now", .put("put"), body: .put, success: 202,
         backend: .activities("putActivity"))
-    static let end: Route = Route(
+    static let end = Route(
         .post, activity + "/end", "End an activity's run; a repeat succeeds", .put("end"), body: .put, success: 202,
         backend: .activities("endActivity"))
 

@@ -2,13 +2,13 @@ internal import LiveActivity
 
 /// A JSON Schema in the OpenAPI document. It carries the definitions of the named schemas that it refers to.
 struct Schema: Sendable {
-    static let text: Schema = Schema(["type": "string"])
-    static let integer: Schema = Schema(["type": "integer", "format": "int64"])
-    static let number: Schema = Schema(["type": "number"])
-    static let flag: Schema = Schema(["type": "boolean"])
-    static let null: Schema = Schema(["type": "null"])
-    static let anything: Schema = Schema(JSONValue.object([]))
-    static let anyObject: Schema = Schema(["type": "object", "additionalProperties": true])
+    static let text = Schema(["type": "string"])
+    static let integer = Schema(["type": "integer", "format": "int64"])
+    static let number = Schema(["type": "number"])
+    static let flag = Schema(["type": "boolean"])
+    static let null = Schema(["type": "null"])
+    static let anything = Schema(JSONValue.object([]))
+    static let anyObject = Schema(["type": "object", "additionalProperties": true])
 
     let json: JSONValue
     private(set) var definitions: [JSONValue.Member]
@@ -66,7 +66,7 @@ struct Schema: Sendable {
     }
 
     func named(_ name: String) -> Schema {
-        var reference: Schema = Schema(["$ref": .string("#/components/schemas/\(name)")], using: [self])
+        var reference = Schema(["$ref": .string("#/components/schemas/\(name)")], using: [self])
         reference.definitions.append(JSONValue.Member(name, json))
         return reference
     }

@@ -76,7 +76,7 @@ public enum PEMContent: String, Sendable {
     /// Returns the text with `escapes` decoded and `#` comment lines removed, so that a certificate that is commented
     /// out stays untrusted.
     static func unescaped(_ input: [UInt8]) -> [UInt8] {
-        var rest: ArraySlice<UInt8> = ArraySlice(SavedText(input).plain.utf8)
+        var rest = ArraySlice<UInt8>(SavedText(input).plain.utf8)
         var text: [UInt8] = []
         while let byte = rest.first {
             if KeyBase64.value(of: byte) == nil, let escape = escapes.first(where: { rest.starts(with: $0.key.utf8) }) {

@@ -51,7 +51,7 @@ public enum SecretKind: String, Sendable {
     /// from the key on is replaced, because a damaged key has no reliable end.
     public static func redact(_ text: String) -> String {
         guard text.utf8.count >= lengthMin else { return text }
-        var rest: ArraySlice<UInt8> = ArraySlice(text.utf8)
+        var rest = ArraySlice<UInt8>(text.utf8)
         var safe: [UInt8] = []
         while let (kind, start) = first(in: rest) {
             safe += rest[..<start]
@@ -63,7 +63,7 @@ public enum SecretKind: String, Sendable {
     }
 
     private static func kind(_ text: String) -> SecretKind? {
-        let bytes: ArraySlice<UInt8> = ArraySlice(text.utf8)
+        let bytes = ArraySlice<UInt8>(text.utf8)
         if text.contains("PRIVATE KEY-") { return .privateKey }
         // The version and algorithm of a PKCS #8 elliptic curve key, in hex.
         if text.lowercased().contains("020100301306072a8648ce3d") { return .privateKey }

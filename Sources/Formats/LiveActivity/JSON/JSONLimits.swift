@@ -10,7 +10,7 @@ public struct JSONLimits: Sendable, Hashable {
     /// The default limits, which suit payloads and protocol headers: 64 KiB, depth 32 and 256 keys per object.
     public static let standard = JSONLimits()
     /// The limits for a node's own reports, such as its status, which has fields for each app.
-    package static let nodeReport: JSONLimits = JSONLimits(bytesMax: 16 << 20, keysPerObjectMax: 16_384)
+    package static let nodeReport = JSONLimits(bytesMax: 16 << 20, keysPerObjectMax: 16_384)
 
     /// Makes limits; out-of-range values are brought into range.
     public init(bytesMax: Int = 65_536, depthMax: Int = 32, keysPerObjectMax: Int = 256) {

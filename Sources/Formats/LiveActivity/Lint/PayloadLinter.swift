@@ -32,7 +32,7 @@ public struct PayloadLinter: Sendable {
     ) -> PayloadReport {
         var report = inspector.inspect(payload, as: kind, nowMilliseconds: nowMilliseconds)
         checkHistory(&report, history, payload)
-        let advice: SchemaCheck.Advice = SchemaCheck.Advice(
+        let advice = SchemaCheck.Advice(
             unknownKeys: warnsOfUnknownKeys, misspelledKeys: warnsOfMisspelledKeys, nowSeconds: nowMilliseconds / 1000)
         if let schemas { check(&report, schemas, payload, advice) }
         if !report.isAcceptable {

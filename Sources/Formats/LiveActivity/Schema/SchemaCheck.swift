@@ -64,7 +64,7 @@ struct SchemaCheck: JSONVisitor {
     static let mismatchesMax = PayloadInspector.findingsMax
 
     let table: SchemaTable
-    var advice: Advice = Advice()
+    var advice = Advice()
     private(set) var mismatches: [Mismatch] = []
     /// The innermost open container. It is kept apart from `outer` for speed, because every name and value uses it.
     var top: Frame

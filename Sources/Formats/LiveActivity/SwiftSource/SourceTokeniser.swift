@@ -11,7 +11,7 @@ struct SourceTokeniser {
     private var position = 0
     private var startsLine = true
     private var touches = false
-    private var conditions: BuildConditions = BuildConditions()
+    private var conditions = BuildConditions()
     /// Whether an expression starts here, so that a slash opens a regex literal.
     private var expectsOperand: Bool = false
 

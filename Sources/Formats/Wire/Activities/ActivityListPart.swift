@@ -40,7 +40,7 @@ package struct ActivityListPart: Hashable, Sendable {
     /// than any part's `stop`, so a shard move or an outage never hides an activity. Returns nil if that leaves nothing
     /// beyond the request's cursor.
     package static func merge(_ parts: [ActivityListPart], for listing: ActivityListing) -> ActivityList? {
-        let read: Set<UInt16> = Set(parts.flatMap(\.shards))
+        let read = Set<UInt16>(parts.flatMap(\.shards))
         let gap: UInt16 = (listing.cursor.shard..<Shard.count).first { !read.contains($0) } ?? Shard.count
         var next: ActivityListing.Cursor = parts.map(\.stop).reduce(ActivityListing.Cursor(shard: gap), min)
         guard listing.cursor < next else { return nil }

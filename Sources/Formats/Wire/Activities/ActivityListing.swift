@@ -3,7 +3,7 @@ package struct ActivityListing: Hashable, Sendable {
     /// A position in the activity list, which is ordered by shard and then by name. That order is the same on all
     /// nodes, so a cursor stays valid when shards move.
     package struct Cursor: Hashable, Comparable, Sendable {
-        package static let end: Cursor = Cursor(shard: Shard.count)
+        package static let end = Cursor(shard: Shard.count)
 
         package let shard: UInt16
         package let name: [UInt8]

@@ -56,7 +56,7 @@ public struct SplicedBytes: Hashable, Sendable {
         withUnsafeBytes { (bytes: UnsafeRawBufferPointer) -> SplicedBytes? in
             let end: Int = target + run.count
             guard end <= bytes.count, max(bytes.count, lender.count) <= UInt16.max else { return nil }
-            let copy: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: bytes[target..<end])
+            let copy = UnsafeRawBufferPointer(rebasing: bytes[target..<end])
             guard lender.withUnsafeBytes({ copy.hasSameBytes(as: UnsafeRawBufferPointer(rebasing: $0[run])) }) else {
                 return nil
             }
@@ -67,7 +67,7 @@ public struct SplicedBytes: Hashable, Sendable {
                     borrowedCount: UInt16(run.count), ownCount: UInt16(ownCount))
             }
             buffer.withUnsafeMutablePointerToElements { elements in
-                let own: UnsafeMutableRawBufferPointer = UnsafeMutableRawBufferPointer(start: elements, count: ownCount)
+                let own = UnsafeMutableRawBufferPointer(start: elements, count: ownCount)
                 Self.copy(0..<target, of: bytes, to: own, at: 0)
                 Self.copy(end..<bytes.count, of: bytes, to: own, at: target)
             }
@@ -117,7 +117,7 @@ public struct SplicedBytes: Hashable, Sendable {
             buffer.withUnsafeMutablePointers { splice, elements in
                 let own: UnsafeRawBufferPointer = .init(start: elements, count: Int(splice.pointee.ownCount))
                 let (source, target): (Int, Int) = (Int(splice.pointee.source), Int(splice.pointee.target))
-                let count: Int = Int(splice.pointee.borrowedCount)
+                let count = Int(splice.pointee.borrowedCount)
                 copy(0..<target, of: own, to: joined, at: 0)
                 splice.pointee.lender.withUnsafeBytes { copy(source..<source + count, of: $0, to: joined, at: target) }
                 copy(target..<own.count, of: own, to: joined, at: target + count)

@@ -19,7 +19,7 @@ package struct DeviceLine: Hashable, Sendable {
 
     package private(set) var user: [UInt8] = []
     package private(set) var device: [UInt8] = []
-    package private(set) var traits: DeviceTraits = DeviceTraits()
+    package private(set) var traits = DeviceTraits()
     package private(set) var cards: [ReportedCard]?
     package private(set) var topicPrefixes: [[UInt8]]?
     package private(set) var topics: [[UInt8]]?

@@ -4,7 +4,7 @@ public struct DeviceRegistration: Hashable, Sendable {
     public var user: String
     /// Your ID for the device, unique for its user.
     public var device: String
-    package var traits: DeviceTraits = DeviceTraits()
+    package var traits = DeviceTraits()
     /// Replaces the topics that the device follows.
     public var topics: [String]?
     /// Topics to follow as well.

@@ -4,7 +4,7 @@ public struct FCMToken: Hashable, Sendable, CustomStringConvertible, CustomDebug
     package static let rule: String = "must have 16 to 480 letters, digits and characters of `_-:.`"
     package static let apnsRule: String = "is hexadecimal like an APNs token, not an FCM token"
     /// The first byte of an FCM token's stored form (`address`). It distinguishes that from a hexadecimal APNs token.
-    private static let marker: UInt8 = UInt8(ascii: "@")
+    private static let marker = UInt8(ascii: "@")
 
     package let bytes: [UInt8]
 

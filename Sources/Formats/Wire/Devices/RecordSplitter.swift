@@ -6,7 +6,7 @@ import LiveActivity
 /// objects, or the array is not closed, reading stops there and `unread` says so.
 package struct RecordSplitter: Sendable {
     package struct Batch: Sendable {
-        package var lines: JSONLines = JSONLines()
+        package var lines = JSONLines()
         /// For each line, the input line on which it began, or its position in the array. Counted from 1.
         package var numbers: [Int] = []
 
@@ -23,7 +23,7 @@ package struct RecordSplitter: Sendable {
     package private(set) var unread: Unread?
     /// Whether the input began with a bracket.
     package private(set) var isArray: Bool = false
-    private var batch: Batch = Batch()
+    private var batch = Batch()
     private var record: [UInt8] = []
     private var recordNumber: Int = 0
     private var line: Int = 1

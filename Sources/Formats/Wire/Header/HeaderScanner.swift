@@ -33,7 +33,7 @@ enum HeaderScanner {
 
     /// The members of a request's body, which must be one JSON object.
     static func members(ofBody bytes: [UInt8], limits: JSONLimits) throws(WireFault) -> [HeaderMember] {
-        var collector: Collector = Collector(base: 0)
+        var collector = Collector(base: 0)
         do throws(JSONFault) {
             try JSONScanner.scan(bytes.span, limits: limits, visitor: &collector)
         } catch {

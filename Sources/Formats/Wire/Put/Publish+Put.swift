@@ -48,7 +48,7 @@ extension Publish {
     }
 
     func frames(of call: PutCall) -> [[UInt8]] {
-        var header: HeaderWriter = HeaderWriter(command: event == .end ? "end" : "put")
+        var header = HeaderWriter(command: event == .end ? "end" : "put")
         header.integer("seq", sequence)
         target.write(&header)
         header.finish()

@@ -4,7 +4,7 @@ package import LiveActivity
 /// Reads the plain JSON body of a `put` or `end`, which is the same over HTTP and ZeroMQ.
 package struct PutBody {
     package static let ignoredKeysMax: Int = 64
-    static let limits: JSONLimits = JSONLimits(bytesMax: PutCall.bodyBytesMax)
+    static let limits = JSONLimits(bytesMax: PutCall.bodyBytesMax)
 
     private static let contentFields: [String] = [
         "state", "alert", "alert_id", "relevance_score", "priority", "fallback", "dismiss_after_s",
@@ -19,11 +19,11 @@ package struct PutBody {
             "attributes_type", "attributes", "start_expiration_s",
         ]
     /// Stands in for the ID of a call that has none, until the owner names its event.
-    private static let missingID: EventID = EventID(checked: Array("put".utf8))
+    private static let missingID = EventID(checked: Array("put".utf8))
 
     private var fields: HeaderReader
     private var event: Publish
-    private var digest: PutDigest = PutDigest()
+    private var digest = PutDigest()
     private let content: PutContent
 
     /// Decodes a body into the update or end that it stands for.
@@ -105,7 +105,7 @@ package struct PutBody {
 
     /// Returns the hash of the entries.
     private mutating func readTimeline(ignoring keys: [String]) throws(WireFault) -> UInt64 {
-        var hash: StableHash = StableHash()
+        var hash = StableHash()
         var index: Int = -1
         let entries: [TimelineEntry] = try fields.objects(
             "timeline", entries: TimelineEntry.countMax, limits: Self.limits
@@ -132,7 +132,7 @@ package struct PutBody {
 
 extension LifecycleOptions {
     fileprivate var stableHash: UInt64 {
-        var hash: StableHash = StableHash()
+        var hash = StableHash()
         hash.add(staleAfterSeconds)
         hash.add(dismissAfterSeconds)
         hash.add(endAfterIdleSeconds)

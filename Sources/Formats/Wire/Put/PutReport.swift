@@ -3,15 +3,15 @@ public struct PutReport: Hashable, Sendable {
     /// What the call did. Later releases may add values.
     public struct Result: RawRepresentable, Hashable, Sendable {
         /// The call began a run.
-        public static let opened: Result = Result(rawValue: "opened")
+        public static let opened = Result(rawValue: "opened")
         /// The call differs from the previous one, or adds to the audience.
-        public static let updated: Result = Result(rawValue: "updated")
+        public static let updated = Result(rawValue: "updated")
         /// The call repeats the previous one, which was sent again silently so that the cards do not turn stale.
-        public static let refreshed: Result = Result(rawValue: "refreshed")
+        public static let refreshed = Result(rawValue: "refreshed")
         /// The call changed no card.
-        public static let unchanged: Result = Result(rawValue: "unchanged")
+        public static let unchanged = Result(rawValue: "unchanged")
         /// The call ended the run.
-        public static let ended: Result = Result(rawValue: "ended")
+        public static let ended = Result(rawValue: "ended")
 
         /// The word in the ack.
         public let rawValue: String

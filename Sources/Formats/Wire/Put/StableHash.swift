@@ -20,7 +20,7 @@ package struct StableHash {
     }
 
     package static func of(words: UInt64...) -> UInt64 {
-        var hash: StableHash = StableHash()
+        var hash = StableHash()
         for word in words { hash.add(word) }
         return hash.value
     }
@@ -34,7 +34,7 @@ package struct StableHash {
     /// is an object, its own keys in `ignoring` are left out.
     package static func of(json: [UInt8]?, ignoring keys: [String] = []) -> UInt64 {
         guard let json else { return 0 }
-        var visitor: Visitor = Visitor(ignored: keys.map { SipHash.hash(Array($0.utf8)[...], seed: (0, 0)) }, json)
+        var visitor = Visitor(ignored: keys.map { SipHash.hash(Array($0.utf8)[...], seed: (0, 0)) }, json)
         try? JSONScanner.scan(json.span, limits: PutBody.limits, visitor: &visitor)
         return max(1, visitor.result)
     }

@@ -45,7 +45,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
     /// For a `start`: ends the name's previous run, if it is still going, and begins the next instance.
     public var replace: Bool = false
     /// Overrides the app's lifecycle settings for this event.
-    public var lifecycle: LifecycleOptions = LifecycleOptions()
+    public var lifecycle = LifecycleOptions()
     /// The APNs payload.
     public var payload: [UInt8]
     /// The future updates and end that replace the key's timeline. An empty list clears it, and nil leaves it

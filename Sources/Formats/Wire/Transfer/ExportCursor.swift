@@ -33,7 +33,7 @@ package struct ExportCursor: Hashable, Sendable {
     package private(set) var phase: Phase = .channels
     /// The shard whose owner serves the next page.
     package private(set) var shard: UInt16 = Shard.registry
-    package var position: Position = Position()
+    package var position = Position()
     /// A bitmap with one bit for each shard, which is set once that shard has been exported.
     private var finished: [UInt8] = [UInt8](repeating: 0, count: Int(Shard.count) / 8)
 
@@ -87,7 +87,7 @@ package struct ExportPage: Hashable, Sendable {
     package private(set) var count: Int = 0
 
     /// Only `apps` is part of the document.
-    package var skipped: SkippedRows = SkippedRows()
+    package var skipped = SkippedRows()
 
     package init(next: ExportCursor) { self.next = next }
 

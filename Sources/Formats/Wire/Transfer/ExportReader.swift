@@ -3,10 +3,10 @@ package import Codes
 /// Reads the JSON objects of a stream one at a time, each with its line number.
 package struct RecordReader {
     private let read: () throws(Fault) -> [UInt8]
-    private var splitter: RecordSplitter = RecordSplitter()
+    private var splitter = RecordSplitter()
     private var chunk: ArraySlice<UInt8> = []
     private var isLastChunk: Bool = false
-    private var batch: RecordSplitter.Batch = RecordSplitter.Batch()
+    private var batch = RecordSplitter.Batch()
     private var index: Int = 0
 
     /// Creates a reader. `read` returns the next chunk of input, or an empty one at the end.

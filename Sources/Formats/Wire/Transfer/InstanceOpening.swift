@@ -25,7 +25,7 @@ package struct InstanceOpening: LineCoded, Hashable, Sendable {
 extension LineCoder {
     /// Reads or writes a 64-bit hash in hexadecimal, because JSON numbers cannot carry one.
     mutating func hash(_ name: StaticString, _ value: inout UInt64) {
-        var digits: String = String(value, radix: 16)
+        var digits = String(value, radix: 16)
         text(name, &digits, 1...16)
         let parsed: UInt64? = UInt64(digits, radix: 16)
         require(parsed != nil, name, "must be hexadecimal")

@@ -128,7 +128,7 @@ struct LineCoder {
         text("token", &digits, 2...ProducerProtocol.tokenDigitsMax)
         guard isReading else { return }
         // Validate without branching, because branches on random hex digits would be mispredicted.
-        var invalid: UInt8 = UInt8(digits.count & 1)
+        var invalid = UInt8(digits.count & 1)
         for byte in digits {
             let isNoDigit: UInt8 = byte &- 0x30 > 9 ? 1 : 0
             let isNoLetter: UInt8 = (byte | 0x20) &- 0x61 > 5 ? 1 : 0

@@ -7,7 +7,7 @@ extension TransferRecord {
     /// The export record of the events that a channel or activity stores, with its timeline.
     package struct State: LineCoded, Hashable, Sendable {
         package var key: Key = LineCoder.blankKey
-        package var newest: Event = Event()
+        package var newest = Event()
         /// The current state while `newest` is scheduled, or an earlier event that is still being sent.
         package var previous: Event?
         /// Hashes of recent events, oldest first, by which repeated IDs are recognized. It may omit `newest` and
@@ -127,7 +127,7 @@ extension TransferRecord {
         package var recipients: [Recipient] = []
         package var alerts: [Alert] = []
         package var channelStorage: StoragePolicy = .mostRecent
-        package var event: Event = Event()
+        package var event = Event()
 
         package init() {}
 

@@ -78,7 +78,7 @@ extension TransferRecord {
         package var app: String = ""
         package var user: [UInt8] = []
         package var device: [UInt8] = []
-        package var traits: DeviceTraits = DeviceTraits()
+        package var traits = DeviceTraits()
         package var topics: [[UInt8]] = []
         package var mutedTopics: [[UInt8]] = []
         package var endedTopics: [EndedTopic] = []

@@ -73,7 +73,7 @@ package struct ImportOptions: Hashable, Sendable {
 package struct ImportResult: Hashable, Sendable {
     /// The counts and errors of the batch's lines. `created` leaves out accepted lines for which the cluster kept its
     /// own data.
-    package var lines: BulkResult = BulkResult()
+    package var lines = BulkResult()
     /// The numbers of the lines that this node has not applied. The client must send them again, in order.
     package var remaining: [Int] = []
     package var plans: [ImportedPlan] = []

@@ -23,8 +23,8 @@ final class AccessTokenSource: Sendable {
     private static let pauseMillisecondsMax: Int64 = 60_000
 
     let access: FCMAccess
-    private let state: Lock<State> = Lock(State())
-    private let wakeup: Wakeup = Wakeup()
+    private let state = Lock<State>(State())
+    private let wakeup = Wakeup()
 
     init(_ access: FCMAccess) { self.access = access }
 

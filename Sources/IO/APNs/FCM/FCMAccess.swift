@@ -30,7 +30,7 @@ struct FCMAccess: Sendable {
 
     func fetchToken(timeoutMilliseconds: Int64) throws(Fault) -> Token {
         let assertion: String = try account.assertion(nowSeconds: Clock.wallMilliseconds() / 1_000)
-        let template: RequestTemplate = RequestTemplate(
+        let template = RequestTemplate(
             method: "POST", authority: app.tokens.authority,
             fields: [.fixed("content-type", "application/x-www-form-urlencoded")])
         let form: String = "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer&assertion=" + assertion

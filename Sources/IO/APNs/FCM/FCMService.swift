@@ -142,7 +142,7 @@ package final class FCMService: Sendable {
         let now: Int64 = Clock.bootMilliseconds()
         return contexts.compactMapValues { context in
             guard let source = context.source.withLock({ $0 }) else { return nil }
-            var app: ProviderStatistics.App = ProviderStatistics.App(
+            var app = ProviderStatistics.App(
                 sumOf: parts[context.index] ?? [], among: contexts.count, now)
             app.budget = budget.withBudget { $0.usage(of: context.index, now: now) }
             app.tokenAgeMilliseconds = source.ageMilliseconds
@@ -155,10 +155,10 @@ package final class FCMService: Sendable {
         let former: AccessTokenSource? = state.contexts[index]?.source.withLock { $0 }
         guard former?.access.account.isSame(as: access.account) != true else { return }
         former?.stop()
-        let source: AccessTokenSource = AccessTokenSource(access)
+        let source = AccessTokenSource(access)
         source.start { [reporter] in reporter.raise(.token, .error, $0, app: index) }
         if let known = state.contexts[index] { return known.source.withLock { $0 = source } }
-        let context: FCMContext = FCMContext(
+        let context = FCMContext(
             index: index, source: source, connections: settings.apps.first?.connections ?? 1, reporter: reporter)
         state.contexts[index] = context
         for loop in state.loops { loop.newApps.withLock { $0.append(context) } }

@@ -7,8 +7,8 @@ struct ServiceAccountText {
     static let bytesMax: Int = 65_536
     /// The most layers of quotes and encodings that are removed.
     private static let layersMax: Int = 4
-    private static let quote: UInt8 = UInt8(ascii: "\"")
-    private static let backslash: UInt8 = UInt8(ascii: "\\")
+    private static let quote = UInt8(ascii: "\"")
+    private static let backslash = UInt8(ascii: "\\")
 
     private let bytes: [UInt8]
     private let place: String
@@ -52,7 +52,7 @@ struct ServiceAccountText {
     private func parsed() throws(Fault) -> JSONValue {
         guard trimmed.first == UInt8(ascii: "{") else { throw Fault(.fcmKeyInvalid, otherContent, at: place) }
         do throws(JSONFault) { return try Self.parse(repaired) } catch {
-            let location: JSONLocation = JSONLocation(of: error.offset, in: bytes.span)
+            let location = JSONLocation(of: error.offset, in: bytes.span)
             let position: String = "line \(location.line), column \(location.column)"
             let cause: String =
                 error.reason == .unexpectedEnd
@@ -63,11 +63,11 @@ struct ServiceAccountText {
     }
 
     private var otherContent: String {
-        let text: String = String(decoding: trimmed, as: UTF8.self)
+        let text = String(decoding: trimmed, as: UTF8.self)
         if text.isEmpty { return "the content is empty" }
         if text.hasSuffix(".json") { return "expected the JSON, found a file name" }
         if text.hasPrefix("-") { return "expected the whole JSON file, found only a PEM key" }
-        let location: JSONLocation = JSONLocation(of: trimmed.startIndex, in: bytes.span)
+        let location = JSONLocation(of: trimmed.startIndex, in: bytes.span)
         return "the content is not a JSON object: expected { at line \(location.line), column \(location.column)"
     }
 

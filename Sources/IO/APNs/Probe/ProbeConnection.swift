@@ -10,7 +10,7 @@ public final class ProbeConnection {
     private let connection: BlockingConnection
     private let app: APNsApp
     private let token: ProviderToken
-    private var identifiers: RequestIdentifiers = RequestIdentifiers()
+    private var identifiers = RequestIdentifiers()
 
     init(_ connection: BlockingConnection, app: APNsApp, token: ProviderToken) {
         (self.connection, self.app, self.token) = (connection, app, token)

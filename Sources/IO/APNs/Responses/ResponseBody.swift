@@ -3,7 +3,7 @@ internal import LiveActivity
 /// Reads the JSON bodies of APNs responses. Unknown fields and values of an unexpected type are ignored.
 enum ResponseBody {
     /// JSON limits without a maximum size, because a channel list can exceed the default. The connection bounds a body.
-    private static let limits: JSONLimits = JSONLimits(bytesMax: .max)
+    private static let limits = JSONLimits(bytesMax: .max)
 
     /// Extracts `reason` and `timestamp` from an error body or GOAWAY's debug data. Each is nil if it is missing or the
     /// bytes are not JSON.

@@ -10,7 +10,7 @@ final class APNsClient: ProviderClient {
     let host: PushHost
     private let context: AppContext
     /// The prepared requests, which carry the current provider token.
-    private var requests: SendRequests = SendRequests()
+    private var requests = SendRequests()
     /// The source of the current provider token.
     private var signer: ProviderTokenSource?
     /// The bundle ID that the requests name.
@@ -80,7 +80,7 @@ extension AppContext: SendingApp {
 
     var limits: (connections: Int, streams: Int, churn: Budget) {
         let app: APNsApp = app
-        let churn: Budget = Budget(
+        let churn = Budget(
             capacity: app.connectionBurst, refillMillitokensPerSecond: max(1, app.connectionsPerMinute * 1000 / 60))
         return (app.connections, app.streamsPerConnection, churn)
     }

@@ -161,7 +161,7 @@ public struct APNsSettings: Sendable, Hashable {
     /// if leases are not used, 0 on a node that needs one.
     public var leasedUntilBootMilliseconds: Int64 = .max
     /// The rate limit of each app over all loops. The default is effectively unlimited.
-    package var appBudget: Budget = Budget(capacity: .max, refillPerSecond: .max)
+    package var appBudget = Budget(capacity: .max, refillPerSecond: .max)
 
     /// Makes settings for these apps, with the default for everything else.
     public init(apps: [APNsApp]) { self.apps = apps }

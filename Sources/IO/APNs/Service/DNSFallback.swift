@@ -37,7 +37,7 @@ final class DNSFallback: Sendable {
     private let lookUp: Resolver.LookUp
     private let settings: Resolver.Fallback
     private let wakeup: Wakeup
-    private let hosts: Lock<[APNsEndpoint: Known]> = Lock([:])
+    private let hosts = Lock<[APNsEndpoint: Known]>([:])
 
     init(_ lookUp: @escaping Resolver.LookUp, settings: Resolver.Fallback, wakeup: Wakeup) {
         self.lookUp = lookUp

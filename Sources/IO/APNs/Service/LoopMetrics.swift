@@ -58,7 +58,7 @@ struct LoopMetrics: Sendable {
         var pushes = RefusalRecord()
         var connectFault: Fault?
         var otherEnvironment: EnvironmentWatch?
-        var yielding: Yielding = Yielding()
+        var yielding = Yielding()
     }
 
     /// One entry for each route, at the same index as in `Sender.routes`.

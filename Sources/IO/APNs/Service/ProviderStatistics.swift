@@ -52,9 +52,9 @@ public struct ProviderStatistics: Sendable {
     /// The statistics of one app, summed over all sending loops.
     public struct App: Sendable {
         /// The app's rate limits on this node, and how much of them it uses.
-        package var budget: BudgetUsage = BudgetUsage()
+        package var budget = BudgetUsage()
         /// How large audiences yield to small pushes.
-        package var yielding: Yielding = Yielding()
+        package var yielding = Yielding()
         /// Open connections.
         public var connections: [Connection] = []
         /// Attempts to open a connection since the node started.

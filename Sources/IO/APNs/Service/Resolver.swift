@@ -21,7 +21,7 @@ final class Resolver: Sendable {
     let memory = AddressMemory()
     private let known: DNSFallback
     private let pool: LookupPool<APNsEndpoint, DNSFallback.Outcome>
-    private let isStopped: Lock<Bool> = Lock(false)
+    private let isStopped = Lock<Bool>(false)
 
     /// `lookUp` is the blocking lookup; tests replace it.
     init(fallback: Fallback = Fallback(), _ lookUp: @escaping LookUp = Resolver.ask) {

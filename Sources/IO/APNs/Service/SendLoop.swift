@@ -27,7 +27,7 @@ final class SendLoop: Sendable {
     /// Apps that were added and that the `SendWorker` has not picked up yet, in the order of their indices.
     let newApps = Lock<[any SendingApp]>([])
     let metrics = Lock(LoopMetrics())
-    let responses: Lock<Ring<TracedResponse>> = Lock(Ring(capacity: 8_192))
+    let responses = Lock<Ring<TracedResponse>>(Ring(capacity: 8_192))
     /// Whether this loop's connections reach APNs.
     let reach = Lock(Reach.idle)
     /// The node's lease, which must be valid for anything to be sent. All loops share it.

@@ -24,7 +24,7 @@ final class SendWorker: SenderIO {
     let resolver: Resolver
     let poller = Poller()
     var identifiers = RequestIdentifiers()
-    var sampler: ResponseSampler = ResponseSampler()
+    var sampler = ResponseSampler()
     let sender: Sender
     /// The sockets and provider client of each route, at the same index as in `Sender.routes`.
     var origins: [Origin] = []

@@ -43,7 +43,7 @@ package enum LocalAddresses {
     /// Failures that say nothing about the address are left for the real listener to report.
     private static func isOwn(_ address: [UInt8]) -> Bool {
         address.withUnsafeBytes { raw in
-            let family: Int32 = Int32(raw.loadUnaligned(as: sa_family_t.self))
+            let family = Int32(raw.loadUnaligned(as: sa_family_t.self))
             let probe: Int32 = socket(family, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
             guard probe >= 0 else { return crl_errno() != EAFNOSUPPORT }
             defer { close(probe) }

@@ -34,7 +34,7 @@ package struct SharedKeyProbe: Sendable {
     }
 
     private func breaksOffHandshake(at endpoint: TCPEndpoint, serverKey: PublicKey) throws(Fault) -> Bool {
-        var options: SocketOptions = SocketOptions()
+        var options = SocketOptions()
         options.security = .client(certificate: certificate, serverKey: serverKey)
         let socket: Socket = try Socket(.dealer, context: context, options: options)
         let monitor: SocketMonitor = try SocketMonitor(socket, context: context)
@@ -42,7 +42,7 @@ package struct SharedKeyProbe: Sendable {
             monitor.stop()
             socket.abandon()
         }
-        let poll: SocketPoll = SocketPoll()
+        let poll = SocketPoll()
         _ = monitor.add(to: poll)
         try socket.connect(endpoint.text)
         let deadline: Int64 = Clock.bootMilliseconds() + Self.timeoutMilliseconds
@@ -59,7 +59,7 @@ package struct SharedKeyProbe: Sendable {
 
     private static func greets(_ address: [UInt8]) -> Bool {
         address.withUnsafeBytes { raw in
-            let type: Int32 = Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
+            let type = Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
             let connection: Int32 = socket(Int32(raw.loadUnaligned(as: sa_family_t.self)), type, 0)
             guard connection >= 0 else { return false }
             defer { close(connection) }

@@ -34,7 +34,7 @@ public final class NameResolver: Sendable {
     private let pool: LookupPool<String, Result<[String], Fault>>
     private let answers: Mailbox<Answer>
     /// The number of requests whose result has not been taken yet.
-    private let pending: Lock<Int> = Lock(0)
+    private let pending = Lock<Int>(0)
 
     /// Creates a resolver that uses `lookUp`. Threads are started only when `ask` needs them.
     public init(_ lookUp: @escaping LookUp, wakeup: Wakeup = Wakeup()) {

@@ -40,7 +40,7 @@ public struct Multipart: Sendable {
 
     /// An empty buffer that also takes `PackedFrames`.
     package static var unpacking: Multipart {
-        var buffer: Multipart = Multipart()
+        var buffer = Multipart()
         buffer.unpacks = true
         return buffer
     }

@@ -18,10 +18,10 @@ final class PhoneIntake: Sendable {
     /// While requests are batched, the longest that a response waits to be sent, and that a batch which is due waits
     /// for the requests that are still being read. It is 0 if batching is off.
     let stepMilliseconds: Int64
-    let keys: Lock<PhoneKeys> = Lock(PhoneKeys(byApp: [:]))
+    let keys = Lock<PhoneKeys>(PhoneKeys(byApp: [:]))
     let quotas: Lock<PhoneQuotas>
     let load: Lock<PhoneLoad>
-    let refusals: Lock<PhoneRefusals> = Lock(PhoneRefusals())
+    let refusals = Lock<PhoneRefusals>(PhoneRefusals())
     private let queue: Lock<Queue>
     private let core: Mailbox<ListenerRequest>
 

@@ -17,7 +17,7 @@ final class HTTPListener: @unchecked Sendable {  // `sockets` never change, and 
     var port: UInt16 { sockets[0].port }
 
     init(_ sockets: [Listener], _ limits: HTTPServer.Limits) {
-        let counts: Lock<ListenerCounts> = Lock(ListenerCounts())
+        let counts = Lock<ListenerCounts>(ListenerCounts())
         (self.sockets, self.limits, self.counts) = (sockets, limits, counts)
         connections = OpenConnections(limits, counts: counts)
         forwarded = limits.proxies.map { Lock(ForwardedClients($0, limit: limits.connectionsPerAddress)) }

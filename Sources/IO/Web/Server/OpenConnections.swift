@@ -29,7 +29,7 @@ final class OpenConnections: Sendable {
 
     private let limits: HTTPServer.Limits
     private let counts: Lock<ListenerCounts>
-    private let table: Lock<Table> = Lock(Table())
+    private let table = Lock<Table>(Table())
 
     init(_ limits: HTTPServer.Limits, counts: Lock<ListenerCounts>) { (self.limits, self.counts) = (limits, counts) }
 

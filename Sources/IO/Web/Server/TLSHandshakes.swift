@@ -11,7 +11,7 @@ import Loops
 /// Threads: the server's, outside of the library's runs except for `add` and `remove`.
 final class TLSHandshakes {
     /// Watches the suspended connections.
-    let poller: Poller = Poller()
+    let poller = Poller()
     /// The libmicrohttpd connections that have not begun a request and are not suspended, by descriptor.
     private var running: [Int32: OpaquePointer] = [:]
     private var suspended: [Int32: OpaquePointer] = [:]

@@ -45,7 +45,7 @@ final class APICall {
     /// Stores the core's response to the item with sequence number `number`. With `Prefer: wait`, the ack of a publish
     /// also adds to `outcomeQueries`.
     func record(_ message: GatewayMessage, _ number: Int64) {
-        let item: Int = Int(number - first)
+        let item = Int(number - first)
         responses[item] = call.response(message)
         guard preference != nil, !call.hasEnvelope, case .ack(let ack) = message,
             case .publish(let publish) = request(number)

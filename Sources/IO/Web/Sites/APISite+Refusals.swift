@@ -30,7 +30,7 @@ extension APISite {
         let name: String? = try? owner(of: exchange, exchange.bearerToken).get().name
         // Browsers and scanners ask for paths that do not exist.
         guard subject != nil || name?.isEmpty == false else { return }
-        let anonymous: RequestSubject = RequestSubject(command: subject?.command ?? "")
+        let anonymous = RequestSubject(command: subject?.command ?? "")
         node.requestRefused(nack, name == nil ? anonymous : subject ?? anonymous, name ?? "")
     }
 }

@@ -63,7 +63,7 @@ final class APISite: HTTPHandler {
     private var budget = WorkBudget()
     /// The exchanges that wait for the core, by the sequence numbers of their items.
     private var waiting: [Int64: HTTPExchange] = [:]
-    private(set) var held: HeldRequests = HeldRequests()
+    private(set) var held = HeldRequests()
     private var lastNumber: Int64 = 0
     private var watchers: [String: [Watcher]] = [:]
     private var memories: [String: ReceiptMemory] = [:]

@@ -46,7 +46,7 @@ final class ConsoleSite {
     private static let freshMilliseconds: Int64 = 900
     /// The console's sequence numbers start here; those of API requests never get this high.
     private static let firstNumber: Int64 = 1 << 52
-    private static let redirection: HTTPResponse =
+    private static let redirection =
         HTTPResponse(303, [], contentType: "text/plain", header: [.init("Location", PhoneForm.address)])
 
     /// The key of the `shared` cache of nodes' responses. It includes the role, because roles may see different things.
@@ -62,7 +62,7 @@ final class ConsoleSite {
     private var lastNumber = firstNumber
     private var shared: [Asked: (document: JSONValue, at: Int64)] = [:]
     private var histories: [String: History] = [:]
-    private var traffic: Traffic = Traffic()
+    private var traffic = Traffic()
     private var ownName = ""
 
     /// `wakeup` wakes the web loop when the APNs simulator has responded.
@@ -232,7 +232,7 @@ final class ConsoleSite {
     /// that the page needs.
     private func meet(_ document: JSONValue, _ exchange: HTTPExchange, _ visit: Visit) {
         visit.own = document
-        let status: StatusReport = StatusReport(json: document)
+        let status = StatusReport(json: document)
         ownName = status.node ?? ""
         let others: [String] = status.members.filter { $0.state != "left" && $0.name != ownName }.map(\.name)
         visit.names = [ownName] + Set(others).sorted()

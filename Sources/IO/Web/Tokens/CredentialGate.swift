@@ -53,8 +53,8 @@ package final class CredentialGate: Sendable {
 
     private let next: Lock<Seconds>
     /// The tokens that the web loop has loaded; nil if it checks none.
-    let loadedTokens: Lock<[CallerCredential]?> = Lock(nil)
-    private let holds: Lock<[CredentialDigest: Hold]> = Lock([:])
+    let loadedTokens = Lock<[CallerCredential]?>(nil)
+    private let holds = Lock<[CredentialDigest: Hold]>([:])
 
     package init(nextTokens: [CallerCredential] = [], nextPhoneKeys: [CredentialDigest: [PhoneKey]] = [:]) {
         next = Lock(Seconds(tokens: nextTokens, phoneKeys: nextPhoneKeys))

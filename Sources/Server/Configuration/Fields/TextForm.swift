@@ -18,7 +18,7 @@ struct TextForm: Sendable {
     static let nodeName = TextForm(description: "node names") { isNodeName($0) }
 
     /// Accepts what `TextForm.name` accepts, and the empty string.
-    static let optionalName: TextForm = TextForm(description: name.description + ", or empty") {
+    static let optionalName = TextForm(description: name.description + ", or empty") {
         $0.isEmpty || isName($0)
     }
 
@@ -29,7 +29,7 @@ struct TextForm: Sendable {
         return isNodeName(String(text[..<sign])) && address?.isDestination == true
     }
 
-    static let advertisedAddress: TextForm = TextForm(description: "addresses as LISTENER=[HOST:]PORT") {
+    static let advertisedAddress = TextForm(description: "addresses as LISTENER=[HOST:]PORT") {
         AdvertisedAddress($0) != nil
     }
 
@@ -49,7 +49,7 @@ struct TextForm: Sendable {
     }
 
     /// The name of a property of the app's `ActivityAttributes` type, other than `carillon`, or the empty string.
-    static let cardAttribute: TextForm = TextForm(description: "a property name other than carillon, or empty") {
+    static let cardAttribute = TextForm(description: "a property name other than carillon, or empty") {
         $0.isEmpty || isTypeName($0[...]) && $0 != "carillon"
     }
 
@@ -85,7 +85,7 @@ struct TextForm: Sendable {
             && text.utf8.allSatisfy { isAlphanumeric($0) && !(UInt8(ascii: "a")...UInt8(ascii: "z")).contains($0) }
     }
 
-    static let optionalTenCharacters: TextForm = TextForm(description: "ten capital letters and digits, or empty") {
+    static let optionalTenCharacters = TextForm(description: "ten capital letters and digits, or empty") {
         $0.isEmpty || tenCharacters.accepts($0)
     }
 

@@ -36,7 +36,7 @@ enum ProxySelection {
         guard let variable = reader.firstVariable(of: ["https_proxy", "HTTPS_PROXY"]) else { return }
         let listed: String = reader.firstVariable(of: ["no_proxy", "NO_PROXY"])?.value ?? ""
         let entries: [String] = listed.split { ",\"'".contains($0) || $0.isWhitespace }.map(String.init)
-        let bypass: ProxyBypass = ProxyBypass(ProxyBypass.loopback + settings.network.noProxy + entries)
+        let bypass = ProxyBypass(ProxyBypass.loopback + settings.network.noProxy + entries)
         // `HTTPS_PROXY` may be meant for other programs. It causes a hint or an error only if it would apply to one of
         // the APNs hosts of a configured app.
         let isRelevant: Bool = settings.apps.contains { app in

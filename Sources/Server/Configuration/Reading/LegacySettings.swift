@@ -2,7 +2,7 @@ internal import Codes
 
 /// Reads `[storage]`, where `ended_keep_ms` marks a file written for Carillon 0.1.
 enum LegacySettings {
-    private static let endedKeep: Field<StorageSettings> = Field(
+    private static let endedKeep = Field<StorageSettings>(
         name: "ended_keep_ms", type: .integer(60_000...2_592_000_000), meaning: "", required: false
     ) { storage, value in
         // `ended_keep_ms` never expired a running activity, so it may only raise `activity_keep_ms`, not lower it.

@@ -61,7 +61,7 @@ extension Settings {
             main = try TomlParser.parse(bytes, file: file).get().table ?? []
             extra = try ExtraConfiguration(environment)
         } catch {
-            var problems: SettingsProblems = SettingsProblems(error)
+            var problems = SettingsProblems(error)
             // A broken extra configuration must not keep an operator from querying the cluster.
             let rest: [String: String] = environment.filter { !ExtraConfiguration.variables.contains($0.key) }
             if rest != environment {

@@ -109,7 +109,7 @@ struct SettingsReader {
         let variable: String = Variables.name(of: key)
         variables[variable] = key
         guard let text = environment[variable], !text.isEmpty else { return nil }
-        let secret: Secret = Secret(text, origin: "environment variable \(variable)")
+        let secret = Secret(text, origin: "environment variable \(variable)")
         if Quotes.inside(text) != nil {
             let detail: String = "the value is in quotes, which are never removed from a secret; set it without them"
             warnings.append(Fault(.badValue, detail, at: secret.description))

@@ -10,7 +10,7 @@ package struct NetworkSettings: Sendable, Hashable {
 
     /// The outbound proxy, from the setting or the environment.
     var proxy: ProxyURL?
-    var bypass: ProxyBypass = ProxyBypass([])
+    var bypass = ProxyBypass([])
     /// `HTTPS_PROXY` or `https_proxy`, if that variable is ignored only because `proxy_from_environment` is off.
     var ignoredVariable: String?
 
@@ -45,11 +45,11 @@ extension NetworkSettings: SettingsSection {
             """, optional: true),
     ]
 
-    private static let rangeForm: TextForm = TextForm(description: "IP addresses or ranges like 10.0.0.0/8") {
+    private static let rangeForm = TextForm(description: "IP addresses or ranges like 10.0.0.0/8") {
         IPRange($0) != nil
     }
 
-    private static let bypassForm: TextForm = TextForm(description: "domains, IP addresses or ranges, or \"*\"") {
+    private static let bypassForm = TextForm(description: "domains, IP addresses or ranges, or \"*\"") {
         $0 == "*" || IPRange($0) != nil || TextForm.isHost(String($0.trimmingPrefix("*.")))
     }
 }

@@ -24,7 +24,7 @@ public struct ProducerSettings: Sendable, Hashable {
 }
 
 extension ProducerSettings: NamedSection {
-    private static let topicsField: Field<Self> = Field(
+    private static let topicsField = Field<Self>(
         name: "topics", type: .list(of: .prefix, optional: true),
         meaning: """
             Topic prefixes that this producer may make devices follow, list and start. A start reaches all devices of \

@@ -106,7 +106,7 @@ extension WebhookSettings: NamedSection {
             "Maximum unsent messages per node. Further messages are dropped."),
     ]
 
-    private static let typeForm: TextForm = TextForm(
+    private static let typeForm = TextForm(
         description: "message types (\(WebhookType.allCases.map(\.rawValue).joined(separator: ", ")))"
     ) { WebhookType(rawValue: $0) != nil }
 }

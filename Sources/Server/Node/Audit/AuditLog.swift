@@ -10,7 +10,7 @@ internal import Wire
 /// (Docs/Security.md). Threads: any.
 final class AuditLog: Sendable {
     /// Also gets the commands and the refusals of phones. It has flood control of its own.
-    let eventLog: EventLogInbox = EventLogInbox()
+    let eventLog = EventLogInbox()
     private let log: Logger
     private let pace = Lock(AuditPace())
     /// A separate rate limit for the lines about aborted handshakes, as from health checks and port scans, so that they

@@ -83,7 +83,7 @@ struct CredentialPoll {
         let heard: [CredentialReport] = peers.compactMap { reports[$0.id] }
         guard heard.count == peers.count, let mark = inventory.mark(of: credential.digest) else { return .open }
         let knowsMembers: Bool = core.hasLease(now: now) && core.id.map(core.isPresent) == true
-        let live: Set<String> = Set(peers.map(\.name) + [name])
+        let live = Set<String>(peers.map(\.name) + [name])
         return CredentialVerdict(
             of: mark, credential.kind, reports: heard,
             isEveryMember: knowsMembers && core.state.present.allSatisfy { live.contains($0.member.name) })

@@ -37,7 +37,7 @@ struct ActivityDocuments {
     /// The JSON behind the console's overview: the most delayed, failed and busiest keys, traffic and stage times.
     func waitingDocument(now: Moment) -> [UInt8] {
         let missed = inspector.recentMisses(atMost: 8, now: now)
-        var report: WaitingReport = WaitingReport()
+        var report = WaitingReport()
         report.node = nodeName
         report.delayed = inspector.worstKeys(atMost: 20, now: now).map(listed)
         (report.missed, report.missedCount) = (missed.rows.map(listed), Int64(missed.count))
@@ -62,7 +62,7 @@ struct ActivityDocuments {
             guard let key = inspector.key(ofKeyHandle: keyHandle), let view = inspector.view(of: key, now: now) else {
                 continue
             }
-            var row: WaitingReport.BusyKey = WaitingReport.BusyKey()
+            var row = WaitingReport.BusyKey()
             row.key = listed(view.row)
             (row.eventCount, row.windowMilliseconds) = (Int64(events), busiest.windowMilliseconds)
             rows.append(row)
@@ -76,7 +76,7 @@ struct ActivityDocuments {
         if list == .topics { return devices.topicList(holding: text, after: first).bytes }
         if list == .starts { return devices.schedule(inspector.schedule(holding: text, atMost: Self.keysShown)).bytes }
         let found = inspector.keyRows(holding: text, in: list, from: first, atMost: Self.keysShown, now: now)
-        var report: KeyListReport<KeyReport> = KeyListReport()
+        var report = KeyListReport<KeyReport>()
         (report.node, report.list, report.keys) = (nodeName, list?.rawValue, found.rows.map(listed))
         (report.next, report.total) = (found.next.map { Int64($0) }, Int64(core.owner.status.keyCount))
         return report.bytes
@@ -86,7 +86,7 @@ struct ActivityDocuments {
     func keyDocument(
         of name: Key, at time: Int64?, holding text: String, after: Int64, showsPayloads: Bool, now: Moment
     ) -> [UInt8] {
-        var report: KeyPageReport = KeyPageReport()
+        var report = KeyPageReport()
         (report.node, report.showsPayloads) = (nodeName, showsPayloads)
         guard let view = inspector.view(of: name, now: now) else { return report.bytes }
         let starts: [String: Int] = inspector.startCounts(of: name)
@@ -113,7 +113,7 @@ struct ActivityDocuments {
         (report.subscribers, report.next) = (page.rows.map { TokenReport($0, settings) }, page.next)
         report.channelID = view.channelID.map { String(decoding: $0, as: UTF8.self) }
         report.budget = view.allowance.map { allowance in
-            var budget: KeyPageReport.Budget = KeyPageReport.Budget()
+            var budget = KeyPageReport.Budget()
             (budget.left, budget.capacity) = (allowance.left, Int64(clamping: allowance.budget.capacity))
             budget.refillPer1000Seconds = Int64(clamping: allowance.budget.refillMillitokensPerSecond)
             return budget
@@ -139,7 +139,7 @@ struct ActivityDocuments {
 
     private func stateFields(of name: Key) -> [KeyPageReport.StateField]? {
         gateway.currentLinter(of: name)?.onlyType?.contentState.prefix(100).map { property in
-            var field: KeyPageReport.StateField = KeyPageReport.StateField()
+            var field = KeyPageReport.StateField()
             field.name = property.name
             field.isDate = property.shape == Shape.date || property.shape == Shape.optional(.date)
             return field
@@ -152,7 +152,7 @@ struct ActivityDocuments {
             (view.record.map { [$0] } ?? [])
             + history.acceptedEvents.records(of: view.row.key, atMost: view.events.count)
         return view.events.map { event in
-            var report: RecentEventReport = RecentEventReport()
+            var report = RecentEventReport()
             report.instance = Int64(clamping: event.instance)
             (report.outcome, report.reason) = (event.outcome.name, event.outcome.reason)
             let record = records.first { $0.instance == event.instance && EventID.mark(of: $0.eventID) == event.mark }

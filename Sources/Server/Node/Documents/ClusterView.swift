@@ -156,7 +156,7 @@ struct ClusterView {
     private func cluster(_ core: NodeCore, _ conditions: [HealthCondition]) -> StatusReport.Cluster {
         // Only 40 bits of the cluster's random ID are used, because readers of the status clamp larger numbers.
         let fingerprint: UInt64 = core.cluster.map { $0.low >> 24 } ?? 0
-        var cluster: StatusReport.Cluster = StatusReport.Cluster()
+        var cluster = StatusReport.Cluster()
         cluster.metrics = Metrics.cluster.values((fingerprint, core.term, core.stateIndex, core.state.channelCount))
         cluster.conditions = conditions.map {
             StatusReport.Condition(
@@ -184,7 +184,7 @@ struct ClusterView {
         let member = row.member
         let share: Share = shares[member.id] ?? Share()
         let assigned = core.state.members[member.id]?.override
-        var report: StatusReport.Member = StatusReport.Member()
+        var report = StatusReport.Member()
         (report.name, report.id, report.state, report.zone) = (member.name, "\(member.id)", row.state.name, member.zone)
         report.weight = Int64(assigned?.weight ?? member.weight)
         report.isDrained = assigned?.isDrained ?? false

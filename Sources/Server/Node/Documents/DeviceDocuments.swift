@@ -23,7 +23,7 @@ struct DeviceDocuments {
     /// Up to five topics in use whose names resemble ones that `devices` follow, to reveal typos.
     func similarTopics(to devices: [DeviceRow]) -> [TopicReport] {
         topics.resembling(devices, atMost: 5).map { topic in
-            var report: TopicReport = TopicReport(topic, settings)
+            var report = TopicReport(topic, settings)
             (report.likeness, report.isMisspelled) = (topic.name.count, true)
             return report
         }
@@ -31,7 +31,7 @@ struct DeviceDocuments {
 
     /// The node's refusals of `devices`, of the user, device or activity `text`, and of unknown phones.
     func refusals(_ all: PhoneRefusals, about text: String, _ devices: [DeviceRow], now: Int64) -> [RefusalReport] {
-        let names: Set<[[UInt8]]> = Set(devices.map { [$0.name.user, $0.name.device] })
+        let names = Set<[[UInt8]]>(devices.map { [$0.name.user, $0.name.device] })
         let found: [PhoneRefusal] = all.recent(now: now) { refusal in
             guard let sender = refusal.sender else { return true }
             return [sender.user, sender.device, refusal.activity].contains(text)
@@ -43,7 +43,7 @@ struct DeviceDocuments {
     func topicList(holding text: [UInt8], after: Int) -> TopicListReport {
         let found = topics.largest(holding: text, from: after, atMost: Self.topicsShown)
         let used = topics.inUse(holding: text, atMost: Self.usesShown)
-        var report: TopicListReport = TopicListReport()
+        var report = TopicListReport()
         (report.node, report.list) = (nodeName, DocumentQuery.List.topics.rawValue)
         report.topics = found.rows.map { TopicReport($0, settings) }
         report.uses = used.rows.map { TopicReport($0, settings) }
@@ -52,12 +52,12 @@ struct DeviceDocuments {
     }
 
     func schedule(_ listing: ScheduleListing) -> ScheduleReport {
-        var report: ScheduleReport = ScheduleReport()
+        var report = ScheduleReport()
         (report.node, report.list) = (nodeName, DocumentQuery.List.starts.rawValue)
         (report.total, report.isWhole) = (Int64(listing.count), listing.isWhole)
         report.starts = listing.rows.map { row in
             let targets: StartTargets = row.start.targets
-            var start: ScheduleReport.Start = ScheduleReport.Start()
+            var start = ScheduleReport.Start()
             (start.app, start.name, start.dueAt) = (row.key.app, row.key.name, row.start.dueAt)
             start.eventID = String(decoding: row.start.eventID, as: UTF8.self)
             start.targetCount = Int64(targets.topics.count + targets.recipients.count)
@@ -72,7 +72,7 @@ struct DeviceDocuments {
 
     func profile(of device: DeviceRow) -> ProfileReport {
         let (traits, app): (DeviceTraits, AppSettings) = (device.profile.traits, settings.apps[Int(device.name.app)])
-        var report: ProfileReport = ProfileReport()
+        var report = ProfileReport()
         (report.app, report.holder) = (app.name, RecipientReport(device.name))
         report.platform = (device.provider ?? (app.sendsToAndroid ? nil : .apns))?.platform ?? ""
         (report.seenAt, report.signedOutAt) = (device.seenAt, device.signedOutAt)
@@ -81,9 +81,9 @@ struct DeviceDocuments {
         report.language = String(decoding: traits.language ?? [], as: UTF8.self)
         (report.activitiesEnabled, report.frequentUpdates) = (traits.activitiesEnabled, traits.frequentUpdates)
         (report.isMuted, report.topicCount) = (traits.muted == true, Int64(device.profile.topics.count))
-        let muted: Set<[UInt8]> = Set(device.profile.mutedTopics)
+        let muted = Set<[UInt8]>(device.profile.mutedTopics)
         report.topics = device.profile.topics.prefix(Self.ownTopicsShown).map { name in
-            var topic: ProfileReport.Topic = ProfileReport.Topic()
+            var topic = ProfileReport.Topic()
             (topic.name, topic.isMuted) = (String(decoding: name, as: UTF8.self), muted.contains(name))
             return topic
         }

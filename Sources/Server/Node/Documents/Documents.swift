@@ -22,7 +22,7 @@ final class Documents {
     private let keys: KeysDocument
     private let fcm: FCMService
     private let web: HTTPBridge?
-    private var throttle: ReportThrottle = ReportThrottle()
+    private var throttle = ReportThrottle()
 
     init(
         core: NodeCore, reloader: Reloader, history: EventHistory, status: StatusDocument, keys: KeysDocument,
@@ -85,7 +85,7 @@ final class Documents {
                 owner: entry.owner.map(core.displayName) ?? "",
                 replicas: entry.replicas.map(core.displayName), state: ReportedShardState(core, shard).rawValue)
         }
-        var report: ShardsReport = ShardsReport()
+        var report = ShardsReport()
         (report.node, report.isSeedKnown, report.shards) = (nodeName, core.bootstrapConfig != nil, rows)
         report.key = target.flatMap { core.shard(of: $0.name) }.map { rows[Int($0)] }
         if core.coordinatorID == core.identity?.id {

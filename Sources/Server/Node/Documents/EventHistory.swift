@@ -16,8 +16,8 @@ final class EventHistory {
     private let core: NodeCore
     private let apns: ProviderService
     private(set) var trace = EventTrace()
-    private(set) var acceptedEvents: AcceptedEvents = AcceptedEvents()
-    private(set) var traffic: TrafficHistory = TrafficHistory()
+    private(set) var acceptedEvents = AcceptedEvents()
+    private(set) var traffic = TrafficHistory()
     private(set) var sentStates = SentStates()
     private(set) var responseNanoseconds = LatencyHistogram()
 

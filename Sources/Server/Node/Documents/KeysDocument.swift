@@ -26,7 +26,7 @@ struct KeysDocument {
             guard let connection = load.connection, connection.number != asker else { continue }
             connections[connection.userID, default: 0] += 1
         }
-        var report: KeysReport = KeysReport()
+        var report = KeysReport()
         (report.node, report.ownKey) = (nodeName, ownKey?.description ?? "")
         for certificate in allowLists.flatMap({ $0.snapshot.certificates(of: name) }) {
             // Also count connections that have sent no message, because revoking the key would close them too.

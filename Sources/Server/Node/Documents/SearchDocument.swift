@@ -38,7 +38,7 @@ struct SearchDocument {
             cache[row] = key
             return key
         }
-        var report: SearchReport = SearchReport()
+        var report = SearchReport()
         (report.node, report.time, report.isWhole) = (nodeName, now.wallMilliseconds, found.isWhole)
         report.shards = Metrics.shards.values(ClusterView(core, settings, nodeName, now: now))
         report.keys = inspector.keyRows(called: text, now: now).map(described)
@@ -46,7 +46,7 @@ struct SearchDocument {
         report.similarTopics = devices.similarTopics(to: found.devices)
         report.refusals = devices.refusals(refusals, about: text, found.devices, now: now.wallMilliseconds)
         report.matches = found.rows.map { row in
-            var match: SearchReport.Match = SearchReport.Match()
+            var match = SearchReport.Match()
             (match.app, match.key) = (settings.apps[Int(row.app)].name, row.name.map(described))
             (match.card, match.isLeftToApp) = (row.card.map { CardReport($0) }, row.isLeftToApp)
             match.token = row.token.map { TokenReport($0, settings) }
@@ -54,7 +54,7 @@ struct SearchDocument {
             return match
         }
         report.unregistered = found.unregistered.map { row in
-            var start: SearchReport.UnregisteredStart = SearchReport.UnregisteredStart()
+            var start = SearchReport.UnregisteredStart()
             (start.recipient, start.cancelledAt) = (RecipientReport(row.recipient), row.cancelledAt)
             start.key = KeyReport(row.name, settings)
             return start
@@ -84,7 +84,7 @@ struct SearchDocument {
     /// Explains why some of an activity's devices lack its state although no event has failed, such as refused starts,
     /// quarantined tokens or a lost channel.
     private func audienceDetails(of row: KeyRow, starts: [String: Int], now: Moment) -> KeyDetails {
-        var details: KeyDetails = KeyDetails(inspector.diagnosis(of: row.key, now: now), settings)
+        var details = KeyDetails(inspector.diagnosis(of: row.key, now: now), settings)
         details.startCounts = ReportMap(sorting: starts)
         details.identifiesCards = !settings.apps.contains { $0.name == row.key.app && !$0.tracksCards }
         details.isInputChannelUnknown = inspector.startsOnUnknownChannel(row.key)

@@ -63,7 +63,7 @@ struct StatusDocument {
 
     func bytes(_ gateway: Gateway, now: Moment) -> [UInt8] {
         let readings: MetricReadings = readings(gateway, now: now)
-        var status: StatusReport = StatusReport()
+        var status = StatusReport()
         (status.format, status.node, status.nodeCount) = (1, reloader.nodeName, settings.nodes.count)
         if settings.isClusterOfOne { status.note = "single-node cluster: data is not replicated" }
         status.version = CarillonNode.version
@@ -74,7 +74,7 @@ struct StatusDocument {
         status.configuration = reloader.configuration.report(
             settings, level: core.featureLevel, gaps: core.settingsGaps)
         status.credentials = credentials.report.byKind
-        let view: ClusterView = ClusterView(core, settings, reloader.nodeName, now: now)
+        let view = ClusterView(core, settings, reloader.nodeName, now: now)
         view.add(to: &status, core, health.conditions(view, gateway, readings.apns, now: now), mesh.peers)
         status.mesh.metrics = Metrics.mesh.values(readings)
         mesh.addMetrics(to: &status.mesh)
@@ -100,7 +100,7 @@ struct StatusDocument {
     }
 
     private func stages(_ readings: MetricReadings) -> StatusReport.Stages {
-        var stages: StatusReport.Stages = StatusReport.Stages()
+        var stages = StatusReport.Stages()
         stages.ingest = Metrics.ingest.values(readings)
         stages.route = Metrics.route.values(readings)
         stages.replicate = Metrics.replicate.values(readings)
@@ -119,7 +119,7 @@ struct StatusDocument {
     private func apps(_ readings: MetricReadings) -> [StatusReport.App] {
         let channels: [String: Int] = core.owner.status.channelCounts
         return zip(settings.apps, readings.apns.apps).map { app, apns in
-            var report: StatusReport.App = StatusReport.App()
+            var report = StatusReport.App()
             (report.name, report.environment) = (app.name, app.environment.rawValue)
             report.failingReason = apns.problem?.reason
             report.refused = refusals(apns.refused, as: Metrics.appRefusals)
@@ -134,7 +134,7 @@ struct StatusDocument {
     private func androidApps(_ readings: MetricReadings) -> [StatusReport.AndroidApp]? {
         let apps: [StatusReport.AndroidApp] = settings.apps.enumerated().compactMap { index, app in
             guard let fcm = readings.apns.android[UInt16(index)] else { return nil }
-            var report: StatusReport.AndroidApp = StatusReport.AndroidApp()
+            var report = StatusReport.AndroidApp()
             (report.name, report.project, report.failingReason) = (app.name, fcm.project, fcm.failure)
             report.refused = refusals(fcm.sending.refused, as: Metrics.androidRefusals)
             report.metrics = Metrics.android.values(fcm)
@@ -154,11 +154,11 @@ struct StatusDocument {
         let settings: Settings = settings
         return zip(settings.apps.indices, readings.apns.apps).map { index, apns in
             let (app, number): (AppSettings, UInt16) = (settings.apps[index], UInt16(index))
-            let reading: BudgetReading = BudgetReading(
+            let reading = BudgetReading(
                 perSecond: settings.budgets.app.perSecond, clusterPerSecond: settings.clusterPerSecond(of: app),
                 usage: apns.budget, waitingKeys: core.owner.status.keysWaitingForBudget(app: number),
                 waitingStarts: starts[number] ?? 0, priority: core.owner.status.priorityUse(app: number, now: now))
-            var budget: StatusReport.Budget = StatusReport.Budget()
+            var budget = StatusReport.Budget()
             (budget.app, budget.metrics) = (app.name, Metrics.budgets.values(reading))
             if reading.priority.busiestCount > 0 { budget.priority10Key = reading.priority.busiestName }
             budget.android = readings.apns.android[number].map { quota($0, perMinute: app.fcmPerMinute) }
@@ -168,7 +168,7 @@ struct StatusDocument {
 
     private func quota(_ fcm: FCMStatistics, perMinute: Int) -> StatusReport.Quota {
         let usage: BudgetUsage = fcm.sending.budget
-        var quota: StatusReport.Quota = StatusReport.Quota()
+        var quota = StatusReport.Quota()
         (quota.project, quota.perMinute) = (fcm.project, Int64(perMinute))
         quota.sharePerSecond = Int64((usage.sharePerSecond ?? 0).rounded())
         quota.throttledPerSecond = Int64((usage.throttledPerSecond ?? 0).rounded())

@@ -24,7 +24,7 @@ struct TraceDocument {
 
     init(_ notesByKey: [[EventTrace.Note]], responses: (Set<UInt64>) -> [TracedResponse], key: (UInt64) -> Key?) {
         keyCount = notesByKey.count
-        let keyHandles: Set<UInt64> = Set(notesByKey.flatMap { Self.sequencesByKeyHandle($0).keys })
+        let keyHandles = Set<UInt64>(notesByKey.flatMap { Self.sequencesByKeyHandle($0).keys })
         let byKeyHandle = Dictionary(grouping: responses(keyHandles), by: \.subject.keyHandle)
         var room = Self.stepsMax
         for all in notesByKey.reversed() {
@@ -51,7 +51,7 @@ struct TraceDocument {
     }
 
     func bytes(node: String) -> [UInt8] {
-        var report: TraceReport = TraceReport()
+        var report = TraceReport()
         (report.node, report.omittedKeyCount) = (node, keyCount - groups.count)
         report.steps = groups.reversed().flatMap(steps)
         return report.bytes
@@ -67,7 +67,7 @@ struct TraceDocument {
             steps.insert(step, at: later ?? steps.count)
         }
         return steps.map { step in
-            var report: TraceReport.Step = TraceReport.Step()
+            var report = TraceReport.Step()
             (report.stage, report.time, report.text) = (step.stage.title, step.at, step.text)
             report.keyHash = String(group.notes[0].id.key, radix: 16)
             if let key = group.key { report.key = "\(key.app)/\(key.kind.name)/\(key.name)" }

@@ -15,9 +15,9 @@ struct TrafficHistory {
     private static let lagEveryMilliseconds: Int64 = 200
 
     /// The completed 5-second intervals.
-    private(set) var intervals: Ring<TrafficInterval> = Ring(capacity: 180)
+    private(set) var intervals = Ring<TrafficInterval>(capacity: 180)
     private var sampledAt: Int64?
-    private var before: Totals = Totals()
+    private var before = Totals()
     private var highestLag: Int64 = 0
 
     /// Samples the delivery lag every 200 ms, and appends to `intervals` when one ends. Call it in every turn; the
@@ -30,7 +30,7 @@ struct TrafficHistory {
         guard !(start..<start + Self.intervalMilliseconds).contains(now) else { return }
         let after = totals()
         func growth(_ old: UInt64, _ new: UInt64) -> Int64 { Int64(clamping: new - min(old, new)) }
-        var interval: TrafficInterval = TrafficInterval()
+        var interval = TrafficInterval()
         (interval.start, interval.lagMilliseconds) = (start, highestLag)
         interval.events = growth(before.events, after.events)
         interval.pushes = growth(before.pushes, after.pushes)

@@ -75,7 +75,7 @@ struct EventLogFile {
     private static var systemError: String { String(cString: strerror(crl_errno())) }
 
     private static func line(_ chunk: LogChunk) -> [UInt8] {
-        var json: JSONWriter = JSONWriter()
+        var json = JSONWriter()
         chunk.write(to: &json)
         return json.bytes + [UInt8(ascii: "\n")]
     }

@@ -10,7 +10,7 @@ internal import Wire
 
 /// Where any thread leaves occurrences for the event log. It never waits for the disk or for a query.
 final class EventLogInbox: Sendable {
-    private let sampler: Lock<LogSampler> = Lock(LogSampler())
+    private let sampler = Lock<LogSampler>(LogSampler())
 
     var refusedCount: UInt64 { sampler.withLock { $0.refusedCount } }
 
@@ -26,7 +26,7 @@ final class EventLogInbox: Sendable {
 
     func add(_ refusal: PhoneRefusal) {
         let app: String = refusal.sender?.app ?? ""
-        let subject: RequestSubject = RequestSubject(
+        let subject = RequestSubject(
             command: "phone", app: app, key: Key(app: app, kind: .activity, name: refusal.activity),
             user: refusal.sender?.user ?? "")
         // Anybody can reach the phone listener, so a request without a valid JWT is always routine.
@@ -44,7 +44,7 @@ final class EventLogInbox: Sendable {
     }
 
     func addAction(_ subject: RequestSubject, about: String = "", by admin: String, refusal: String?) {
-        var event: LoggedEvent = LoggedEvent(.admin, of: subject, by: admin, at: Clock.wallMilliseconds())
+        var event = LoggedEvent(.admin, of: subject, by: admin, at: Clock.wallMilliseconds())
         event.cause.reason = refusal ?? "ok"
         if event.name.isEmpty, about != subject.app { event.about = about }
         add(event)
@@ -52,7 +52,7 @@ final class EventLogInbox: Sendable {
 
     func add(_ loss: LogFeed.Loss, now: Int64) {
         let isExpired: Bool = loss.outcome == .expired
-        var event: LoggedEvent = LoggedEvent(
+        var event = LoggedEvent(
             isExpired ? .expired : .failed, of: RequestSubject(command: loss.push, key: loss.key.whole),
             by: String(decoding: loss.producer, as: UTF8.self), at: now)
         event.cause.reason = isExpired ? loss.outcome.name : String(loss.outcome.reason.prefix(64))

@@ -21,14 +21,14 @@ final class EventLogLink {
     private let pipeline: Pipeline
     private let mesh: MeshTransport
     private let feed: LogFeed
-    private let jobs: Mailbox<EventLogWorker.Job> = Mailbox(capacity: jobsMax)
+    private let jobs = Mailbox<EventLogWorker.Job>(capacity: jobsMax)
     private let documents: Mailbox<EventLogWorker.Document>
-    private let ended: Latch = Latch()
+    private let ended = Latch()
     /// Whether `cluster.event_log` is `auto`, and the node has not yet seen that its cluster uses the disk.
     private var isUndecided: Bool
     private var openQueryCount: Int = 0
     private var collectAt: Int64 = .min
-    private var poll: PeerLogPoll = PeerLogPoll()
+    private var poll = PeerLogPoll()
     private var erasureRevision: Int = 0
     /// Until when the latest erasure is applied again, to cover its margin, in milliseconds since boot.
     private var erasesUntil: Int64?
@@ -40,7 +40,7 @@ final class EventLogLink {
         (inbox, self.pipeline, self.mesh) = (parts.audit.eventLog, pipeline, mesh)
         documents = Mailbox(capacity: .max, wakeup: parts.thread.wakeup)
         let settings: Settings = parts.settings
-        let worker: EventLogWorker = EventLogWorker(
+        let worker = EventLogWorker(
             node: parts.nodeName,
             book: LogBook(activityKeepMilliseconds: Int64(settings.storage.activityKeepMilliseconds)),
             file: EventLogFile(directory: settings.node(parts.nodeName)?.dataDirectory ?? "."),
@@ -108,7 +108,7 @@ final class EventLogLink {
 
     private func collectAccepted(now: Moment) {
         for (producer, count, sample) in pipeline.gateway.takeAccepted() {
-            var event: LoggedEvent = LoggedEvent(.accepted, of: sample, by: producer, at: now.wallMilliseconds)
+            var event = LoggedEvent(.accepted, of: sample, by: producer, at: now.wallMilliseconds)
             event.count = Int64(count)
             inbox.add(event)
         }

@@ -55,7 +55,7 @@ struct EventLogWorker {
             if isLast, retryAt != nil { retryAt = .min }
             save()
             for case .query(let query, let origin) in batch {
-                var json: JSONWriter = JSONWriter()
+                var json = JSONWriter()
                 json.value(book.document(for: query, node: node, isOnDisk: usesDisk && retryAt == nil, now: now))
                 documents.post((origin, json.bytes))
             }

@@ -23,7 +23,7 @@ struct LatestRefusals {
 
     mutating func add(_ event: LoggedEvent) {
         guard Self.keeps(event) else { return }
-        let name: Name = Name(app: event.cause.app, name: event.name)
+        let name = Name(app: event.cause.app, name: event.name)
         var latest: LoggedEvent = event
         if let former = young[name] ?? old.removeValue(forKey: name), former.cause == event.cause {
             latest.count += former.count

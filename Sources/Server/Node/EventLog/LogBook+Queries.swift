@@ -10,7 +10,7 @@ extension LogBook {
     private static let entryBytesMax: Int = 700_000
 
     func document(for query: LogQuery, node: String, isOnDisk: Bool, now: Int64) -> JSONValue {
-        var report: LogReport = LogReport()
+        var report = LogReport()
         let found: [LoggedEvent]
         switch query.view {
         case .erased:
@@ -33,7 +33,7 @@ extension LogBook {
             report.entries.append(entry)
         }
         report.entries.reverse()
-        var source: LogReport.Source = LogReport.Source()
+        var source = LogReport.Source()
         (source.name, source.isOnDisk, source.lastNumber) = (node, isOnDisk, lastNumber)
         source.losses = losses.filter { $0.until >= query.since ?? 0 && $0.since <= query.until ?? .max }
         (report.nodes, report.isTruncated) = ([source], report.entries.count < found.count)
@@ -45,9 +45,9 @@ extension LogBook {
             query.names.contains(event.name) || !query.user.isEmpty && event.user == query.user
         }
         let known: [LoggedEvent] = refusals.all.filter(isWanted)
-        let names: Set<[String]> = Set(known.map { [$0.cause.app, $0.name] })
+        let names = Set<[String]>(known.map { [$0.cause.app, $0.name] })
         // After a restart or a flood, only samples are left. Their counts may include other names.
-        var sampled: LatestRefusals = LatestRefusals()
+        var sampled = LatestRefusals()
         for var entry in entries where isWanted(entry) && !names.contains([entry.cause.app, entry.name]) {
             entry.count = 1
             sampled.add(entry)

@@ -20,15 +20,15 @@ struct LogBook {
     private static let nameMillisecondsMax: Int64 = 86_400_000
 
     private(set) var entries: [LoggedEvent] = []
-    private(set) var counts: HourlyCounts = HourlyCounts()
-    private(set) var refusals: LatestRefusals = LatestRefusals()
+    private(set) var counts = HourlyCounts()
+    private(set) var refusals = LatestRefusals()
     /// The activities that this node has erased as their owner, the oldest first.
     private(set) var erased: [ErasedActivity] = []
     private(set) var lastNumber: Int64 = 0
     private(set) var losses: [LogLoss] = []
     private let nameMilliseconds: Int64
     private var sweptAt: Int64 = 0
-    private var unwritten: LogChunk = LogChunk()
+    private var unwritten = LogChunk()
     private var needsRewrite: Bool = true
 
     init(activityKeepMilliseconds: Int64) { nameMilliseconds = min(activityKeepMilliseconds, Self.nameMillisecondsMax) }
@@ -78,7 +78,7 @@ struct LogBook {
             lastNumber = max(lastNumber + 1, entry.time)
             entry.number = lastNumber
             let cause: LogCause = entry.cause
-            let row: LogCount =
+            let row =
                 LogCount(at: entry.time, cause.kind, producer: cause.producer, reason: cause.reason, count: entry.count)
             entries.append(entry)
             counts.add(row)
@@ -152,7 +152,7 @@ struct LogBook {
             Double(abs(similar[index].time - similar[index - 1].time) + 1) / Double(end - similar[index].time + 1)
         }
         let candidates: [Int] = stride(from: 1, to: similar.count, by: 2).sorted { distance($0) < distance($1) }
-        let dropped: Set<Int> = Set(candidates.prefix(max(1, similar.count / 4)))
+        let dropped = Set<Int>(candidates.prefix(max(1, similar.count / 4)))
         var kept: [LoggedEvent] = []
         for (index, entry) in similar.enumerated() {
             if dropped.contains(index) { kept[kept.count - 1].count += entry.count } else { kept.append(entry) }

@@ -8,7 +8,7 @@ internal import Wire
 struct LogSampler {
     struct Batch {
         var entries: [LoggedEvent] = []
-        var refusals: LatestRefusals = LatestRefusals()
+        var refusals = LatestRefusals()
     }
 
     static let samplesPerMinute: Int = 20
@@ -20,7 +20,7 @@ struct LogSampler {
     var apps: Set<String> = []
     /// The refusals that need attention, since the node started.
     private(set) var refusedCount: UInt64 = 0
-    private var batch: Batch = Batch()
+    private var batch = Batch()
     /// The index of each cause's last entry in `batch`.
     private var lastEntries: [LogCause: Int] = [:]
     private var spent: [LogCause: Int] = [:]

@@ -30,7 +30,7 @@ struct PeerLogPoll {
         guard now >= dueAt else { return [] }
         dueAt = now + Self.intervalMilliseconds
         return core.members.filter { $0.state == .alive && $0.member.id != core.id }.map(\.member).map { peer in
-            var query: LogQuery = LogQuery(.erased)
+            var query = LogQuery(.erased)
             query.since = positions[peer.id].map { $0 + 1 }
             let message: ProducerMessage = .nodeStatus(DocumentQuery(sequence: 1, log: query, of: peer.name))
             return (
@@ -44,7 +44,7 @@ struct PeerLogPoll {
         guard case .success(.nodeStatus(_, let bytes)) = GatewayMessage.decode(response.frames),
             let document = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20))
         else { return nil }
-        let news: PeerLogNews = PeerLogNews(json: document)
+        let news = PeerLogNews(json: document)
         if let last = news.erased.last { positions[peer] = last.time }
         return news
     }

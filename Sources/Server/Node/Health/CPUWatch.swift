@@ -20,7 +20,7 @@ struct CPUWatch {
 
 extension NodeHealth {
     /// A smaller shortage is reported only once it is the likely reason for a missing lease.
-    static let lacksCPU: Rule = Rule(.cpuShort) { facts in
+    static let lacksCPU = Rule(.cpuShort) { facts in
         guard facts.cpuWaitPercent >= (facts.hasLease ? 75 : 30) else { return [] }
         return [(facts.name, "\(facts.name) lacks CPU: it waits for one \(facts.cpuWaitPercent)% of the time")]
     }

@@ -32,7 +32,7 @@ final class HealthMonitor {
     /// not.
     private let begunAnewAt: Int64?
     private var conditionWatch = ConditionWatch()
-    private var cpu: CPUWatch = CPUWatch()
+    private var cpu = CPUWatch()
     private var hostMemory: HostMemory?
     /// The error code last logged for failing database maintenance, so that it is logged only once; nil while that
     /// works.
@@ -124,7 +124,7 @@ final class HealthMonitor {
             return CapacityUsage(
                 .producerConnections, of: producer.name, count: count, most: producer.limits.connections)
         }
-        let sessions: CapacityUsage = CapacityUsage(
+        let sessions = CapacityUsage(
             .sessions, count: gateway.sessionCount, most: settings.limits.producers)
         return core.owner.status.usages + [sessions] + connections
     }

@@ -105,7 +105,7 @@ struct NodeFacts {
     var unknownNames: [String] = []
     /// The running seeds that do not accept this node's shared key.
     var refusingSeeds: [String] = []
-    var setup: SetupFacts = SetupFacts()
+    var setup = SetupFacts()
     /// Milliseconds since this node bootstrapped a new cluster with a CURVE key file more than a day old, which
     /// suggests that an earlier cluster's disks are missing. Nil if that has not happened.
     var refoundedMilliseconds: Int64?

@@ -4,7 +4,7 @@ internal import Codes
 
 /// Explains why a node cannot send to APNs. DNS, TCP, TLS, the reconnect limit and credentials need different remedies.
 extension NodeHealth {
-    static let cutOff: Rule = Rule(.apnsCutOff) { facts in
+    static let cutOff = Rule(.apnsCutOff) { facts in
         facts.members.filter(\.isCutOff).map { member in
             let text = "\(member.name) cannot connect to APNs"
             guard member.name == facts.name else { return (member.name, text) }
@@ -16,13 +16,13 @@ extension NodeHealth {
         }
     }
 
-    static let otherEnvironment: Rule = Rule(.otherEnvironmentFailing) { facts in
+    static let otherEnvironment = Rule(.otherEnvironmentFailing) { facts in
         facts.apps.compactMap { app in
             app.otherEnvironmentFailure.map { (app.name, "pushes to the other environment of \(app.name) fail: \($0)") }
         }
     }
 
-    static let android: Rule = Rule(.fcmFailing) { facts in
+    static let android = Rule(.fcmFailing) { facts in
         facts.apps.compactMap { app in
             app.androidFailure.map { (app.name, "\(facts.name) cannot send to FCM for \(app.name): \($0)") }
         }

@@ -31,7 +31,7 @@ extension NodeHealth {
         }
     }
 
-    static let memoryPressure: Rule = Rule(.memoryPressure) { facts in
+    static let memoryPressure = Rule(.memoryPressure) { facts in
         guard let load = facts.memory, !load.isShort, let host = facts.hostMemory else { return [] }
         let needed: Int = load.used + load.failoverReserve
         if let high = host.throttledAbove, needed >= high - high / 5 {
@@ -42,7 +42,7 @@ extension NodeHealth {
         return host.isShort ? [(facts.name, "the machine of \(facts.name) has \(left) available")] : []
     }
 
-    static let phonesRefused: Rule = Rule(.phonesRefused) { facts in
+    static let phonesRefused = Rule(.phonesRefused) { facts in
         guard let refusal = facts.phoneRefusal, refusal.milliseconds < 60_000 else { return [] }
         let reason: Substring = refusal.reason.hasSuffix(".") ? refusal.reason.dropLast() : refusal.reason[...]
         return [(facts.name, "\(facts.name) is turning phones away: \(reason)")]

@@ -8,7 +8,7 @@ extension NodeHealth {
         return [(facts.name, "\(facts.name) cannot resolve the address of \(names)")]
     }
 
-    static let otherSecret: Rule = Rule(.secretsDiffer) { facts in
+    static let otherSecret = Rule(.secretsDiffer) { facts in
         facts.refusingSeeds.map { ($0, "\($0) has a different cluster secret than \(facts.name)") }
     }
 }

@@ -39,7 +39,7 @@ extension NodeHealth {
 
     static func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
 
-    static let outliers: Rule = Rule(.nodeDiffers) { facts in
+    static let outliers = Rule(.nodeDiffers) { facts in
         facts.outliers.sorted { $0.key < $1.key }.map { node, names in
             let gaps: [String] = names.prefix(3).map { name in
                 name.split(separator: ".").count == 2 ? "without [\(name)]" : "with another \(name)"

@@ -3,13 +3,13 @@ internal import Codes
 
 /// The rules that name a mistake in the setup.
 extension NodeHealth {
-    static let weakSecret: Rule = Rule(.secretWeak) { facts in
+    static let weakSecret = Rule(.secretWeak) { facts in
         facts.setup.weakSecrets.map { ($0.origin, "on \(facts.name), \($0.text)") }
     }
 
-    static let unsetClock: Rule = Rule(.clockUnset, if: \.setup.isClockUnset) { "the clock of \($0) has not been set" }
+    static let unsetClock = Rule(.clockUnset, if: \.setup.isClockUnset) { "the clock of \($0) has not been set" }
 
-    static let wrongAddress: Rule = Rule(.addressWrong) { facts in
+    static let wrongAddress = Rule(.addressWrong) { facts in
         let peers: [(about: String, text: String)] = facts.setup.misaddressed.map { peer in
             let activity: String = peer.source.map { "connects from \($0)" } ?? "is running"
             return (peer.node, "\(peer.node) \(activity), but does not answer at its address \(peer.listed)")
@@ -20,7 +20,7 @@ extension NodeHealth {
         return [(facts.name, text)] + peers
     }
 
-    static let foreignVolume: Rule = Rule(.volumeForeign) { facts in
+    static let foreignVolume = Rule(.volumeForeign) { facts in
         let isAlone: Bool = !facts.members.contains { $0.isHeard && $0.name != facts.name }
         if isAlone, facts.setup.isRefusedAsForeign || facts.setup.foreignPeers.count > 1 {
             return [(facts.name, "the volume of \(facts.name) belongs to a different cluster than its peers")]
@@ -30,7 +30,7 @@ extension NodeHealth {
         }
     }
 
-    static let doubledName: Rule = Rule(.nodeDoubled) { facts in
+    static let doubledName = Rule(.nodeDoubled) { facts in
         facts.duplicates.map { name, active, waiting in
             // A command that was pasted on a second host gives both processes the same address.
             let source: String? = active == waiting ? facts.setup.duplicateSources[name] : nil
@@ -40,7 +40,7 @@ extension NodeHealth {
         }
     }
 
-    static let unjoined: Rule = Rule(.clusterUnmade) { facts in
+    static let unjoined = Rule(.clusterUnmade) { facts in
         guard !facts.isRemoved else { return [] }
         if let refusal = facts.refusal { return [(facts.name, "\(facts.name) cannot join the cluster: \(refusal)")] }
         let present: [String] = facts.members.filter(\.isHeard).map(\.name) + [facts.name]

@@ -43,7 +43,7 @@ struct Readiness {
         checkAt = now.bootMilliseconds + Self.checkMilliseconds
         guard core.hasLease(now: now), core.state.placement.version > 0 else { return [] }
         let live: [Member] = core.members.filter { $0.state == .alive || $0.state == .suspect }.map(\.member)
-        let liveIDs: Set<NodeID> = Set(live.map(\.id))
+        let liveIDs = Set<NodeID>(live.map(\.id))
         pending.removeAll { !Self.awaits($0, core, live: liveIDs) }
         // Also wait while a voter has this node's name but another ID. That is this node's former identity, which keeps
         // its vote for a while after a disk loss.

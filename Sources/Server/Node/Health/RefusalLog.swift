@@ -37,7 +37,7 @@ struct RefusalLog {
 
     /// A start fails long after its request was acknowledged, so only a counter tells of it.
     mutating func report(_ counters: OwnerCounters, now: Moment) {
-        let added: Int = Int(counters.startsAtTokenLimit - failedStarts)
+        let added = Int(counters.startsAtTokenLimit - failedStarts)
         failedStarts = counters.startsAtTokenLimit
         guard added > 0 else { return }
         write(

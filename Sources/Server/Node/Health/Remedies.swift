@@ -24,7 +24,7 @@ struct Remedies {
             .nodeSilent where facts.setup.awaitsFirstElection:
             return "The cluster is new. Check that each node runs, and at the address that is listed for its name."
         case .nodeSilent:
-            let members: Set<String> = Set(facts.members.map(\.name))
+            let members = Set<String>(facts.members.map(\.name))
             let silent: Set<String> = members.subtracting(facts.members.filter(\.isHeard).map(\.name))
             return HealthCondition.remedy(forSilent: condition.about, members: members, silent: silent)
         case .statesMissed:

@@ -53,7 +53,7 @@ package struct AppSchemas: Sendable {
 
     /// Carillon adds `aps.timestamp` later, so a payload may omit it. It may also have keys for another app version.
     private static func linter(_ schemas: SchemaSet?) -> PayloadLinter {
-        var linter: PayloadLinter = PayloadLinter(inspector: PayloadInspector(), schemas: schemas)
+        var linter = PayloadLinter(inspector: PayloadInspector(), schemas: schemas)
         linter.warnsOfMisspelledKeys = true
         return linter
     }

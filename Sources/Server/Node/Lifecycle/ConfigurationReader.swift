@@ -89,7 +89,7 @@ struct ConfigurationReader: Sendable {
             _ = try ProviderKey.load(for: APNsApp(app, change.settings))
         }
         let kept = change.moving.compactMap { app in change.settings.apps.firstIndex { $0.name == app.name } }
-        let read: APNsSettings = APNsSettings(change.settings)
+        let read = APNsSettings(change.settings)
         var keys: ProviderService.Keys = try apns.readKeys(
             read.apps, otherEnvironments: read.otherEnvironments, keeping: Set(kept))
         keys.fcm = apns.fcm.keeping(kept, in: try FCMService.Keys(read.android))

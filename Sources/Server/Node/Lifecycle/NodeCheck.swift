@@ -99,7 +99,7 @@ package enum NodeCheck {
     /// enabled newer features. The node would start, but neither vote nor serve.
     private static func protocolObstacle(_ settings: Settings, _ node: NodeSettings) -> Fault? {
         guard settings.cluster.meshProtocol != .current else { return nil }
-        var earlier: StoreSettings = StoreSettings(settings)
+        var earlier = StoreSettings(settings)
         earlier.newestLayout = StoredLayout.number(at: FeatureLevel(meshMinor: settings.cluster.meshProtocol.minor))
         guard Store.obstacle(directory: node.dataDirectory, settings: earlier)?.code == .storageNewer else {
             return nil

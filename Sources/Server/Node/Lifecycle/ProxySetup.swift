@@ -17,7 +17,7 @@ extension Logger {
     func noteProxy(_ settings: Settings) {
         if let hint = settings.network.ignoredProxyHint { notice("proxy variable ignored", ["hint": .string(hint)]) }
         for app in settings.apps {
-            let target: APNsApp = APNsApp(app, settings)
+            let target = APNsApp(app, settings)
             guard let proxy = target.send.proxy ?? target.manage.proxy else { continue }
             notice("using a proxy for APNs", ["app": .string(app.name), "proxy": .string(proxy.description)])
         }

@@ -27,7 +27,7 @@ package struct ReloadReport: Sendable, Hashable {
 
     /// The JSON response to a `reload` command.
     func document(node: String) -> [UInt8] {
-        var response: ReloadResponse = ReloadResponse()
+        var response = ReloadResponse()
         (response.node, response.isTaken, response.isTrial) = (node, isTaken, isTrial)
         (response.changed, response.needsRestart) = (changed.capped, waiting.capped)
         response.errors = faults.capped.map { ReportedFault($0) }
@@ -56,7 +56,7 @@ struct ConfigurationState {
         let marks: [(String, String)] = settings.marks
         let fieldsMax: Int = JSONLimits.nodeReport.keysPerObjectMax
         let values = (settings.sharedValues as [(String, String)]) + (schemaMarks as [(String, String)])
-        var report: StatusReport.Configuration = StatusReport.Configuration()
+        var report = StatusReport.Configuration()
         report.metrics = Metrics.configuration.values(Settings.fingerprint(of: marks + values))
         report.sinceMilliseconds = sinceMilliseconds
         (report.needsRestart, report.differing) = (waiting.capped, gaps.capped)

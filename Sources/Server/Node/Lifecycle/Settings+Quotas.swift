@@ -13,12 +13,12 @@ extension Settings {
         let keys: Set<Capacity> = limitsFollowingMemory.contains(.keys) ? [.producerKeys] : []
         let tokens: Set<Capacity> =
             limitsFollowingMemory.contains(.updateTokens) ? [.producerTokens, .producerStarts] : []
-        let phones: ProducerQuota = ProducerQuota(
+        let phones = ProducerQuota(
             [.producerKeys: CallerLimits(phonesOf: self).names], followingMemory: keys)
         var quotas: [[UInt8]: ProducerQuota] = [Array(ProducerProtocol.phoneCaller.utf8): phones]
         for producer in producers {
             let own: ProducerLimits = producer.limits
-            var quota: ProducerQuota = ProducerQuota([
+            var quota = ProducerQuota([
                 .producerKeys: own.names, .producerTokens: own.updateTokens, .producerStarts: own.updateTokens,
                 .producerDevices: own.deviceTokens, .producerChannels: own.channels,
             ])

@@ -274,7 +274,7 @@ extension FCMApp {
             tokens: APNsEndpoint(host: Self.tokenHost, port: 443, settings.network))
         perMinute = app.fcmPerMinute
         guard app.simulatesAndroid else { return }
-        let simulator: APNsApp = APNsApp(app, settings)
+        let simulator = APNsApp(app, settings)
         (send, tokens, caFile, serverName) = (simulator.send, simulator.send, simulator.caFile, simulator.serverName)
     }
 }

@@ -17,7 +17,7 @@ final class LoopHandle: Sendable {
     private let wasRemoved = Lock(false)
     /// The settings of the latest successful reload.
     private let reloaded = Lock<Settings?>(nil)
-    private let wasUnconfirmed: Lock<Bool> = Lock(false)
+    private let wasUnconfirmed = Lock<Bool>(false)
     /// Signalled when the loop has ended.
     private let ended = Wakeup()
 

@@ -42,7 +42,7 @@ final class NodeIO: PipelineIO {
     private var refusals: RefusalLog
     private var readiness: Readiness
     private var credentials: CredentialPoll
-    private var memory: MemoryMeter = MemoryMeter()
+    private var memory = MemoryMeter()
     private var reloads: [Reload] = []
 
     init(_ parts: borrowing CoreLoop.Parts, pipeline: Pipeline, reloader: Reloader, handle: LoopHandle) {

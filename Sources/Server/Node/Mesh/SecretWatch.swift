@@ -10,7 +10,7 @@ internal import Messaging
 struct SecretWatch {
     private let seeds: [(name: String, control: Endpoint)]
     private let probes: LookupPool<String, Bool>
-    private let refusing: Lock<Set<String>> = Lock([])
+    private let refusing = Lock<Set<String>>([])
     private let log: Logger
     private var unreachable: Set<String> = []
 
@@ -39,7 +39,7 @@ struct SecretWatch {
         _ = probes.submit(endpoint.description) { [refusing, log] isRefused in
             guard isRefused else { return refusing.withLock { $0.subtract([name]) } }
             guard refusing.withLock({ $0.insert(name).inserted }) else { return }
-            let fault: Fault = Fault(.secretsDiffer, at: endpoint.description)
+            let fault = Fault(.secretsDiffer, at: endpoint.description)
             log.warning(
                 "peer unreachable", ["member": .string(name), "code": .string(fault.code.id), "error": .text(fault)])
         }

@@ -22,7 +22,7 @@ struct SetupWatch {
 
     private let core: NodeCore
     private let mesh: MeshPort
-    private var addresses: AddressWatch = AddressWatch()
+    private var addresses = AddressWatch()
     private var joins: [Join] = []
     private var refusedAsForeignAt: Int64 = .min
 
@@ -40,7 +40,7 @@ struct SetupWatch {
         case .ack(let sequence, _): ack = sequence
         case .refused(.otherCluster, _): refusedAsForeignAt = now
         case .join(_, let member):
-            let join: Join = Join(member: member, cluster: header.cluster, source: mesh.source(of: frame), time: now)
+            let join = Join(member: member, cluster: header.cluster, source: mesh.source(of: frame), time: now)
             joins = joins.filter { $0.member.id != member.id }.suffix(Self.joinsMax) + [join]
         default: break
         }

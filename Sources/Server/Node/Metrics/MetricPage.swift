@@ -7,7 +7,7 @@ struct MetricPage {
     private static let nameLabels: Set<String> = ["app", "producer", "member", "about", "type"]
 
     private let hasNames: Bool
-    private var metrics: MetricSet = MetricSet()
+    private var metrics = MetricSet()
 
     init(hasNames: Bool) {
         self.hasNames = hasNames

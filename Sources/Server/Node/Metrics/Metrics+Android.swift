@@ -5,13 +5,13 @@ internal import CarillonTelemetry
 
 /// The metrics of each app's requests to FCM.
 extension Metrics {
-    private static let eachAndroidApp: MetricStep = MetricStep(each: "android", by: [("app", "app")])
+    private static let eachAndroidApp = MetricStep(each: "android", by: [("app", "app")])
 
     private static func fcmResponses(_ labels: MetricLabel...) -> Series {
         Series("carillon_fcm_requests_total", help: "FCM requests by response status and reason.", labels)
     }
 
-    static let android: MetricSection<FCMStatistics> = MetricSection(
+    static let android = MetricSection<FCMStatistics>(
         [eachAndroidApp],
         [
             .gauge(FCMMetric.connections.rawValue, "Open connections to FCM.", metric: "carillon_fcm_connections") {
@@ -32,7 +32,7 @@ extension Metrics {
             },
         ])
 
-    static let androidRefusals: MetricSection<ProviderStatistics.ResponseCount> = MetricSection(
+    static let androidRefusals = MetricSection<ProviderStatistics.ResponseCount>(
         [eachAndroidApp, MetricStep(each: "refused", by: [("status", "status"), ("reason", "reason")])],
         [
             .counter(

@@ -15,7 +15,7 @@ struct BudgetReading {
 
 /// The metrics of each app's budget.
 extension Metrics {
-    static let budgets: MetricSection<BudgetReading> = MetricSection(
+    static let budgets = MetricSection<BudgetReading>(
         [MetricStep(each: "budgets", by: [("app", "app")])],
         [
             .gauge(BudgetMetric.perSecond.rawValue, "Configured rate limit of the node.") { whole($0.perSecond) },

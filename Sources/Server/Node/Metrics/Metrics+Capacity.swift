@@ -9,7 +9,7 @@ struct ListenerReading {
 }
 
 extension Metrics {
-    static let listeners: MetricSection<ListenerReading> = MetricSection(
+    static let listeners = MetricSection<ListenerReading>(
         [MetricStep(each: "listeners", by: [("listener", "name")])],
         [
             .gauge("connections", "Open HTTP connections.", metric: "carillon_http_connections") { $0.counts.open },
@@ -30,14 +30,14 @@ extension Metrics {
             ) { $0.counts.responses.sorted { $0.key < $1.key }.map { (String($0.key), $0.value) } },
         ])
 
-    static let limits: MetricSection<CapacityUsage> = MetricSection(
+    static let limits = MetricSection<CapacityUsage>(
         [MetricStep(each: "limits", by: [("limit", "name"), ("holder", "holder")])],
         [
             .gauge("used", "How much of a limit is in use.", metric: "carillon_limit_used") { $0.count },
             .gauge("ceiling", "The value of a limit that applies now.", metric: "carillon_limit_ceiling") { $0.most },
         ])
 
-    static let memory: MetricSection<MemoryLoad?> = MetricSection(
+    static let memory = MetricSection<MemoryLoad?>(
         ["memory"],
         [
             .gauge(

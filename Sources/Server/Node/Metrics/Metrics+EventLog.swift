@@ -1,6 +1,6 @@
 /// The metrics of the event log.
 extension Metrics {
-    static let eventLog: MetricSection<EventLogInbox> = MetricSection(
+    static let eventLog = MetricSection<EventLogInbox>(
         ["event_log"],
         [
             .counter(

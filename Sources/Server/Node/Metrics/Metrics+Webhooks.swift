@@ -5,7 +5,7 @@ struct WebhookReading {
 }
 
 extension Metrics {
-    static let webhooks: MetricSection<WebhookReading> = MetricSection(
+    static let webhooks = MetricSection<WebhookReading>(
         [MetricStep(each: "webhooks", by: [("webhook", "name")])],
         [
             .counter(

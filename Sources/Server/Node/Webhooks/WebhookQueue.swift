@@ -47,7 +47,7 @@ struct WebhookQueue<Message> {
     private var errorsInARow: Int = 0
     private var lastAttemptAt: Int64 = 0
     private var pausedUntil: Int64 = 0
-    private(set) var counters: WebhookCounters = WebhookCounters()
+    private(set) var counters = WebhookCounters()
 
     init(capacity: Int, lifetimeMilliseconds: Int64) {
         self.capacity = capacity

@@ -19,11 +19,11 @@ final class WebhookSender: Sendable {
     private let target: PostTarget
     private let keys: [[UInt8]]
     private let log: Logger
-    private let run: String = String(UInt64.random(in: .min ... .max), radix: 36)
+    private let run = String(UInt64.random(in: .min ... .max), radix: 36)
     private let queue: Lock<Queue>
-    private let stoppedAt: Lock<Int64?> = Lock(nil)
-    private let thread: LoopThread = LoopThread(name: "webhook")
-    private let ended: Latch = Latch()
+    private let stoppedAt = Lock<Int64?>(nil)
+    private let thread = LoopThread(name: "webhook")
+    private let ended = Latch()
 
     init(_ settings: WebhookSettings, _ network: NetworkSettings, log: Logger) throws(Fault) {
         keys = try settings.loadKeys()

@@ -11,7 +11,7 @@ internal import Wire
 /// receivers. Without any, it starts no thread. Any thread may use it.
 final class Webhooks: Sendable {
     private let senders: [WebhookSender]
-    private let lastNumber: Lock<UInt64> = Lock(0)
+    private let lastNumber = Lock<UInt64>(0)
 
     init(_ settings: Settings, log: Logger) throws(Fault) {
         var senders: [WebhookSender] = []

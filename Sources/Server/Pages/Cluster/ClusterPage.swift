@@ -54,7 +54,7 @@ struct ClusterPage {
 
     private var ring: HTML {
         let total: Int64 = data.statuses.compactMap { $0.shards[.total] }.max() ?? 0
-        let ring: ShardRing = ShardRing(nodes: nodes, total: total)
+        let ring = ShardRing(nodes: nodes, total: total)
         return .section(
             "Shards by owner",
             "<div class=\"ring\">\(ring.picture)<div>\(progress(of: total))\(ring.legend)</div></div>")
@@ -62,7 +62,7 @@ struct ClusterPage {
 
     private func progress(of total: Int64) -> HTML {
         guard let report = data.placement else { return "<p>The coordinator has not reported its plan.</p>" }
-        let remaining: Int64 = Int64(report.shardsRemaining)
+        let remaining = Int64(report.shardsRemaining)
         let obstacles: [HTML] = report.obstacles.map { "<small>Waiting: \($0).</small>" }
         let isPaused: Bool = report.isPaused
         guard remaining > 0 || isPaused else {

@@ -14,7 +14,7 @@ struct CardContent {
     }
 
     var html: HTML {
-        let card: LockScreen = LockScreen(["aps": ["content-state": state]], now: now)
+        let card = LockScreen(["aps": ["content-state": state]], now: now)
         return "<li class=\"expected\">\(key.link) should show:\(card.summary(changedFrom: nil))</li>"
     }
 

@@ -85,7 +85,7 @@ struct CardStatus {
             return DiagnosisFinding(
                 start: start ?? StartReport(), key: key, lacksToken: isWhole && key.details.startCounts != nil)
         }
-        let found: DiagnosisFinding = DiagnosisFinding(token: token, key: key, app: key.app, now: now)
+        let found = DiagnosisFinding(token: token, key: key, app: key.app, now: now)
         return found.isCause
             ? found : DiagnosisFinding.staleness(of: key, at: key.details.staleAt, now: now) ?? found
     }
@@ -194,7 +194,7 @@ struct CardStatus {
             let sent: String = start?.state == "unknown" ? "APNs may have accepted" : "APNs accepted"
             let silence: String =
                 key.hasUnidentifiedCards ? "" : "It has sent no update token, and may be offline or locked. "
-            let waiting: DiagnosisFinding = DiagnosisFinding(
+            let waiting = DiagnosisFinding(
                 isCause: false,
                 fact: "\(sent) the start of \(key.link) \(age) ago. The phone has not confirmed the card yet.",
                 advice: isOnChannel

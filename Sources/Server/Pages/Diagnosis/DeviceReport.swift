@@ -70,7 +70,7 @@ struct DeviceReport {
         else { return false }
         let over: [String] = ["ended-by-app", "activity-ended"]
         let endedRows: [SearchReport.Match] = rows.filter { over.contains($0.card?.reason ?? "") }
-        let ended: Set<String> = Set(endedRows.compactMap { $0.key?.name })
+        let ended = Set<String>(endedRows.compactMap { $0.key?.name })
         return rows.allSatisfy { ended.contains($0.key?.name ?? "") }
     }
 
@@ -114,7 +114,7 @@ struct DeviceReport {
             (key.event == "end" || key.isCancelled ? 0 : key.startsAt == nil ? 2 : 1, key.acceptedAt ?? 0, key.name)
         }
         var found: [DiagnosisFinding] = keys.sorted { rank($0) > rank($1) }.flatMap { key -> [DiagnosisFinding] in
-            let card: CardStatus = CardStatus(key, on: device, rows: byKey[key.name] ?? [], now: now)
+            let card = CardStatus(key, on: device, rows: byKey[key.name] ?? [], now: now)
             var facts: Set<HTML> = []
             let all: [DiagnosisFinding] =
                 [card.finding(isWhole: isWhole, refusals: refusals)] + DiagnosisFinding.plans(of: key, now: now)
@@ -144,7 +144,7 @@ struct DeviceReport {
     private func token(_ row: SearchReport.Match, now: Int64) -> DiagnosisFinding? {
         guard let token = row.token else { return nil }
         let key: KeyListRow? = row.key.map { KeyListRow($0, node: "") }
-        var found: DiagnosisFinding = DiagnosisFinding(token: token, key: key, app: device.app, now: now)
+        var found = DiagnosisFinding(token: token, key: key, app: device.app, now: now)
         found.about = about("token \(token.abbreviation)" + (key.map { " of \($0.kind) \($0.name)" } ?? ""), key)
         return found
     }

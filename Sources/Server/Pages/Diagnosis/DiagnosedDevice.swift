@@ -9,13 +9,13 @@ struct DiagnosedDevice {
     init(_ details: ProfileReport) { (self.details, platform) = (details, Platform(reported: details.platform)) }
 
     init(_ holder: RecipientReport, app: String, platform: Platform = .ios) {
-        var details: ProfileReport = ProfileReport()
+        var details = ProfileReport()
         (details.app, details.holder) = (app, holder)
         (self.details, self.platform) = (details, platform)
     }
 
     init(listed entry: DeviceList.Entry, app: String) {
-        var details: ProfileReport = ProfileReport()
+        var details = ProfileReport()
         (details.app, details.holder) = (app, RecipientReport(user: entry.user, device: entry.device))
         (details.platform, details.osVersion) = (entry.platform, entry.osVersion)
         self.init(details)
@@ -63,7 +63,7 @@ struct DiagnosedDevice {
     /// the device's name.
     var link: HTML {
         guard !user.isEmpty || !name.isEmpty else { return "\(label)" }
-        let address: Link = Link(Frame.Place.devices.address, ("phone", user.isEmpty ? name : user))
+        let address = Link(Frame.Place.devices.address, ("phone", user.isEmpty ? name : user))
         return "<a href=\"\(address.text)\"><bdi>\(label)</bdi></a>"
     }
 

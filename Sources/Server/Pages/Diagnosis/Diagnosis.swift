@@ -109,7 +109,7 @@ struct Diagnosis {
         func rank(_ start: SearchReport.UnregisteredStart) -> (Int, Int64) {
             (start.cancelledAt == nil ? 1 : 0, start.key.acceptedAt ?? 0)
         }
-        let knownNames: Set<[String]> = Set(
+        let knownNames = Set<[String]>(
             devices.compactMap(\.report?.device).flatMap { [$0.id, [$0.app, $0.user, ""]] })
         // Remove duplicates, preferring a start that is not cancelled. Each partition of a split activity has the
         // start, and a replaced start counts as cancelled.

@@ -30,9 +30,9 @@ extension DiagnosisFinding {
 
     /// The finding for a start that names an unregistered user or device.
     static func unregistered(_ start: SearchReport.UnregisteredStart, now: Int64) -> DiagnosisFinding {
-        let key: KeyListRow = KeyListRow(start.key, node: "")
+        let key = KeyListRow(start.key, node: "")
         if let time = start.cancelledAt { return cancellation(of: key, at: time, now: now) }
-        let recipient: DiagnosedDevice = DiagnosedDevice(start.recipient, app: key.app)
+        let recipient = DiagnosedDevice(start.recipient, app: key.app)
         let obstacle: String = recipient.name.isEmpty ? "who has no registered device" : "which is not registered"
         return DiagnosisFinding(
             fact: "The start of \(key.link) is for <bdi>\(recipient.label)</bdi>, \(obstacle).",

@@ -59,7 +59,7 @@ extension DiagnosisFinding {
             ? "The timeline entry of \(key.link) for \(time) was"
             : "\(Int64(entries.count)) timeline entries of \(key.link), the last for \(time), were"
         var fact: HTML = "\(subject) \(kind.words)."
-        let alertCount: Int64 = Int64(entries.count(where: \.hasAlert))
+        let alertCount = Int64(entries.count(where: \.hasAlert))
         if !kind.isPublished, alertCount > 0 { fact += " That includes \(Format.count(alertCount, "alert"))." }
         if kind == .skipped, hadLateAlert(last) { fact += " By then, the alert was over 2 minutes late." }
         let isOvertaken: Bool = key.acceptedAt ?? 0 > last.handledAtMilliseconds ?? last.atMilliseconds

@@ -26,14 +26,14 @@ struct RefusedEvents {
 
     /// The queries for the nodes that have responded to the search for `text`.
     static func questions(after responses: [Question: PageData.Response], text: String) -> [Question] {
-        let data: PageData = PageData(own: "", nodes: [], responses: responses, earlier: [:], now: 0)
+        let data = PageData(own: "", nodes: [], responses: responses, earlier: [:], now: 0)
         let query: LogQuery = RefusedEvents(data, text: text, keys: Diagnosis(data, text: text).keys).query
         return data.responses { $0.subject == .phone(text) }.map { Question(log: query, of: $0.node) }
     }
 
     /// Asks for the search text, which may name something that was never created, and the most recently used keys.
     private var query: LogQuery {
-        var query: LogQuery = LogQuery(.latest)
+        var query = LogQuery(.latest)
         if text.utf8.count <= Key.nameBytesMax { (query.user, query.names) = (text, [text]) }
         var room: Int = Self.nameBytesMax
         for key in keys.sorted(by: { Self.acceptance(of: $0) > Self.acceptance(of: $1) })

@@ -9,7 +9,7 @@ struct HourChart {
 
     var body: HTML {
         let peak: Int64 = counts.max() ?? 0
-        let top: Int64 = Int64(Chart.top(above: Double(peak)))
+        let top = Int64(Chart.top(above: Double(peak)))
         let ticks: [HTML] = [top, top / 2, 0].map { "<span>\(Format.count($0))</span>" }
         let (width, kind): (Int64, String) = (Int64(counts.count), isAlarming ? "chart alarming" : "chart")
         let scale: String = "peak \(Format.count(peak)) an hour"

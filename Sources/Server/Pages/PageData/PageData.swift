@@ -19,7 +19,7 @@ public struct PageData: Sendable {
     let earlier: [String: StatusReport]
     /// The time at which the page is rendered, in milliseconds since 1970.
     let now: Int64
-    private(set) var traffic: Traffic = Traffic()
+    private(set) var traffic = Traffic()
     /// The simulator's phones, for the Phones page. Nil without the simulator, or if the visitor may not use them.
     package var phones: SimulatedPhones?
 

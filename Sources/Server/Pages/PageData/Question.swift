@@ -67,7 +67,7 @@ public struct Question: Hashable, Sendable {
             return .devices(DeviceRequest(sequence: sequence, app: app, .list(topic: "", cursor: 0, limit: 200)))
         }
         if errand == .placement {
-            var request: PlacementRequest = PlacementRequest(.status)
+            var request = PlacementRequest(.status)
             request.sequence = sequence
             return .placement(request)
         }

@@ -31,7 +31,7 @@ struct DevicesPage {
         for (question, response) in data.responses {
             guard case .devices(let app) = question.errand else { continue }
             guard let json = try? response.get() else { return "<p><mark>The list is unavailable.</mark></p>" }
-            let page: DeviceList = DeviceList(json)
+            let page = DeviceList(json)
             total += Int64(page.total)
             devices += page.devices.map {
                 (DiagnosedDevice(listed: $0, app: app), $0.tokens.map(\.registeredAtMilliseconds).max() ?? 0)

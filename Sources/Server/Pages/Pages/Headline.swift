@@ -29,7 +29,7 @@ struct Headline {
         let refused = data.sum(\.route[.tokensQuarantined])
         let silent = data.silent { $0.subject == .waiting }
         let unserved = health.conditions.first { [.shardsUnserved, .shardsStuck, .clusterUnmade].contains($0.code) }
-        let missed: Undelivered = Undelivered(data, .missed)
+        let missed = Undelivered(data, .missed)
         let failures: HTML? = missed.sentence.map { "\(missed.share)\($0)" }
         let isAppRefused: Bool = health.conditions.contains { [.eventsRefused, .tokensRefused].contains($0.code) }
         if let worst, (worst.unsent ?? 0) > Self.lateMilliseconds {

@@ -112,7 +112,7 @@ struct KeyListRow {
         guard report.delay == "apns-trouble" else { return "\(fact)." }
         if let advice = Words.settingsAdvice(report.deferral) { return "\(fact). \(advice)" }
         guard deferrer == .ios else {
-            let reason: String = String(report.deferral.split(separator: " ").last ?? "")
+            let reason = String(report.deferral.split(separator: " ").last ?? "")
             return "\(fact). \(AndroidWords.reason(reason) ?? "If this continues, run `carillon doctor`.")"
         }
         return report.deferral.hasSuffix("TooManyRequests")

@@ -30,7 +30,7 @@ struct KeyPage {
         switch result {
         case .failure(let fault): return HTTPResponse(page: fault)
         case .success(let json):
-            let document: KeyPageReport = KeyPageReport(json: json)
+            let document = KeyPageReport(json: json)
             guard let row = document.key.map({ KeyListRow($0, node: document.node) }) else {
                 return HTTPResponse(
                     page: Fault(.unknownKey, "\(target.name.app), \(target.name.kind.name) \(target.name.name)"))

@@ -100,7 +100,7 @@ struct LockScreen {
                 <dd><bdi>\(text)</bdi></dd></div>
                 """
         }
-        let rest: Int64 = Int64(members.count - rows.count)
+        let rest = Int64(members.count - rows.count)
         let more: HTML = rest > 0 ? "<p class=\"rest\">and \(Format.count(rest, "more field"))</p>" : ""
         return rows.isEmpty ? "<p>No content state.</p>" : "<dl>\(rows)</dl>\(more)"
     }

@@ -19,7 +19,7 @@ struct LogFilter: Sendable, Hashable {
 
     let hours: Int64
     private let kind: String
-    private var base: LogQuery = LogQuery()
+    private var base = LogQuery()
 
     /// Reads the parameters of the page's address; nil if one is invalid.
     init?(_ value: (String) -> String) {
@@ -51,7 +51,7 @@ struct LogFilter: Sendable, Hashable {
     }
 
     func link(until time: Int64) -> Link {
-        var link: Link = Link(Frame.Place.log.address, ("kind", kind), ("hours", "\(hours)"), ("until", "\(time)"))
+        var link = Link(Frame.Place.log.address, ("kind", kind), ("hours", "\(hours)"), ("until", "\(time)"))
         link.query += chosen
         return link
     }

@@ -50,7 +50,7 @@ struct LogPage {
     private func counts(of kinds: [LogQuery.Kind]) -> [Int64] {
         var counts: [Int64] = Array(repeating: 0, count: Int(filter.hours))
         for row in report.hours where kinds.contains(row.cause.kind) {
-            let index: Int = Int((row.hour - (query.since ?? 0)) / LogCount.hourMilliseconds)
+            let index = Int((row.hour - (query.since ?? 0)) / LogCount.hourMilliseconds)
             if counts.indices.contains(index) { counts[index] += row.count }
         }
         return counts
@@ -59,7 +59,7 @@ struct LogPage {
     private var causes: HTML {
         let rows: [HTML] = report.totals.filter(\.cause.kind.isFailure).prefix(Self.causesMax).map { total in
             let cause: LogCause = total.cause
-            let link: Link = Link(
+            let link = Link(
                 Frame.Place.log.address, ("hours", "\(filter.hours)"), ("producer", cause.producer),
                 ("reason", cause.reason))
             return """

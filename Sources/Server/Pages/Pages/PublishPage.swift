@@ -12,7 +12,7 @@ struct PublishPage {
         let apps = Set(data.statuses.flatMap(\.apps).map(\.name)).sorted()
         // With the simulator, the form is ready to start a card on the phone that the Phones page suggests.
         let app: String = data.phones?.apps.first { $0.linter != nil }?.name ?? ""
-        var phone: SimulatedPhoneReport = SimulatedPhoneReport()
+        var phone = SimulatedPhoneReport()
         phone.app = app
         let sample = SampleCard(apps: data.phones?.apps ?? [], phone: phone, now: data.now)
         let (name, user): (String, String) = app.isEmpty ? ("", "") : ("demo/1", "anna")

@@ -4,7 +4,7 @@ internal import Wire
 
 /// The Overview's warning about the requests that were refused in the last hour. It does not affect health.
 struct RefusalSection {
-    static let query: LogQuery = LogQuery(.refusals)
+    static let query = LogQuery(.refusals)
     private static let rowsMax: Int = 3
 
     let data: PageData

@@ -34,7 +34,7 @@ struct TopicsPage {
         if !rows.isEmpty { html += "<section>\(.table(columns, rows))</section>" }
         if !listing.isWhole { html += "<p class=\"after\">There are too many activities to list them all.</p>" }
         if let next = registry.next {
-            let address: Link = Link(Frame.Place.topics.address, ("text", text), ("after", String(next)))
+            let address = Link(Frame.Place.topics.address, ("text", text), ("after", String(next)))
             html += "<p class=\"after\">Not all topics were scanned. <a href=\"\(address.text)\">Next part</a></p>"
         }
         return "\(html)\(followed.filter { $0.followers != nil }.map(followers))"

@@ -23,7 +23,7 @@ struct PhoneScreen {
         let name: String = "\(phone.user), \(phone.deviceID)"
         let toggle: String = isOnline ? "offline" : "online"
         let opener: HTML = !phone.isSignedIn ? "" : button("open", "Open app")
-        let sample: SampleCard = SampleCard(apps: simulator.apps, phone: phone, now: now)
+        let sample = SampleCard(apps: simulator.apps, phone: phone, now: now)
         let next: [String] =
             sample.request("start") == nil ? [] : sample.running == nil ? ["start"] : ["update", "end"]
         let steps: [HTML] = next.map {

@@ -36,7 +36,7 @@ struct SampleCard {
         guard let app, phone.isSignedIn, let id = EventID("\(event)-\(now)"),
             let target = Target(app: app.name, kind: .activity, name: name)
         else { return nil }
-        var publish: Publish = Publish(target: target, id: id, payload: Array(payload(event).line.utf8))
+        var publish = Publish(target: target, id: id, payload: Array(payload(event).line.utf8))
         if event == "start" { (publish.user, publish.replace) = (phone.user, true) }
         if event == "start", publish.user.isEmpty { publish.device = phone.holder }
         return publish
@@ -45,7 +45,7 @@ struct SampleCard {
     /// The command that does the same as `request`. console.js replaces its origin with the browser's.
     func command(_ event: String) -> HTML {
         let path: String = "/v1/apps/\(Link.escaped(phone.app))/activities/\(Link.escaped(name))/events"
-        let start: Link = Link(path, (phone.user.isEmpty ? "device" : "user", phone.holder), ("replace", "true"))
+        let start = Link(path, (phone.user.isEmpty ? "device" : "user", phone.holder), ("replace", "true"))
         return """
             <pre><code>curl -H "Authorization: Bearer $PRODUCER_TOKEN" -H "Idempotency-Key: \(event)-$(date +%s)" \
             --json \(ShellWord.quoted(payload(event).line)) \

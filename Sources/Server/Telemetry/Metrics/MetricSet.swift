@@ -14,7 +14,7 @@ package struct MetricSet {
         let labels: [MetricLabel]
         package var counter: UInt64 = 0
         package var gauge: Int64 = 0
-        package var histogram: LatencyHistogram = LatencyHistogram()
+        package var histogram = LatencyHistogram()
     }
 
     struct Family {

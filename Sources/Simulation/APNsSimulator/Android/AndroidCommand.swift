@@ -57,7 +57,7 @@ enum AndroidCommand {
         guard let quota = FCMFault.Quota(rawValue: try members.optionalString("quota") ?? "project") else {
             throw Fault(.simulatorCommand, "must be project or device", at: "quota")
         }
-        let fault: FCMFault = FCMFault(
+        let fault = FCMFault(
             status: try members.optionalCount("status"), error: try members.optionalString("error"), quota: quota,
             retryAfterSeconds: try members.optionalCount("retry_after_s"),
             delayMilliseconds: try members.count("delay_ms", default: 0), count: try members.optionalCount("count"))

@@ -10,7 +10,7 @@ internal import Loops
 struct SimulatedServiceAccount: ~Copyable {
     private static let project: String = "carillon-simulator"
     /// Shared by the simulators of one process, because an RSA key takes far longer to generate than all other files.
-    private static let generatedKey: Lock<[UInt8]?> = Lock(nil)
+    private static let generatedKey = Lock<[UInt8]?>(nil)
 
     private(set) var identity: FCMAccount
     /// The public key of the nodes on the other side of a rotation of the cluster secret.

@@ -19,7 +19,7 @@ extension SimulatorControl {
 
     package func fcmCounters() throws(Fault) -> FCMCounters {
         let response: JSONValue = try send("fcm-counters")
-        var counters: FCMCounters = FCMCounters()
+        var counters = FCMCounters()
         for (name, path) in AndroidReport.counterFields { counters[keyPath: path] = Int(response[name]?.integer ?? 0) }
         for member in response["refused_by_code"]?.object ?? [] {
             counters.refused[member.name] = Int(member.value.integer ?? 0)

@@ -26,8 +26,8 @@ extension SimulatorLoop {
         let response: FCMResponse = fcmResponse(to: request)
         var fields: [SimulatedResponse.Field] = [.init("content-type", "application/json; charset=UTF-8")]
         if let seconds: Int = response.retryAfterSeconds { fields.append(.init("retry-after", String(seconds))) }
-        let id: RequestID = RequestID(connection: number, stream: request.stream)
-        let whole: SimulatedResponse = SimulatedResponse(status: response.status, fields: fields, body: response.body)
+        let id = RequestID(connection: number, stream: request.stream)
+        let whole = SimulatedResponse(status: response.status, fields: fields, body: response.body)
         guard response.delayMilliseconds > 0 else { return respond(whole, to: id) }
         connections[number]?.pending += 1
         responses.add(.response(id, whole), due: Clock.bootMilliseconds() + Int64(response.delayMilliseconds))

@@ -34,7 +34,7 @@ struct AppLedger {
 
     /// The running cards, each name's newest, and those that were refused.
     var list: AppRequest {
-        let newest: Set<Int> = Set(Self.lastOfEachName(entries).map(\.index))
+        let newest = Set<Int>(Self.lastOfEachName(entries).map(\.index))
         let listed: [Entry] = entries.filter {
             newest.contains($0.index) || $0.status == .running || $0.status.isRefusal
         }

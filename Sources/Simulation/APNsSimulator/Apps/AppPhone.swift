@@ -23,7 +23,7 @@ struct AppPhone {
     private(set) var isMuted: Bool = false
     private(set) var isSignedIn: Bool = true
     private(set) var isRemoved: Bool = false
-    var outbox: AppOutbox = AppOutbox()
+    var outbox = AppOutbox()
 
     init(app: String, user: String, deviceID: String, link: NodeLink, kit: Kit, hasKit: Bool) {
         self.hasKit = hasKit

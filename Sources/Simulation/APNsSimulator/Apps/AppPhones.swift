@@ -21,7 +21,7 @@ struct AppPhones {
     private let apps: [PhoneApp]
     /// A removed phone keeps its place, so that the others keep their numbers, and its app can still sign out.
     private var phones: [AppPhone] = []
-    private let finished: Mailbox<Exchange> = Mailbox(capacity: requestsMax)
+    private let finished = Mailbox<Exchange>(capacity: requestsMax)
     private var underWay: Int = 0
 
     init(_ apps: [PhoneApp]) { self.apps = apps }
@@ -59,7 +59,7 @@ struct AppPhones {
         case .list(let phone, let limit):
             let chosen: [Int] = try phone.map { number throws(Fault) in [try existing(number)] } ?? present
             let report = AppReport(world: world, fcm: fcm, now: now)
-            var list: SimulatedPhoneList = SimulatedPhoneList()
+            var list = SimulatedPhoneList()
             list.count = Int64(present.count)
             list.phones = chosen.suffix(limit).map { report.phone(phones[$0], number: $0) }
             return list.json.object ?? []

@@ -12,7 +12,7 @@ struct AppReport {
     let now: Int64
 
     func phone(_ phone: AppPhone, number: Int) -> SimulatedPhoneReport {
-        var report: SimulatedPhoneReport = SimulatedPhoneReport()
+        var report = SimulatedPhoneReport()
         if case .ios(let iPhone) = phone.kit { report.deviceIndex = iPhone.device }
         let device: Device? = report.deviceIndex.flatMap(world.device)
         (report.number, report.platform) = (Int64(number), report.deviceIndex == nil ? "android" : "ios")
@@ -22,7 +22,7 @@ struct AppReport {
         (report.pendingCount, report.error) = (Int64(phone.outbox.count), phone.outbox.problem)
         report.droppedStartCount = Int64(device?.droppedStarts ?? 0)
         report.notification = device?.lastBanner.map { banner in
-            var notification: SimulatedPhoneReport.Notification = SimulatedPhoneReport.Notification()
+            var notification = SimulatedPhoneReport.Notification()
             (notification.alert, notification.time) = (Self.alert(of: banner), banner.acceptedAtMilliseconds)
             return notification
         }
@@ -51,7 +51,7 @@ struct AppReport {
     private func card(_ report: SimulatedActivityReport, revealsToken: Bool) -> Card {
         let identity: CardIdentity? = CardIdentity(report.attributes)
         let alerted: Message? = world.lastAlert(ofActivity: report.index)
-        var card: Card = Card()
+        var card = Card()
         (card.id, card.activity, card.generation) = ("\(report.index)", identity?.activity, identity?.generation)
         (card.status, card.isOnChannel) = (report.lifetime.status(at: now).rawValue, report.channelID != nil)
         card.attributes = ControlReport.state(report.attributes?.json ?? [])
@@ -65,7 +65,7 @@ struct AppReport {
     private func card(_ card: AndroidCard, alerts: [AndroidAlert]) -> Card {
         func parsed(_ text: String) -> JSONValue { ControlReport.state(Array(text.utf8)) }
         let own: [AndroidAlert] = alerts.filter { $0.activity == card.activity && $0.instance == card.instance }
-        var report: Card = Card()
+        var report = Card()
         (report.id, report.activity, report.generation) = (card.activity, card.activity, Int64(card.generation))
         report.status = !card.isOngoing ? "ended" : card.isStale ? "stale" : "active"
         (report.attributes, report.state) = (parsed(card.attributes), parsed(card.state))

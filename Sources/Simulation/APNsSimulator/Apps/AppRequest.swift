@@ -36,14 +36,14 @@ struct AppRequest: Equatable, Sendable {
         AppRequest(subject: "restart/\(name)", path: path(name, "cards/restart"), fields: [:], mayWait: true)
     }
 
-    static let signOut: AppRequest = AppRequest(subject: "sign-out", path: "devices/remove", fields: ["end": true])
+    static let signOut = AppRequest(subject: "sign-out", path: "devices/remove", fields: ["end": true])
 
     /// Drops the topics and tokens of an earlier phone with the same ID. The kit's IDs are random, so it needs none.
-    static let removePredecessor: AppRequest = AppRequest(subject: "predecessor", path: "devices/remove", fields: [:])
+    static let removePredecessor = AppRequest(subject: "predecessor", path: "devices/remove", fields: [:])
 
     static func path(_ activity: String, _ route: String) -> String {
         let escaped: [String] = activity.utf8.map { byte in
-            let character: Character = Character(Unicode.Scalar(byte))
+            let character = Character(Unicode.Scalar(byte))
             let isPlain: Bool = character.isASCII && (character.isLetter || character.isNumber)
             return isPlain ? String(character) : (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
         }

@@ -24,10 +24,10 @@ struct IPhoneKit {
     private static let crossingMilliseconds: Int64 = 60_000
 
     let device: Int
-    var behavior: Behavior = Behavior()
+    var behavior = Behavior()
     private let environment: String
     private var tokens: [AppRequest] = []
-    private var ledger: AppLedger = AppLedger()
+    private var ledger = AppLedger()
     /// How many of the device's cards the app has seen.
     private var seen: Int = 0
     private var awakeUntil: Int64

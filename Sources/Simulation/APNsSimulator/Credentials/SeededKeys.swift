@@ -4,7 +4,7 @@ internal import Codes
 /// Private keys that depend only on a seed, in PEM. OpenSSL's own generators take none.
 enum SeededKeys {
     private static let exponent: UInt = 65_537
-    private static let failure: Fault = Fault(.simulatorCredentials, "cannot derive a key")
+    private static let failure = Fault(.simulatorCredentials, "cannot derive a key")
 
     /// A P-256 key from 32 bytes.
     static func p256(seed: [UInt8]) throws(Fault) -> [UInt8] {

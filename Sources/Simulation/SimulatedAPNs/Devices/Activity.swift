@@ -35,7 +35,7 @@ public struct Activity: Sendable {
     /// Nil for an activity that was added without a start.
     var attributes: CardAttributes?
     /// Begins when the activity is put on its device.
-    var lifetime: CardLifetime = CardLifetime(startedAt: 0, rules: SimulatedPhoneRules())
+    var lifetime = CardLifetime(startedAt: 0, rules: SimulatedPhoneRules())
     /// The message it shows; nil until the first. After an `end` without content this is the state that stays.
     public private(set) var shown: Message?
     /// Timestamp of the newest message shown.

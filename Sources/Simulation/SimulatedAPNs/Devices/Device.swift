@@ -17,9 +17,9 @@ public struct Device: Sendable {
     var lastLowPriority: (sequence: UInt64, activity: Int)?
     /// APNs keeps one device push per bundle ID (Docs/APNs.md section 6).
     var stored: [StoredPush] = []
-    package internal(set) var profile: PhoneProfile = PhoneProfile()
-    var updateBudget: Bucket = Bucket()
-    var startBudget: Bucket = Bucket()
+    package internal(set) var profile = PhoneProfile()
+    var updateBudget = Bucket()
+    var startBudget = Bucket()
 
     init(isOnline: Bool) { self.isOnline = isOnline }
 }

@@ -15,7 +15,7 @@ struct PayloadReading {
     var attributes: [UInt8] = []
     var attributesType: String?
     var inputChannel: String?
-    var timing: Message.Timing = Message.Timing()
+    var timing = Message.Timing()
     private var hasSound: Bool = false
 
     /// Reads a body; nil when it is no JSON object with an `aps` object.

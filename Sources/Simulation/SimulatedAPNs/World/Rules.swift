@@ -30,7 +30,7 @@ public struct Rules: Hashable, Sendable {
     /// Whether a push to a well-formed but unknown token is answered 200 and discarded, for load generators.
     public var acceptsUnknownTokens: Bool
     /// How the phones behave.
-    package var phones: SimulatedPhoneRules = SimulatedPhoneRules()
+    package var phones = SimulatedPhoneRules()
 
     /// Apple's behaviour as far as known unless said otherwise.
     public init(

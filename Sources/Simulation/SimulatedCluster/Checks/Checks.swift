@@ -15,7 +15,7 @@ struct Checks: Sendable {
     var deliveries = DeliveryChecks()
     var channels = ChannelChecks()
     var receipts = ReceiptChecks()
-    var ceiling: ClusterSpending = ClusterSpending()
+    var ceiling = ClusterSpending()
     var states = StateChecks()
     var log: LogChecks
     var replicas: ReplicaChecks

@@ -2,7 +2,7 @@ internal import Wire
 
 /// The workload of the plan `futures`, which takes the place of a story's phones and activities.
 final class Futures {
-    let ledger: FutureLedger = FutureLedger()
+    let ledger = FutureLedger()
     private(set) var backends: [FutureBackend] = []
     /// Whether the nodes run with `--restored`.
     var isRestored: Bool = false

@@ -25,13 +25,13 @@ struct CoreInbox {
         let size: Int
     }
 
-    var control: FIFO<(ControlMessage, MeshHeader)> = FIFO()
-    var frames: FIFO<Frame> = FIFO()
-    var requests: FIFO<UInt64> = FIFO()
-    var reports: FIFO<[LaneReport]> = FIFO()
-    var inputs: FIFO<NodeInput> = FIFO()
+    var control = FIFO<(ControlMessage, MeshHeader)>()
+    var frames = FIFO<Frame>()
+    var requests = FIFO<UInt64>()
+    var reports = FIFO<[LaneReport]>()
+    var inputs = FIFO<NodeInput>()
     /// For each signal to stop, whether it is final.
-    var stops: FIFO<Bool> = FIFO()
+    var stops = FIFO<Bool>()
 
     mutating func add(_ mail: CoreMail) {
         switch mail {

@@ -139,7 +139,7 @@ struct Seat: Sendable {
 
     /// The node's core and gateway, before its rows are restored.
     func makePipeline(random: UInt64, producers: [Producer]) -> Pipeline {
-        let pipeline: Pipeline = Pipeline(
+        let pipeline = Pipeline(
             core: NodeCore(settings: settings, description: description, random: random),
             gateway: makeGateway(producers: producers), gatherMilliseconds: 10,
             limits: hasTightTurns ? .tight : TurnLimits())

@@ -19,7 +19,7 @@ final class SimulatedNode {
     var startGate = StartGate(startedAtMilliseconds: 0)
     /// The core takes no turn before this time, because `TurnSpacing` lets it rest.
     var restsUntil: Int64 = 0
-    private var rest: RestCheck = RestCheck()
+    private var rest = RestCheck()
     var lines = ProducerLines()
     /// Which kind of name each unanswered publish is for, by origin (plan `pairs`).
     var halves: [UInt64: Key.Kind] = [:]
@@ -37,12 +37,12 @@ final class SimulatedNode {
     var disk = SimulatedDisk()
     var clock: SimulatedClock
     var hiddenPause = HiddenPause()
-    var inbox: CoreInbox = CoreInbox()
+    var inbox = CoreInbox()
     private var mail: [SendingMail] = []
     /// How many offers `mail` has, and may have.
     private(set) var queuedOffers: Int = 0
     private(set) var mailboxCapacity: Int = 0
-    var offerChecks: OfferChecks = OfferChecks()
+    var offerChecks = OfferChecks()
     var coreThread = SimulatedThread()
     var loopThread = SimulatedThread()
     /// All threads are paused until this time.

@@ -36,7 +36,7 @@ struct Scheme: Sendable {
     var siege: Siege?
     var sickness: Sickness?
     var strain: Strain?
-    var shortage: MemoryShortage = MemoryShortage()
+    var shortage = MemoryShortage()
     /// How much longer than usual the first sick disk takes no writes, in milliseconds.
     var longSickness: Int64 = 0
     var hadSickness = false

@@ -10,7 +10,7 @@ extension World {
     var splitThreshold: Int? {
         guard options.splitThreshold == nil else { return options.splitThreshold }
         // A separate generator keeps this choice from changing the other random numbers.
-        var dice: Dice = Dice(seed: report.seed ^ 0x7f4a_7c15_9e37_79b9)
+        var dice = Dice(seed: report.seed ^ 0x7f4a_7c15_9e37_79b9)
         guard options.nodes > 1, scheme.plan == .audiences || scheme.plan.isStory else { return nil }
         return dice.chance(perMille: 500) ? [2, 4, 8][dice.below(3)] : nil
     }

@@ -54,7 +54,7 @@ struct Feed {
     }
 
     private mutating func addReading(run: Int, age: Int, now: Int64, _ dice: inout Dice) {
-        let period: Int = Int((now - runTime.lowerBound) / Self.alertMilliseconds)
+        let period = Int((now - runTime.lowerBound) / Self.alertMilliseconds)
         let entries: [(alertID: Int, at: Int64)] = [period, period + 1].map { id in
             (id, runTime.lowerBound + Int64(id) * Self.alertMilliseconds + dice.between(500, 7_500))
         }

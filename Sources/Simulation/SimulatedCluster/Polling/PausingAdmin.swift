@@ -25,7 +25,7 @@ final class PausingAdmin {
         guard client.now >= nextAt, !pauses || client.now < until else { return }
         (pausedAt, nextAt) = (nil, .max)
         client.send(isAdmin: true) { sequence in
-            var request: PlacementRequest = PlacementRequest(pauses ? .pauseApp : .resumeApp, app: Story.app)
+            var request = PlacementRequest(pauses ? .pauseApp : .resumeApp, app: Story.app)
             request.sequence = sequence
             return .placement(request)
         } completion: { [unowned self] _ in

@@ -8,7 +8,7 @@ final class PolledActivity {
     let style: PollingStyle
     private(set) var iPhones: [PolledPhone] = []
     private(set) var androids: [PolledAndroid] = []
-    private(set) var ledger: CallLedger = CallLedger()
+    private(set) var ledger = CallLedger()
     /// The first fault in a response.
     private(set) var problem: String?
     private var feed: Feed

@@ -10,13 +10,13 @@ final class PolledAndroid: PolledScreen {
     /// Whether the cluster knows the device.
     private(set) var isReady: Bool = false
     private let client: StoryClient
-    private var phone: AndroidPhone = AndroidPhone()
+    private var phone = AndroidPhone()
     private var arriving: [(at: Int64, data: [String: String])] = []
 
     init(_ place: Int, of activity: Int, client: StoryClient) {
         let (user, topic): (String, String) = (PollingStyle.user(place, of: activity), PollingStyle.topic(of: activity))
         (self.place, self.client, token) = (place, client, "fcm-token-of:\(user)")
-        var lines: JSONLines = JSONLines()
+        var lines = JSONLines()
         lines.append(
             Array(#"{"user":"\#(user)","device":"pixel","fcm_token":"\#(token)","topics":["\#(topic)"]}"#.utf8))
         client.send(expecting: []) { [lines] in

@@ -37,7 +37,7 @@ final class PolledPhone: PolledScreen {
             startOwnCard(apple: &apple)
             runs = [1]
         }
-        let profile: DeviceRegistration = DeviceRegistration(
+        let profile = DeviceRegistration(
             user: user, device: "d", osVersion: place % 2 == 0 ? "17.5" : "18.2",
             topics: [PollingStyle.topic(of: activity)], startToken: PushToken(startToken))
         update(profile.line)
@@ -57,7 +57,7 @@ final class PolledPhone: PolledScreen {
         if push.isStart {
             guard let reading else { return "is started with a state that nobody published" }
             guard runs.insert(reading.run).inserted else { return "gets a second card of run \(reading.run)" }
-            let instance: UInt32 = UInt32(clamping: push.label?["instance"]?.integer ?? 0)
+            let instance = UInt32(clamping: push.label?["instance"]?.integer ?? 0)
             cards.append(
                 Card(
                     address: push.channel ?? apple.issueUpdateToken(now: SimulatedClock.start + client.now),
@@ -113,7 +113,7 @@ final class PolledPhone: PolledScreen {
         guard let target = Target(app: Story.app, kind: .activity, name: name, instance: card.origin?.instance),
             let token = PushToken(card.address)
         else { return }
-        var registration: Registration = Registration(target: target, token: token, user: user, device: "d")
+        var registration = Registration(target: target, token: token, user: user, device: "d")
         registration.generation = card.origin?.generation
         isBusy = true
         client.send(expecting: [.ended]) { sequence in
@@ -126,7 +126,7 @@ final class PolledPhone: PolledScreen {
     }
 
     private func update(_ line: [UInt8]) {
-        var lines: JSONLines = JSONLines()
+        var lines = JSONLines()
         lines.append(line)
         isBusy = true
         client.send(expecting: []) { [lines] in

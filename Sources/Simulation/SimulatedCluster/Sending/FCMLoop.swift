@@ -10,7 +10,7 @@ final class FCMLoop: SimulatedSenderIO {
     private(set) var clocks: Moment
     private let turn = SenderTurn()
     private var written: [PushRequest] = []
-    private var responses: FIFO<(at: Int64, id: FlightID)> = FIFO()
+    private var responses = FIFO<(at: Int64, id: FlightID)>()
     private var dice: Dice
 
     init(seed: UInt64, now: Moment) {

@@ -45,7 +45,7 @@ struct LifecycleChecks {
     mutating func problem(withAlert push: StoryPush, of activity: StoryActivity) -> String? {
         guard push.hasAlert, let number = push.alertNumber, number > 0 else { return nil }
         for phone in story.phones where phone.shows(push) || push.isFallback && phone.ordinaryToken == push.address {
-            let alert: Fallback = Fallback(user: phone.user, activity: activity.index, number: number)
+            let alert = Fallback(user: phone.user, activity: activity.index, number: number)
             if !push.isFallback { soundedOnCards.insert(alert) }
             guard soundedOnCards.contains(alert), push.isFallback || fallbacks.contains(alert) else { continue }
             return "sounds event \(number) on the card of \(phone.user) and as a fallback"

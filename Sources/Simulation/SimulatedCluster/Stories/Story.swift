@@ -16,7 +16,7 @@ final class Story {
     static func seconds(_ time: Int64) -> Int64 { (SimulatedClock.start + time) / 1_000 }
 
     let plan: NemesisPlan
-    let client: StoryClient = StoryClient()
+    let client = StoryClient()
     private(set) var phones: [StoryPhone] = []
     private(set) var androids: [StoryAndroid] = []
     private(set) var activities: [StoryActivity] = []

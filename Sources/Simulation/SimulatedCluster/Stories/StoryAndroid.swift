@@ -14,7 +14,7 @@ final class StoryAndroid {
     private let role: Role
     private let client: StoryClient
     private var token: String
-    private var phone: AndroidPhone = AndroidPhone()
+    private var phone = AndroidPhone()
     private var arriving: [(at: Int64, data: [String: String])] = []
     /// When the messages that FCM has accepted would leave its store, had the phone been offline all the time.
     private var storedUntil: [Int64] = []
@@ -44,7 +44,7 @@ final class StoryAndroid {
         guard address.hasSuffix(":\(role)") else { return nil }
         guard let message = FCMMessage(request.item, nowSeconds: now / 1_000) else { return "gets an empty message" }
         let data: [String: String] = Dictionary(uniqueKeysWithValues: message.data.map { ($0.key, $0.value) })
-        var reader: AndroidPhone = AndroidPhone()
+        var reader = AndroidPhone()
         guard reader.receive(data, at: now) else { return "cannot read a message" }
         storedUntil = storedUntil.filter { $0 > client.now } + [client.now + message.ttlSeconds * 1_000]
         guard storedUntil.count <= 100 else { return "would lose its stored messages if it were offline" }
@@ -96,7 +96,7 @@ final class StoryAndroid {
     }
 
     private func update(_ fields: String, then done: @escaping () -> Void) {
-        var lines: JSONLines = JSONLines()
+        var lines = JSONLines()
         lines.append(Array(#"{"user":"\#(user)","device":"pixel",\#(fields)}"#.utf8))
         client.send({ [lines] in .devices(DeviceRequest(sequence: $0, app: Story.app, .update(lines))) }) { _ in done()
         }

@@ -4,7 +4,7 @@ struct StoryChecks {
     private(set) var lifecycle: LifecycleChecks
     /// Set while a cluster that has imported without `resume` has been sent no event.
     var expectsSilence: Bool = false
-    var idlePhones: IdlePhoneChecks = IdlePhoneChecks()
+    var idlePhones = IdlePhoneChecks()
 
     init(story: Story) { (self.story, lifecycle) = (story, LifecycleChecks(story: story)) }
 

@@ -11,7 +11,7 @@ extension World {
     mutating func beginStory() {
         let story = Story(scheme.plan, seed: seed, chaosMilliseconds: options.chaosMilliseconds, apple: &apple)
         // A separate generator keeps this choice from changing the other random numbers.
-        var own: Dice = Dice(seed: seed ^ 0x510e_527f_ade6_82d1)
+        var own = Dice(seed: seed ^ 0x510e_527f_ade6_82d1)
         let hasOwnPhones: Bool = NemesisPlan.stories.contains(scheme.plan)
         if hasOwnPhones, options.hasAndroid ?? own.chance(perMille: 400) { story.addAndroids(&own) }
         (self.story, storyChecks) = (story, hasOwnPhones ? StoryChecks(story: story) : nil)
@@ -167,7 +167,7 @@ extension World {
         backup.restore(resumes: resumes)
         wait(for: "the import") { backup.isImported }
         let again: StoryBackup = export(story)
-        let comparison: BackupChecks = BackupChecks(story: story)
+        let comparison = BackupChecks(story: story)
         if let text = comparison.problem(withImportOf: backup.records, exportedAgain: again.records, resumes: resumes) {
             fail(.backupsAreComplete, nil, text)
         }

@@ -154,7 +154,7 @@ struct World {
     /// True in half of the seeds. In the plan `strain` each item stands for hundreds, so no turn could keep up.
     private var hasTightTurns: Bool {
         // A separate generator keeps this choice from changing the other random numbers.
-        var dice: Dice = Dice(seed: report.seed ^ 0x9b05_688c_2b3e_6c1f)
+        var dice = Dice(seed: report.seed ^ 0x9b05_688c_2b3e_6c1f)
         return options.hasTightTurns ?? (scheme.plan != .strain && dice.chance(perMille: 500))
     }
 

@@ -32,7 +32,7 @@ package struct AndroidPhone: Hashable, Sendable {
             doubt(message, at: now)
             return true
         }
-        var record: PhoneCardRecord = PhoneCardRecord(
+        var record = PhoneCardRecord(
             instance: message.instance, awaitsCheck: now < checksNewCardsUntil)
         if let known: PhoneCardRecord = self.record(message.activity, at: now) {
             let age: PhoneCardRecord.Age = known.age(of: message)

@@ -9,7 +9,7 @@ package struct FCMResponse: Hashable, Sendable {
     package internal(set) var delayMilliseconds: Int = 0
 
     init(status: Int, _ value: JSONValue, retryAfterSeconds: Int? = nil) {
-        var writer: JSONWriter = JSONWriter()
+        var writer = JSONWriter()
         writer.value(value)
         (self.status, body, self.retryAfterSeconds) = (status, writer.bytes, retryAfterSeconds)
     }

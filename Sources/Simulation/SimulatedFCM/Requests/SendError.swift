@@ -14,17 +14,17 @@ struct SendError: Error {
     var frontEndReason: String?
     var retryAfterSeconds: Int?
 
-    static let unauthenticated: SendError = SendError(
+    static let unauthenticated = SendError(
         status: 401, code: nil, message: "The access token is missing, expired or revoked.")
-    static let otherProject: SendError = SendError(
+    static let otherProject = SendError(
         status: 403, code: nil, message: "The service account may not send messages in this project.")
-    static let notFound: SendError = SendError(status: 404, code: nil, message: "No such method.")
-    static let unregistered: SendError = SendError(
+    static let notFound = SendError(status: 404, code: nil, message: "No such method.")
+    static let unregistered = SendError(
         status: 404, code: "UNREGISTERED", message: "The app instance is no longer registered.")
-    static let senderMismatch: SendError = SendError(
+    static let senderMismatch = SendError(
         status: 403, code: "SENDER_ID_MISMATCH", message: "The token belongs to another project.")
     /// As in Google's documentation, it names no field.
-    static let invalidToken: SendError = SendError(
+    static let invalidToken = SendError(
         status: 400, code: "INVALID_ARGUMENT", message: "The registration token is not a valid FCM registration token")
 
     static func invalid(_ field: String, _ message: String) -> SendError {

@@ -64,7 +64,7 @@ struct TokenGrant {
         guard claims["aud"]?.string == Self.audience else {
             throw GrantError(code: "invalid_grant", description: "The audience must be \(Self.audience).")
         }
-        let seconds: Double = Double(now / 1_000)
+        let seconds = Double(now / 1_000)
         guard let issued: Double = claims["iat"]?.double, let expires: Double = claims["exp"]?.double,
             issued <= seconds + Self.skewSeconds, expires > seconds, expires - issued <= 3_600
         else {

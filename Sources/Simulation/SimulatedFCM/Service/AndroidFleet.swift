@@ -15,7 +15,7 @@ struct AndroidFleet {
 
     private(set) var installations: [Installation] = []
     private var indices: [String: Int] = [:]
-    private var underWay: TimeLine<(index: Int, message: FCMDataMessage)> = TimeLine()
+    private var underWay = TimeLine<(index: Int, message: FCMDataMessage)>()
     private var random: SplitMix64
 
     init(seed: UInt64) { random = SplitMix64(seed: seed) }

@@ -10,7 +10,7 @@ package struct Installation: Sendable {
 
     /// The current token or installation ID; nil after an uninstall.
     package private(set) var token: String?
-    package private(set) var phone: AndroidPhone = AndroidPhone()
+    package private(set) var phone = AndroidPhone()
     package private(set) var isOnline: Bool
     let isOfOtherProject: Bool
     private let keepsMessages: Bool

@@ -6,22 +6,22 @@ internal import LiveActivity
 package struct SimulatedFCM {
     private static let meteredDevicesMax: Int = 400_000
 
-    package var rules: FCMRules = FCMRules()
+    package var rules = FCMRules()
     package var faults: [FCMFault.Endpoint: FCMFault] = [:]
-    package private(set) var counters: FCMCounters = FCMCounters()
+    package private(set) var counters = FCMCounters()
     private let account: FCMAccount
     private let sendPath: String
     private var fleet: AndroidFleet
     /// When each access token expires.
     private var accessTokens: [String: Int64] = [:]
-    private var projectUsage: Usage = Usage(longestWindow: Usage.minute)
+    private var projectUsage = Usage(longestWindow: Usage.minute)
     private var deviceUsage: [String: Usage] = [:]
     private var random: SplitMix64
 
     package init(account: FCMAccount, seed: UInt64) {
         self.account = account
         sendPath = "/v1/projects/\(account.project)/messages:send"
-        var random: SplitMix64 = SplitMix64(seed: ~seed)
+        var random = SplitMix64(seed: ~seed)
         fleet = AndroidFleet(seed: random.next())
         self.random = random
     }

@@ -26,8 +26,8 @@ struct Usage {
     }
 
     private let longestWindow: Int64
-    private var charged: Log = Log()
-    private var uncharged: Log = Log()
+    private var charged = Log()
+    private var uncharged = Log()
 
     init(longestWindow: Int64) { self.longestWindow = longestWindow }
 

@@ -13,7 +13,7 @@ import Wire
 
 /// Partial updates, batches, limits and listings of devices.
 @Suite struct DeviceProfileTests {
-    private var owner: OwnerDriver = OwnerDriver()
+    private var owner = OwnerDriver()
     private var table: DeviceTable { owner.core.registry.table }
 
     init() { owner.adopt([Shard.registry]) }

@@ -13,8 +13,8 @@ import Wire
 /// Sign-outs and account switches reach update tokens on a node that does not own the registry.
 @Suite struct SignOutTests {
     private let key: Key = CoreDriver.activity()
-    private var registry: OwnerDriver = OwnerDriver()
-    private var node: OwnerDriver = OwnerDriver()
+    private var registry = OwnerDriver()
+    private var node = OwnerDriver()
     private var lastTimestamp: Int64 = 0
 
     private var storedTokens: Int { node.rows(of: node.shard(key)).count { $0.kind == StoredKind.token.rawValue } }

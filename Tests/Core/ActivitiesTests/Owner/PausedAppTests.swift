@@ -9,7 +9,7 @@ import Wire
 
 /// What an owner holds back while an app is paused, and sends after the resume.
 @Suite struct PausedAppTests {
-    private var stadium: Stadium = Stadium(driver: CoreDriver(settings: OwnerSettings(apps: ["shop", "news"])))
+    private var stadium = Stadium(driver: CoreDriver(settings: OwnerSettings(apps: ["shop", "news"])))
 
     private mutating func setPaused(_ isPaused: Bool, app: String = "shop") {
         let former: AppPause = stadium.driver.core.pauses.all.first ?? AppPause(app: app)

@@ -8,7 +8,7 @@ import Wire
 
 /// `why` follows a user to tokens that were registered without the user.
 @Suite struct PhoneSearchTests {
-    private static let startToken: String = String(repeating: "cd", count: 32)
+    private static let startToken = String(repeating: "cd", count: 32)
 
     /// Gives a user a device and an activity whose update token names only `tokenDevice`.
     private func addRide(

@@ -21,11 +21,11 @@ import Wire
 
     /// Has the lifecycle settings of `init`.
     private static func stadium(keep: Int64) -> Stadium {
-        var settings: OwnerSettings = OwnerSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: Stadium.renewalAge)
         settings.lifecycles[0] = LifecycleOptions(staleAfterSeconds: 3_600, endAfterIdleSeconds: 28_800)
         settings.activityKeepMilliseconds = keep
-        var stadium: Stadium = Stadium(driver: CoreDriver(settings: settings))
+        var stadium = Stadium(driver: CoreDriver(settings: settings))
         stadium.add([Stadium.fan("ann")])
         return stadium
     }

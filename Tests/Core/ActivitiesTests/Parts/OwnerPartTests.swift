@@ -16,7 +16,7 @@ import Wire
 
 /// The parts of an owner, each with only the parts that it depends on.
 @Suite struct OwnerPartTests {
-    private let context: OwnerContext = OwnerContext(settings: OwnerSettings(apps: ["shop"]), shardSeed: (1, 2))
+    private let context = OwnerContext(settings: OwnerSettings(apps: ["shop"]), shardSeed: (1, 2))
     private let shards: OwnedShards
     private let outbox: OwnerOutbox
     private let buffer: WriteBuffer

@@ -7,7 +7,7 @@ import Testing
 
 /// The cards that repeated calls of `put` start, and their attributes.
 @Suite struct PutStartTests {
-    private var stadium: Stadium = Stadium()
+    private var stadium = Stadium()
 
     init() { stadium.add([Stadium.fan("ann")]) }
 

@@ -18,7 +18,7 @@ import Wire
     private var stadium: Stadium
 
     init() {
-        var settings: OwnerSettings = OwnerSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 0)
         (settings.androidApps, settings.firebaseProjects) = ([0], [0: "first"])
         stadium = Stadium(driver: CoreDriver(settings: settings))
@@ -203,7 +203,7 @@ import Wire
 
     @Test mutating func aLateTokenWithoutAGenerationGetsNoEnd() {
         replaceAndMoveOn()
-        let input: RegisterInput = RegisterInput(
+        let input = RegisterInput(
             origin: 1, key: CoreDriver.activity(), instance: 1, destination: CoreDriver.token("unlabeled"))
         #expect(stadium.send(.register(input)).refusals == ["ended"])
         stadium.run()

@@ -166,7 +166,7 @@ import Wire
 
     /// Each user gets one first card, in the hour that was asked for last.
     @Test(arguments: 0..<6 as Range<UInt64>) mutating func cardsFollowTheLastWord(seed: UInt64) throws {
-        var random: SplitMix64 = SplitMix64(seed: seed)
+        var random = SplitMix64(seed: seed)
         var plan: [String: (id: String, hour: Int64)] = [:]
         var started: Set<String> = []
         for hour in 0..<40 as Range<Int64> {
@@ -208,10 +208,10 @@ extension Stadium {
     fileprivate static func airport(
         _ lifecycle: LifecycleOptions = LifecycleOptions(staleAfterSeconds: 3_600, endAfterIdleSeconds: 28_800)
     ) -> Stadium {
-        var settings: OwnerSettings = OwnerSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 13 * hour / 2)
         settings.lifecycles[0] = lifecycle
-        var airport: Stadium = Stadium(driver: CoreDriver(settings: settings))
+        var airport = Stadium(driver: CoreDriver(settings: settings))
         airport.add([fan("aa"), fan("bb")])
         return airport
     }

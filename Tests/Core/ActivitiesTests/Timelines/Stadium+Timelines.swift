@@ -32,9 +32,9 @@ extension PublishInput {
 /// A stadium with one card, whose timeline the tests follow.
 extension Stadium {
     static func parking(_ lifecycle: LifecycleOptions? = nil) -> Stadium {
-        var settings: OwnerSettings = OwnerSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.lifecycles[0] = lifecycle
-        var parking: Stadium = Stadium(driver: CoreDriver(settings: settings))
+        var parking = Stadium(driver: CoreDriver(settings: settings))
         parking.driver.register("0a")
         return parking
     }

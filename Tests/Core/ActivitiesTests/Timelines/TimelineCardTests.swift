@@ -18,7 +18,7 @@ import Wire
         func allowsForwarded(user: String, app: String, devicesOf owner: [UInt8]) -> Bool { false }
     }
 
-    private var stadium: Stadium = Stadium(
+    private var stadium = Stadium(
         renewAfter: Stadium.renewalAge, fans: [Stadium.fan("aa", os: "17.2"), Stadium.fan("bb")])
 
     private func start(_ id: String, user: String = "aa", at second: Int64? = nil) -> PublishInput {
@@ -111,9 +111,9 @@ import Wire
     }
 
     @Test func anEntryReachesAndroidAndFallsBack() {
-        var settings: OwnerSettings = OwnerSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         (settings.cardPolicies[0], settings.androidApps) = (CardPolicy(renewAfterMilliseconds: 0), [0])
-        var stadium: Stadium = Stadium(driver: CoreDriver(settings: settings))
+        var stadium = Stadium(driver: CoreDriver(settings: settings))
         var (droid, cardless) = (Stadium.fan("droid"), Stadium.fan("off", token: false))
         droid.tokens = [DeviceUpdate.Token(CoreDriver.startToken("@token-of-the-droid:1"))]
         cardless.tokens = [DeviceUpdate.Token(Destination(kind: .ordinaryToken, app: 0, address: [97]))]
@@ -127,9 +127,9 @@ import Wire
     }
 
     @Test func aRefusedEntryIsFeedback() {
-        var settings: OwnerSettings = OwnerSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.emitsFeedback = true
-        var stadium: Stadium = Stadium(driver: CoreDriver(settings: settings))
+        var stadium = Stadium(driver: CoreDriver(settings: settings))
         stadium.driver.register("0a")
         stadium.deliver(Stadium.event("u").carrying(.at(100, "x")))
         stadium.wait(100_000)
@@ -165,7 +165,7 @@ import Wire
         stadium.deliver(event)
         stadium.visit(100)
         let lines: [[UInt8]] = try stadium.export()
-        var target: Stadium = Stadium()
+        var target = Stadium()
         target.driver.now = stadium.driver.now
         #expect(try target.restore(lines, resumes: resumes).refused == 0)
         if resumes { #expect(try target.export() == lines) }
@@ -179,7 +179,7 @@ import Wire
         stadium.deliver(Stadium.event("u").carrying(.at(100, "a"), .at(200, "b")))
         let line: [UInt8] = try #require(try stadium.export().first { $0.contains(Array("pending".utf8)) })
         guard case .state(var state) = try TransferRecord(line) else { return #expect(Bool(false)) }
-        var target: Stadium = Stadium()
+        var target = Stadium()
         for payload in [Array("{}".utf8), TimelineEntry.at(100, ends: true).payload] {
             state.timeline?.pending[0].payload = payload
             #expect(try target.restore([TransferRecord.state(state).line]).refused == 1)
@@ -189,7 +189,7 @@ import Wire
     }
 
     @Test func aRowIsReadBackOrRefused() {
-        var timeline: StoredTimeline = StoredTimeline()
+        var timeline = StoredTimeline()
         (timeline.eventID, timeline.pending) = (Array(repeating: 97, count: 64), [.at(1, "a"), .at(2, ends: true)])
         timeline.pass(.overtaken, now: 3)
         let bytes: [UInt8] = timeline.stored

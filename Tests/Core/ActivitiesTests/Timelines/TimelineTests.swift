@@ -134,7 +134,7 @@ import Wire
 
     @Test mutating func whatDoesNotFitBesideTheNewestStateIsLeftOut() {
         parking = .parking(LifecycleOptions(staleAfterSeconds: 60))
-        let state: String = String(repeating: "x", count: 4_010)
+        let state = String(repeating: "x", count: 4_010)
         var large: PublishInput = Stadium.event(state)
         (large.eventID, large.lifecycle.staleAfterSeconds) = ([1], 0)
         parking.deliver(Stadium.event("u").carrying(.at(100, alert: "Soon")))
@@ -204,7 +204,7 @@ import Wire
     }
 
     @Test func manyEntriesTakeSeveralTurnsWithoutAPause() {
-        var driver: CoreDriver = CoreDriver()
+        var driver = CoreDriver()
         for number in 0..<600 {
             var event: PublishInput = paid
             event.key = CoreDriver.activity("n\(number)")

@@ -17,7 +17,7 @@ import Wire
         case acceptedLoss, snapshot, backup
     }
 
-    private var site: Stadium = Stadium()
+    private var site = Stadium()
     /// What the last import has named.
     private var named: [String] = []
 

@@ -11,9 +11,9 @@ import Wire
 
 /// Drains, weights and pauses, on five nodes with three voters.
 @Suite final class DrainCommandTests {
-    private static let shards: Set<UInt16> = Set(stride(from: 0, through: Shard.registry, by: 128))
+    private static let shards = Set<UInt16>(stride(from: 0, through: Shard.registry, by: 128))
 
-    private var net: NodeNet = NodeNet(
+    private var net = NodeNet(
         ["n1", "n2", "n3", "n4", "n5"], voters: ["n1", "n2", "n3"], placedOnly: DrainCommandTests.shards)
 
     init() throws {

@@ -13,7 +13,7 @@ import Wire
     private var alerting: Set<String> = []
     /// The nodes whose requests are Android starts.
     private var starting: Set<String> = []
-    private var net: NodeNet = NodeNet(all, placedOnly: [0, Shard.registry])
+    private var net = NodeNet(all, placedOnly: [0, Shard.registry])
     /// The requests beyond the ceiling, in the worst period that ends now.
     private var excess: Double = 0
 
@@ -104,7 +104,7 @@ import Wire
 
 /// Shares whose messages are late or come from an older release.
 @Suite struct HeldSharesTests {
-    private var shares: HeldShares = HeldShares()
+    private var shares = HeldShares()
 
     init() { (shares.ceilings, shares.members) = ([Ceiling(app: 0, name: "a", perSecond: 100)], 4) }
 

@@ -11,10 +11,10 @@ import Wire
 
 /// Tests the parts of `NodeCore` without a running node, and its lifecycle.
 @Suite struct NodePartsTests {
-    private let settings: NodeCoreSettings = NodeCoreSettings(
+    private let settings = NodeCoreSettings(
         core: OwnerSettings(apps: ["shop"]), clusterName: "test", voters: ["n1"])
-    private let node: NodeDescription = NodeDescription(name: "n1", control: "", data: "", producers: "")
-    private let now: Moment = Moment(wallMilliseconds: 1_800_000_000_000, bootMilliseconds: 1_000)
+    private let node = NodeDescription(name: "n1", control: "", data: "", producers: "")
+    private let now = Moment(wallMilliseconds: 1_800_000_000_000, bootMilliseconds: 1_000)
     private let randomBytes: [UInt8] = Array(1...64)
 
     private func newIdentity() throws -> NodeIdentity {

@@ -14,7 +14,7 @@ import Wire
 
 /// A change of the registry's owner keeps the table in memory, and corrects what differs from the replica.
 @Suite struct RegistryFailoverTests {
-    private var net: NodeNet = NodeNet(["n1", "n2", "n3"], placedOnly: Set(0..<16).union([Shard.registry]))
+    private var net = NodeNet(["n1", "n2", "n3"], placedOnly: Set(0..<16).union([Shard.registry]))
     private let token: Destination = CoreDriver.startToken("s")
 
     private static func owner(_ net: NodeNet, besides former: String = "") -> String? {

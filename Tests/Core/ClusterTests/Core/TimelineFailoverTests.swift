@@ -18,7 +18,7 @@ import Wire
         let keys: [Key] = (0..<2_000).compactMap { Key(app: "cricket", kind: .activity, name: "parking/\($0)") }
         let owner: String = try #require(net.coordinator)
         let key: Key = try #require(keys.first { net.owner(of: $0) == owner })
-        let token: Destination = Destination(kind: .token, app: 0, address: [97, 97])
+        let token = Destination(kind: .token, app: 0, address: [97, 97])
         net.give(owner, .request(.register(RegisterInput(origin: 1, key: key, destination: token))))
         guard case .request(.publish(var event)) = NodeNet.event(2, key, "paid") else { return #expect(Bool(false)) }
         let due: Int64 = net.now.wallMilliseconds + 2_000

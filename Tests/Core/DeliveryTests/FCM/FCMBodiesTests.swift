@@ -5,7 +5,7 @@ import Testing
 
 /// How often the bodies of FCM requests are rendered.
 @Suite struct FCMBodiesTests {
-    private var bodies: FCMBodies = FCMBodies()
+    private var bodies = FCMBodies()
 
     private func start(_ state: Int = 0, type: String = "Match") -> PushItem {
         fcmItem(
@@ -15,8 +15,8 @@ import Testing
 
     /// Checks that the item gets the same body as from an empty cache.
     private mutating func send(_ item: PushItem, at seconds: Int64 = 1_000) {
-        let token: Destination = Destination(kind: .startToken, app: 0, address: Array("@token:1".utf8))
-        var empty: FCMBodies = FCMBodies()
+        let token = Destination(kind: .startToken, app: 0, address: Array("@token:1".utf8))
+        var empty = FCMBodies()
         let expected: [UInt8]? = empty.body(of: item, to: token, nowSeconds: seconds)
         let body: [UInt8]? = bodies.body(of: item, to: token, nowSeconds: seconds)
         #expect(body != nil && body == expected)

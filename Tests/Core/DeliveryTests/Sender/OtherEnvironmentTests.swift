@@ -4,9 +4,9 @@ import Testing
 
 /// The route to an app's other APNs environment.
 @Suite struct OtherEnvironmentTests {
-    private let sender: Sender = Sender(lanes: LaneSettings(), timeoutMilliseconds: 10_000, seed: 1)
+    private let sender = Sender(lanes: LaneSettings(), timeoutMilliseconds: 10_000, seed: 1)
     private let route: PoolRoute
-    private let connection: ConnectionID = ConnectionID(rawValue: 1)
+    private let connection = ConnectionID(rawValue: 1)
 
     init() {
         sender.addApp(0, pool: PoolSettings(), broadcastsApart: false, now: moment(0))

@@ -6,7 +6,7 @@ import Testing
 
 /// A turn visits only the routes that have something to do, and forgets none.
 @Suite struct RouteAgendaTests {
-    private let sender: Sender = Sender(lanes: LaneSettings(), timeoutMilliseconds: 1_000, seed: 1)
+    private let sender = Sender(lanes: LaneSettings(), timeoutMilliseconds: 1_000, seed: 1)
     private var links: [LinkID] = []
 
     init() {
@@ -53,9 +53,9 @@ import Testing
     /// Plays random offers, responses, silences and lost connections for three apps.
     private static func trace(seed: UInt64, visitsAll: Bool) -> [String] {
         var (random, time, trace): (SplitMix64, Int64, [String]) = (SplitMix64(seed: seed), 0, [])
-        var settings: LaneSettings = LaneSettings()
+        var settings = LaneSettings()
         settings.provesTokens = true
-        let sender: Sender = Sender(lanes: settings, timeoutMilliseconds: 1_000, seed: seed)
+        let sender = Sender(lanes: settings, timeoutMilliseconds: 1_000, seed: seed)
         for app in UInt16(0)..<3 { sender.addApp(app, pool: PoolSettings(), broadcastsApart: app == 1, now: moment(0)) }
         func activateAll() {
             for route in sender.routes.indices where visitsAll { sender.lanes.agenda.activate(route) }
@@ -63,7 +63,7 @@ import Testing
         for step in UInt64(1)...400 {
             time += Int64(random.next() % (step % 50 == 0 ? 100_000 : 500))
             let (now, choice) = (moment(time), random.next())
-            let target: Destination = Destination(
+            let target = Destination(
                 kind: choice % 2 == 0 ? .channel : .token, app: UInt16(choice % 3), address: [UInt8(65 + choice % 7)])
             sender.lanes.offer(item(step, at: now), to: target, now: now)
             activateAll()
@@ -71,7 +71,7 @@ import Testing
             sender.dispatch(now: now) { _ in step % 11 == 0 ? nil : Departure() }
             activateAll()
             for effect in sender.takeEffects() {
-                let luck: Int = Int(random.next() % 10)
+                let luck = Int(random.next() % 10)
                 if case .request(let sent) = effect {
                     trace.append("\(sent.id) \(sent.link)")
                 } else {

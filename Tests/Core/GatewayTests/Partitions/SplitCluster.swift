@@ -12,7 +12,7 @@ final class SplitCluster {
     private var eventCount: Int = 0
 
     init(gatherMilliseconds: Int64 = 0, _ change: (inout OwnerSettings) -> Void = { _ in }) throws {
-        var settings: OwnerSettings = OwnerSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         (settings.partitions.threshold, settings.partitions.countMin, settings.partitions.ownersMin) = (20, 4, 1)
         change(&settings)
         node = LoneNode(owner: settings) { $0.gatherMilliseconds = gatherMilliseconds }

@@ -6,15 +6,15 @@ import Testing
 @Suite struct ReportFieldTests {
     @Test(arguments: ActivityReportSamples.all + ClusterReportSamples.all + LogReportSamples.all)
     func everyFieldIsReadAndWrittenBack(sample: ReportSample) throws {
-        let written: String = String(decoding: try sample.read().bytes, as: UTF8.self)
+        let written = String(decoding: try sample.read().bytes, as: UTF8.self)
         let unread: [String] = try sample.unreadProperties()
         #expect(written == sample.text)
         #expect(unread.isEmpty, "Each property needs a field in `code` and in the sample.")
     }
 
     @Test func metricsThatAreNeverReadAreWritten() {
-        let metrics: MetricValues<UnreadMetric> = MetricValues([("count", .number(7)), ("is_on", .flag(true))])
-        var status: StatusReport = StatusReport()
+        let metrics = MetricValues<UnreadMetric>([("count", .number(7)), ("is_on", .flag(true))])
+        var status = StatusReport()
         (status.configuration.metrics, status.mesh.metrics, status.store.metrics) = (metrics, metrics, metrics)
         let reports: [any TypedReport] = [
             status.configuration, status.mesh, status.store, StatusReport.Named(name: "a", metrics: metrics),

@@ -13,7 +13,7 @@ import Testing
 
     @Test func aPeerWithTwoKeysIsTriedWithBothAtASteadyPace() throws {
         let keys: [PublicKey] = try (0..<2).map { _ in try Certificate.generate(name: "n", role: .node).publicKey }
-        let link: MeshLink = MeshLink(1, .data, known[0], text: "", keys: keys, bytesMax: 1, now: 0)
+        let link = MeshLink(1, .data, known[0], text: "", keys: keys, bytesMax: 1, now: 0)
         let steps: [MeshLink.Step] = (Int64(1)...31).map { link.look(now: $0 * 1_500, isHeard: false) }
         #expect(keys.map { key in steps.count { $0 == .dial(.init(address: known[0], key: key)) } } == [15, 15])
     }

@@ -37,7 +37,7 @@ struct ExtraConfigurationTests {
         let name: String = "CARILLON_READER_WALL_TOKEN"
         let old: Settings = try load(base, [extra: "[reader.wall]", name: "x"]).settings
         let new: Settings = try load(base, [name: "x"]).settings
-        let change: SettingsChange = SettingsChange(from: old, to: new, node: "n1")
+        let change = SettingsChange(from: old, to: new, node: "n1")
         #expect(change.waiting == [name])
         #expect(SettingsChange(from: change.settings, to: old, node: "n1").waiting.isEmpty)
     }

@@ -28,7 +28,7 @@ struct MistakenValueTests {
     }
 
     @Test(arguments: ["", "/", "$", "${", "{", "crl_", "secret-"]) func randomSecretsHaveNone(prefix: String) {
-        var random: SplitMix64 = SplitMix64(seed: 1)
+        var random = SplitMix64(seed: 1)
         let base64: [UInt8] = Array(47...57) + Array(65...90) + Array(97...122)
         let hex: [[UInt8]] = prefix == "/" ? [] : [Array("0123456789abcdef".utf8)]
         for alphabet in hex + [base64, Array(33...122)] {

@@ -17,7 +17,7 @@ import Testing
     }
 
     private func status(_ marks: String?) throws -> JSONValue {
-        var status: StatusReport = StatusReport()
+        var status = StatusReport()
         status.credentials = report(marks).byKind
         return try NodeResponse.read(status.bytes).get()
     }
@@ -47,8 +47,8 @@ import Testing
     }
 
     @Test func aProvisionalCredentialWorksUntilAPeerRefusesIt() {
-        let digest: CredentialDigest = CredentialDigest(of: "a")
-        let credentials: NodeCredentials = NodeCredentials(unconfirmed: [
+        let digest = CredentialDigest(of: "a")
+        let credentials = NodeCredentials(unconfirmed: [
             NodeCredentials.Unconfirmed(advice: "", kind: .token, digest: digest) { _ in }
         ])
         for verdict in [CredentialVerdict.provisional, .open] {

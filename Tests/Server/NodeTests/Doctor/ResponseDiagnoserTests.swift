@@ -7,7 +7,7 @@ import Testing
 
 /// Responses that the simulator does not give to a correct request.
 @Suite struct ResponseDiagnoserTests {
-    private let diagnoser: ResponseDiagnoser = ResponseDiagnoser(app: AppSettings())
+    private let diagnoser = ResponseDiagnoser(app: AppSettings())
 
     @Test(arguments: [Int64(-300), -2, 0, 45])
     func theClockIsComparedWithTheDateHeader(ahead: Int64) {

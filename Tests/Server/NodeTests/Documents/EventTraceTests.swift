@@ -89,7 +89,7 @@ import Wire
     }
 
     @Test func shardsAreListedWithTheKeyThatWasAskedFor() throws {
-        var report: ShardsReport = ShardsReport()
+        var report = ShardsReport()
         report.shards = (0..<3).map {
             .init(shard: $0, epoch: 7, owner: "n2", replicas: ["n2", "n1"], state: ReportedShardState.replica.rawValue)
         }
@@ -108,7 +108,7 @@ import Wire
             StuckShard(shard: shard, replicas: living + missing, living: living, missing: missing)
         }
         let all = [stuck(3, [here], [away]), stuck(5, [], [here, away]), stuck(4096, [here], [away])]
-        var report: ShardsReport = ShardsReport()
+        var report = ShardsReport()
         report.stuck = StuckShards.groups(all) { $0 == here ? "n1" : "n2 (removed)" }
         let document: JSONValue = report.json
         #expect(document["stuck"]?[0]?["shards"]?.array?.map(\.integer) == [3, 4096])

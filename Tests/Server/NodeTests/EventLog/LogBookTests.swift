@@ -15,13 +15,13 @@ import Wire
     private func refusal(_ name: String, _ code: Code = .lintFailed, app: String = "shop", after: Int64 = 0)
         -> LoggedEvent
     {
-        let subject: RequestSubject = RequestSubject(
+        let subject = RequestSubject(
             command: RequestSubject.publish, key: Key(app: app, kind: .activity, name: name), user: "anna")
         return LoggedEvent(Nack(code, sequence: nil), of: subject, by: "server", at: Self.start + after)
     }
 
     private func sampler(_ events: [LoggedEvent]) -> LogSampler {
-        var sampler: LogSampler = LogSampler()
+        var sampler = LogSampler()
         sampler.apps = ["shop"]
         for event in events { sampler.add(event) }
         return sampler
@@ -37,7 +37,7 @@ import Wire
     private func report(_ book: LogBook, _ view: LogQuery.View = .entries, _ edit: (inout LogQuery) -> Void = { _ in })
         -> LogReport
     {
-        var query: LogQuery = LogQuery(view)
+        var query = LogQuery(view)
         edit(&query)
         return LogReport(json: book.document(for: query, node: "n1", isOnDisk: false, now: Self.start))
     }
@@ -168,18 +168,18 @@ import Wire
     @Test func theFileStaysWithinItsSizeAndSurvivesATornLine() throws {
         let directory: URL = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString)
         let path: URL = directory.appendingPathComponent(EventLogFile.name)
-        var file: EventLogFile = EventLogFile(directory: directory.path, bytesMax: 4_000)
+        var file = EventLogFile(directory: directory.path, bytesMax: 4_000)
         let book: LogBook = book([refusal("order/\"1\"")])
         #expect(file.rewrite(book.chunks) == "No such file or directory")
         try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(at: directory) }
         #expect(file.rewrite(book.chunks) == nil)
         try (Data(contentsOf: path) + Data(#"{"entries":[{"at"#.utf8)).write(to: path)
-        var restored: LogBook = LogBook(activityKeepMilliseconds: Self.hour)
+        var restored = LogBook(activityKeepMilliseconds: Self.hour)
         restored.restore(file.read())
         #expect(report(restored) == report(book))
         #expect(report(restored, .latest) { $0.user = "anna" }.entries.count == 1)
-        let chunk: LogChunk = LogChunk(entries: book.entries)
+        let chunk = LogChunk(entries: book.entries)
         #expect(file.rewrite(Array(repeating: chunk, count: 100)) == nil)
         for _ in 0..<100 { _ = file.append(chunk) }
         #expect((3_001...4_000).contains(try Data(contentsOf: path).count))

@@ -156,7 +156,7 @@ import Wire
 
     @Test func memoryHighWarnsAtFourFifths() {
         let found: [HealthCondition] = [1_280, 1_300].flatMap { (high: Int) in
-            let host: HostMemory = HostMemory(available: 2 << 30, total: 64 << 30, throttledAbove: high << 20)
+            let host = HostMemory(available: 2 << 30, total: 64 << 30, throttledAbove: high << 20)
             return NodeHealth.conditions(Self.usingAGibibyte(on: host))
         }
         #expect(found.map(\.text) == ["n1 needs 1024 MiB, and memory.high is 1280 MiB"])
@@ -165,7 +165,7 @@ import Wire
 
     @Test(arguments: [Capacity.producerKeys, .producerTokens, .producerStarts, .producerDevices])
     func aFullQuotaIsOnlyAWarning(_ capacity: Capacity) {
-        let full: CapacityUsage = CapacityUsage(capacity, of: "scores", count: 5, most: 5)
+        let full = CapacityUsage(capacity, of: "scores", count: 5, most: 5)
         let found: [HealthCondition] = NodeHealth.conditions(Self.facts { $0.usages = [full] })
         #expect(found.map(\.code) == [.limitNear] && found[0].text.hasPrefix("scores, on n1, is using 5 of 5"))
     }

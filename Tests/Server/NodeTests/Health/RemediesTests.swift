@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct RemediesTests {
     private func advice(_ code: Code, about: String = "shop", _ text: String = "") -> String {
-        var facts: NodeFacts = NodeFacts(name: "n1")
+        var facts = NodeFacts(name: "n1")
         facts.apps = [NodeFacts.AppFact(name: "other"), NodeFacts.AppFact(name: "shop")]
         (facts.apps[1].first.name, facts.apps[1].renewed.last, facts.missed) = ("order 1", "-news", (1, ["order/2"]))
         return Remedies(facts).added(to: HealthCondition(code, about: about, text)).advice

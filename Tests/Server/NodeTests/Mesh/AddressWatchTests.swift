@@ -5,15 +5,15 @@ import Wire
 
 /// Telling a wrong address from a failed node or network.
 struct AddressWatchTests {
-    private var watch: AddressWatch = AddressWatch()
-    private let peer: Member = Member(
+    private var watch = AddressWatch()
+    private let peer = Member(
         id: NodeID(high: 1, low: 2), incarnation: Incarnation(generation: 1, counter: 0), name: "n2",
         control: "tcp://b:1", data: "tcp://b:2")
 
     init() { for sequence in UInt32(1)...3 { watch.pinged(peer, sequence: sequence, now: 0) } }
 
     private mutating func hear(at now: Int64, isForUs: Bool = true, ack: UInt32? = nil, generation: UInt64 = 1) {
-        let header: MeshHeader = MeshHeader(cluster: .none, sender: peer.id, generation: generation)
+        let header = MeshHeader(cluster: .none, sender: peer.id, generation: generation)
         watch.heard(header, isForUs: isForUs, ack: ack, now: now)
     }
 

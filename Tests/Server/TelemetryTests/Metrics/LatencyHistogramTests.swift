@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct LatencyHistogramTests {
     @Test func coarseBucketsKeepTheCountAndStayClose() {
-        var histogram: LatencyHistogram = LatencyHistogram()
+        var histogram = LatencyHistogram()
         for value in Int64(1_024)..<2_000 { histogram.record(value) }
         #expect(histogram.coarseCounts.map(\.upTo) == Array(stride(from: 1_151, through: 2_047, by: 128)))
         #expect(histogram.coarseCounts.map(\.times) == Array(repeating: 128, count: 7) + [80])

@@ -83,7 +83,7 @@ struct DemoFrame {
             ? "Drinks break. More fans follow a team, and get a card with the current score."
             : "The backend sends each ball once. Carillon gets the newest to every phone."
         guard let share = scene.killShare else { return [routine] }
-        let left: Int = Int(((share - scene.progress) * Double(scene.seconds)).rounded(.up))
+        let left = Int(((share - scene.progress) * Double(scene.seconds)).rounded(.up))
         let time: String = left > 0 ? "in \(left) s" : "in a moment"
         return [routine, paint("Coming up: \(scene.owner ?? "the match's owner") is killed \(time).", .yellow)]
     }

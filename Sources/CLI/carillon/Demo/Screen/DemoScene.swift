@@ -40,7 +40,7 @@ struct DemoScene {
     var responding: Set<String> = []
     var isHealthy: Bool = false
     var owner: String?
-    var board: Scoreboard = Scoreboard()
+    var board = Scoreboard()
     /// From 0 to 1.
     var progress: Double = 0
     var isOnBreak: Bool = false

@@ -40,7 +40,7 @@ extension StoredTimeline {
     /// An owner that cannot commit still handles entries when they are due, and each replaces the one before it. So an
     /// entry that gave way to an unsent event is unsent too.
     private func unsentEntries(unsettled: [[UInt8]], newest: [UInt8], recent: RecentEvents) -> [Int] {
-        var marks: Set<UInt64> = Set(unsettled.map { EventID.mark(of: $0) })
+        var marks = Set<UInt64>(unsettled.map { EventID.mark(of: $0) })
         if unsettled.contains(newest) {
             let unconfirmed: [EventOutcome] = [.accepted, .superseded, .unknown]
             for (item, event) in zip(recent.items, recent.entries).reversed().dropFirst() {
@@ -50,7 +50,7 @@ extension StoredTimeline {
         }
         let published: [Int] = past.indices.filter { marks.contains(EventID.mark(of: entryID($0))) }
         // Of several entries that are due at once, all but the last are skipped.
-        let times: Set<Int64> = Set(published.map { past[$0].handledAt })
+        let times = Set<Int64>(published.map { past[$0].handledAt })
         return past.indices.filter { past[$0].result == .skipped && times.contains(past[$0].handledAt) } + published
     }
 }

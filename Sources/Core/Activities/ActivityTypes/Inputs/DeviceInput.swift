@@ -55,7 +55,7 @@ package struct DeviceUpdate: Hashable, Sendable {
     package static let topicBytesMax: Int = 128
 
     package var name: DeviceName
-    package var traits: DeviceTraits = DeviceTraits()
+    package var traits = DeviceTraits()
     package var cards: [ReportedCard]?
     /// If set, `topics` replaces only those of the device's topics that begin with one of these prefixes.
     package var topicPrefixes: [[UInt8]]?

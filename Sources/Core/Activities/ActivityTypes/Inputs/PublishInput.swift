@@ -9,7 +9,7 @@ package import Wire
 package struct PublishInput: Hashable, Sendable {
     /// What a producer may have on this node.
     package struct Limits: Hashable, Sendable {
-        package static let none: Limits = Limits(keys: .max, starts: .max, channels: .max)
+        package static let none = Limits(keys: .max, starts: .max, channels: .max)
 
         /// The most keys that the producer may have created.
         package var keys: Int

@@ -41,7 +41,7 @@ package struct StartTargets: Hashable, Sendable {
 
     /// Encodes or decodes the targets.
     package mutating func code(_ coder: inout Coder) {
-        let most: Int = Int(UInt16.max)
+        let most = Int(UInt16.max)
         coder.choice(&channelStorage)
         coder.list(&topics, limit: most, smallest: 2, blank: []) { $1.bytes(&$0, limit: most) }
         coder.list(&recipients, limit: most, smallest: 4, blank: Recipient(user: [])) {

@@ -15,7 +15,7 @@ package struct ActivityChange: Hashable, Sendable {
     }
 
     /// The change's position in the activity's `ChangeLog`, which orders the changes that are sent to its partitions.
-    package var position: Version = Version(epoch: 0, sequence: 0)
+    package var position = Version(epoch: 0, sequence: 0)
     package private(set) var kind: Kind = .event
     /// The encoded `EventRecord` of an `event` or `repair`; empty for the other kinds.
     private var recordBytes: [UInt8] = []
@@ -95,7 +95,7 @@ package struct ActivityChange: Hashable, Sendable {
 }
 
 extension Version {
-    package static let zero: Version = Version(epoch: 0, sequence: 0)
+    package static let zero = Version(epoch: 0, sequence: 0)
 
     package mutating func code(_ coder: inout Coder) {
         coder.field(&epoch)

@@ -28,7 +28,7 @@ package struct AudienceTotals: Hashable, Sendable {
     package var starts: [Starts] = []
     /// How far the starts have come, in devices. Only the counts and `isInProgress` are set, not `topics` or
     /// `channelID`.
-    package var funnel: StartFunnel = StartFunnel()
+    package var funnel = StartFunnel()
     package var hasLostChannel: Bool = false
     /// For how many seconds devices have lacked the newest state; nil if they have it. `delay` and `deferral` say why.
     package var unsentSeconds: Int64?
@@ -74,7 +74,7 @@ package struct AudienceTotals: Hashable, Sendable {
         coder.field(&hasLostChannel)
         coder.optional(&unsentSeconds)
         coder.require((0..<1 << 40).contains(unsentSeconds ?? 0))
-        let index: Int = Int(coder.coded(UInt8(Self.delays.firstIndex(of: delay) ?? 0)))
+        let index = Int(coder.coded(UInt8(Self.delays.firstIndex(of: delay) ?? 0)))
         delay = index < Self.delays.count ? Self.delays[index] : .response
         coder.lenientText(&deferral, limit: 65_535)
         coder.optional(&miss, blank: .unknown) { $0.code(&$1) }

@@ -29,7 +29,7 @@ package struct EventResult: Hashable, Sendable {
 
     /// The result that a partition reports for a scheduled event that it lost in a recovery from data loss. The
     /// activity counts it as `unknown`.
-    package static let lost: EventResult = EventResult(.active, .failed(reason: "lost"))
+    package static let lost = EventResult(.active, .failed(reason: "lost"))
 
     package var standing: Standing
     package var outcome: EventOutcome

@@ -36,7 +36,7 @@ package struct PartitionMessage: Hashable, Sendable {
         package var position: Version?
         /// The partition's newest instance; 0 until it has had an event.
         package var instance: UInt32 = 0
-        package var totals: AudienceTotals = AudienceTotals()
+        package var totals = AudienceTotals()
         package var results: [EventReference: EventResult] = [:]
 
         package init() {}

@@ -20,7 +20,7 @@ package struct PutInput: Sendable {
     /// The event without its alert.
     package var silentEvent: PublishInput {
         var silent: PublishInput = event
-        let alert: Int = Int(event.layout.alertOffset)
+        let alert = Int(event.layout.alertOffset)
         silent.payload.removeSubrange(alert..<alert + Int(event.layout.alertLength))
         (silent.layout.alertOffset, silent.layout.alertLength, silent.wantsFallback) = (0, 0, false)
         silent.priority = priority ?? DefaultPriority.of(event.event, isImportant: false, alerts: false)

@@ -6,7 +6,7 @@ extension RunMemory {
 
     /// Decodes the value of a row; nil if it is malformed.
     package init?(stored value: ArraySlice<UInt8>) {
-        var memory: RunMemory = RunMemory()
+        var memory = RunMemory()
         guard Coder.decode(part: value, { memory.code(row: &$0) }) else { return nil }
         self = memory
     }

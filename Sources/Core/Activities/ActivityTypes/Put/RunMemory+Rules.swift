@@ -14,7 +14,7 @@ extension RunMemory {
 
     /// The memory with which another run begins in `instance`.
     package func forNextRun(in instance: UInt32) -> RunMemory {
-        var next: RunMemory = RunMemory(instance: instance)
+        var next = RunMemory(instance: instance)
         next.pastRuns = pastRuns
         next.addPastRun(run)
         return next
@@ -23,7 +23,7 @@ extension RunMemory {
     /// The memory with which a run goes on in `instance` after its automatic end. Its cards are gone, but its users
     /// have had its alerts.
     package func forResumedRun(in instance: UInt32) -> RunMemory {
-        var next: RunMemory = RunMemory(instance: instance)
+        var next = RunMemory(instance: instance)
         (next.run, next.pastRuns, next.revision) = (run, pastRuns, revision)
         (next.alert, next.recentAlerts, next.alertIDs) = (alert, recentAlerts, alertIDs)
         return next

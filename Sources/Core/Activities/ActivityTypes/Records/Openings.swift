@@ -11,7 +11,7 @@ package struct Openings: Equatable, Sendable {
 
     /// Decodes the value of a row; nil if it is malformed.
     package init?(stored value: ArraySlice<UInt8>) {
-        var openings: Openings = Openings()
+        var openings = Openings()
         guard Coder.decode(part: value, { openings.code(&$0) }) else { return nil }
         self = openings
     }

@@ -7,7 +7,7 @@ extension StoredTimeline {
 
     /// Decodes the value of a timeline's row; nil if it is malformed.
     package init?(stored value: ArraySlice<UInt8>) {
-        var timeline: StoredTimeline = StoredTimeline()
+        var timeline = StoredTimeline()
         guard Coder.decode(part: value, { timeline.code(row: &$0) }) else { return nil }
         self = timeline
     }
@@ -22,7 +22,7 @@ extension StoredTimeline {
     package static func nextEntryMilliseconds(inStored value: ArraySlice<UInt8>) -> Int64? {
         var next: Int64?
         value.withUnsafeBytes { bytes in
-            var coder: Coder = Coder(reading: bytes)
+            var coder = Coder(reading: bytes)
             codeHead(&next, &coder)
         }
         return next

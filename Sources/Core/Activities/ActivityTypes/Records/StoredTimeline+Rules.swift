@@ -45,7 +45,7 @@ extension StoredTimeline {
     mutating func pass(as result: Result, now: Int64) {
         let entry: TimelineEntry = pending.removeFirst()
         let summary: TimelinePayload.Summary = entry.summary
-        var handled: Past = Past()
+        var handled = Past()
         (handled.at, handled.handledAt, handled.result) = (entry.atMilliseconds, now, result)
         (handled.isEnd, handled.hasAlert) = (summary.event == .end, summary.hasAlert)
         past.append(handled)

@@ -6,7 +6,7 @@ package struct MemoryRoom: Hashable, Sendable {
     /// The most memory that a topic start needs for one device, on the owner and on each replica.
     private static let topicStartBytes: Int = 160
 
-    package static let unlimited: MemoryRoom = MemoryRoom(bytes: .max)
+    package static let unlimited = MemoryRoom(bytes: .max)
 
     package let bytes: Int
     /// The part of `bytes` that may be used beyond the default limits. It ends before memory is reported as short,

@@ -115,7 +115,7 @@ package struct OwnerSettings: Hashable, Sendable {
     package var appEnvironments: [UInt16: AppEnvironments] = [:]
     /// For each app, the bundle ID and APNs environment in which its channel IDs are valid.
     package var channelScopes: [UInt16: ChannelScope] = [:]
-    package var partitions: PartitionSettings = PartitionSettings()
+    package var partitions = PartitionSettings()
     /// Whether the owner emits `OwnerEffect.stage` for tracing.
     package var traces = false
     /// Whether the owner emits `Notice.feedback` for webhooks.

@@ -44,7 +44,7 @@ package struct CardImporter {
         var fields: EventRecordFields = fields
         fields.originalSequence = known?.storedEvent.originalSequence ?? freeSequence(for: audience.event, in: keyState)
         fields.version.sequence = fields.originalSequence
-        let request: StartRequest = StartRequest(
+        let request = StartRequest(
             StoredEvent(loaded: EventRecord(fields), keyHandle: keyState.keyHandles.current), options: options,
             targets: StartTargets(audience), in: records.plan(of: keyState))
         request.outcome = outcome
@@ -54,7 +54,7 @@ package struct CardImporter {
     /// Adds an imported start record. Returns false, and adds nothing, if it is of a topic start whose audience has not
     /// been imported.
     package func add(_ start: TransferRecord.Start, as state: StartState, to keyState: KeyState) throws(Fault) -> Bool {
-        let status: StoredStatus = StoredStatus(
+        let status = StoredStatus(
             state: state == .sending ? .unknown : state, marks: CardMarks(rawValue: start.marks),
             reason: start.reason, since: start.since)
         let plan: StartPlan = records.plan(of: keyState)
@@ -64,7 +64,7 @@ package struct CardImporter {
             let most: Int = context.settings.startsPerActivityMax
             throw Fault(.producerLimit, "\(start.key.name) has its maximum of \(most) starts")
         }
-        let device: DeviceName = DeviceName(app: keyState.account.app, user: start.user, device: start.device)
+        let device = DeviceName(app: keyState.account.app, user: start.user, device: start.device)
         records.restore(status, start.card.map(StoredCard.init), of: device, in: plan)
         return true
     }

@@ -17,13 +17,13 @@ extension CardLayer {
         let app: UInt16 = keyState.account.app
         var new: StartTargets = audience
         guard startsCards else {
-            let known: Set<StartTargets.Recipient> = Set(plan.requests.all.flatMap(\.value.targets.recipients))
+            let known = Set<StartTargets.Recipient>(plan.requests.all.flatMap(\.value.targets.recipients))
             new.recipients.removeAll(where: known.contains)
             return new
         }
         new.topics.removeAll { index.requests(topic: $0, app: app).contains { $0.plan === plan } }
         new.recipients.removeAll { recipient in
-            let name: DeviceName = DeviceName(app: app, user: recipient.user, device: recipient.device)
+            let name = DeviceName(app: app, user: recipient.user, device: recipient.device)
             if index.requests(naming: name).contains(where: { $0.plan === plan }) { return true }
             // If the app does not identify its cards, a start is closed after `late_start_ms`, and only records remain.
             return records.policy(of: plan) == nil

@@ -39,8 +39,8 @@ extension CardLayer {
     }
 
     private static func covers(_ wider: [StartTargets], _ others: [StartTargets]) -> Bool {
-        let topics: Set<[UInt8]> = Set(wider.flatMap(\.topics))
-        let recipients: Set<StartTargets.Recipient> = Set(wider.flatMap(\.recipients))
+        let topics = Set<[UInt8]>(wider.flatMap(\.topics))
+        let recipients = Set<StartTargets.Recipient>(wider.flatMap(\.recipients))
         return others.allSatisfy { targets in
             topics.isSuperset(of: targets.topics)
                 && targets.recipients.allSatisfy {

@@ -84,7 +84,7 @@ extension CardLayer {
             let start = plan.requests[EventID.mark(of: event.eventID)]
         else { return nil }
         let record: EventRecord = start.storedEvent.record
-        let entry: RecentEvents.Entry = RecentEvents.Entry(
+        let entry = RecentEvents.Entry(
             sequence: record.version.sequence, instance: record.instance, outcome: start.outcome,
             content: record.publishedHash)
         return (entry, start.targets)

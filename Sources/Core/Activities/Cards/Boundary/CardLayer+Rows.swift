@@ -132,7 +132,7 @@ extension CardLayer {
     package func abandon(_ rest: CardRemains) { records.countUndeleted(-rest.starts.count, of: rest.creator) }
 
     private func delete(_ plan: StartPlan) -> CardRemains {
-        var rest: CardRemains = CardRemains(
+        var rest = CardRemains(
             rowKey: plan.keyState.rowKey, shard: plan.keyState.shard, creator: plan.keyState.creator)
         if let anchor = plan.anchor, anchor.storage == .ownRow {
             context.buffer.write(plan.keyState, .startPlan, StartRowKey(anchor).bytes, nil)

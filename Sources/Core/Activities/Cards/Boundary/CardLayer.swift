@@ -21,7 +21,7 @@ package final class CardLayer {
     let context: OwnerContext
     let registry: DeviceRegistry
     let events: EventLayer
-    let index: AudienceIndex = AudienceIndex()
+    let index = AudienceIndex()
     let records: StartRecords
     let limits: StartLimits
     let fallbacks: FallbackSender
@@ -34,7 +34,7 @@ package final class CardLayer {
     let reviewer: CardReviewer
     let reconciler: StartReconciler
     let loader: StartLoader
-    var largeActivities: LargeActivities = LargeActivities()
+    var largeActivities = LargeActivities()
     private let resender: StateResender
     private let overdue: OverdueStarts
 
@@ -47,7 +47,7 @@ package final class CardLayer {
         limits = StartLimits(context: context, records: records, index: index, registry: registry, audiences: audiences)
         channels = ActivityChannels(context: context, keys: events.keys, settler: events.settler)
         repeater = BroadcastRepeater(context: context, channels: channels, scheduler: events.scheduler)
-        let timetable: Timetable = Timetable(context: context, events: events)
+        let timetable = Timetable(context: context, events: events)
         let conditions = StartConditions(context: context, registry: registry, channels: channels, timetable: timetable)
         let collector = FactCollector(context, registry, tokens, audiences, limits, conditions)
         let editor = CardEditor(context: context, registry: registry, events: events, records: records)
@@ -65,8 +65,8 @@ package final class CardLayer {
         selector = StartSelector(
             context: context, registry: registry, records: records, collector: collector, editor: editor, index: index,
             limits: limits, fallbacks: fallbacks)
-        let queue: StartQueue = StartQueue(context: context, scheduler: events.scheduler)
-        let outcomes: StartOutcomes = StartOutcomes(events: events, records: records)
+        let queue = StartQueue(context: context, scheduler: events.scheduler)
+        let outcomes = StartOutcomes(events: events, records: records)
         reconciler = StartReconciler(
             context: context, registry: registry, index: index, queue: queue, conditions: conditions,
             selector: selector, sender: sender, outcomes: outcomes, audiences: audiences, timetable: timetable)

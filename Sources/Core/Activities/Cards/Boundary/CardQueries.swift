@@ -67,7 +67,7 @@ package struct CardQueries {
         guard !collector.hasMovedOn(facts, from: plan) else { return nil }
         let decision: CardDecision = collector.decision(on: facts)
         let limit: StartLimit? = collector.limit(on: facts, decision, in: plan)
-        var result: CardExplanation = CardExplanation(limit == nil ? decision.reason : .refused)
+        var result = CardExplanation(limit == nil ? decision.reason : .refused)
         result.limit = limit
         if case .wait(let time) = decision.action, decision.reason != .starting { result.nextAt = time }
         (result.generation, result.isMuted) = (facts.sent.card?.generation ?? 0, facts.wanted.isMuted)

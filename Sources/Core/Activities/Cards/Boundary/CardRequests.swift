@@ -128,7 +128,7 @@ package struct CardRequests {
 
     private func check(_ generation: UInt16, _ input: CardInput, _ keyState: KeyState?) -> CardResponse {
         guard let keyState else {
-            let phone: Seen.Capabilities = Seen.Capabilities(registry.table.provider(of: input.name))
+            let phone = Seen.Capabilities(registry.table.provider(of: input.name))
             return CardResponse(CardRules.decideCheck(ofForgottenOn: phone), latest: nil)
         }
         let instance: UInt32 = input.instance ?? keyState.instance

@@ -65,7 +65,7 @@ package struct CardSuccession {
         else {
             return guest.flatMap(plan.ledger.card)?.hasRetired(input.generation ?? 0) == true
         }
-        var removal: TokenRemoval = TokenRemoval(token: .unknown, end: end, generation: input.generation)
+        var removal = TokenRemoval(token: .unknown, end: end, generation: input.generation)
         if let row {
             removal.token = row.isReplaced ? .replaced : .current
         } else if !input.destination.addressRange.isEmpty,

@@ -11,10 +11,10 @@ final class AudienceIndex {
         let name: [UInt8]
     }
 
-    private var byTopic: LargeMap<Topic, [StartRequest]> = LargeMap()
+    private var byTopic = LargeMap<Topic, [StartRequest]>()
     /// The published starts that name each user or device. A key with an empty device ID stands for all devices of the
     /// user.
-    private var byRecipient: LargeMap<DeviceName, [StartRequest]> = LargeMap()
+    private var byRecipient = LargeMap<DeviceName, [StartRequest]>()
     private(set) var topicRequestCount: Int = 0
 
     var isEmpty: Bool { byTopic.isEmpty && byRecipient.isEmpty }

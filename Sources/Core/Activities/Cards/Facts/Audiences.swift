@@ -7,10 +7,10 @@ import CarillonRows
 
 /// Finds the starts that include a device, even those that are closed to new devices.
 final class Audiences {
-    private let index: AudienceIndex = AudienceIndex()
+    private let index = AudienceIndex()
     private let open: AudienceIndex
     /// The activities whose cards a device has kept after leaving their topics, by the hash of its name.
-    private var keptCards: LargeMap<Int, [StartPlan]> = LargeMap()
+    private var keptCards = LargeMap<Int, [StartPlan]>()
     private let context: OwnerContext
     private let registry: DeviceRegistry
     private let events: EventLayer

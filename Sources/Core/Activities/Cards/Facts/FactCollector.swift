@@ -56,7 +56,7 @@ final class FactCollector {
     /// The part of `Wanted` that is the same for all devices in a published start's audience. Pass nil for a device
     /// that no start includes.
     func wanted(by request: StartRequest?, in plan: StartPlan) -> Wanted {
-        var wanted: Wanted = Wanted(
+        var wanted = Wanted(
             policy: plan.policy(context.settings),
             lateStartMilliseconds: context.settings.lateStartMilliseconds, stage: .paused, isClosed: true)
         guard let request else { return wanted }
@@ -197,7 +197,7 @@ final class FactCollector {
         seen.phone = Seen.Capabilities(provider)
         // Only its activity's end ends an Android card, so this one is of a forgotten activity of the same name.
         if provider.subscribesAtStart, wanted.stage != .ended { seen.cards.removeAll { $0.status == .ended } }
-        var draft: Draft = Draft(
+        var draft = Draft(
             wanted: wanted, seen: seen, device: device, formerNames: profile?.formerNames ?? [], provider: provider)
         addToken(of: name, sent, request, in: plan, to: &draft)
         return draft
@@ -260,7 +260,7 @@ final class FactCollector {
             entry.generation > seen.highestGeneration
             && entry.reportedAt > seen.reportedAt - RoutineLists.datingMilliseconds
         guard entry.reportedAt > seen.reportedAt || hasNewerCard else { return }
-        let card: ReportedCard = ReportedCard(
+        let card = ReportedCard(
             instance: plan.instance, generation: entry.generation, status: entry.isRunning ? .running : nil)
         seen.contradictsStoredList =
             seen.reportedAt >= sent.since && !seen.cards.contains { $0.generation == entry.generation }

@@ -20,7 +20,7 @@ final class EventFallbacks {
         let beganAt: Int64
         var walk: FallbackWalk
         /// The devices that lacked a card when the walk met them, and whose notifications are still to be requested.
-        var found: FIFO<[DeviceName]> = FIFO()
+        var found = FIFO<[DeviceName]>()
 
         init(_ event: FallbackEvent, _ plan: StartPlan, _ payload: FallbackPayload, now: Int64) {
             beganAt = now
@@ -42,7 +42,7 @@ final class EventFallbacks {
     private static let broadcastMilliseconds: Int64 = 60_000
 
     /// The searches for devices without a card, by when each continues, in milliseconds since boot.
-    private var waiting: TimeLine<Pass> = TimeLine()
+    private var waiting = TimeLine<Pass>()
     /// The devices whose notifications wait for the app's budget, by `Admission` key handle.
     private var chunks: [UInt64: (pass: Pass, devices: [DeviceName])] = [:]
     private var passCounts: [KeyState: Int] = [:]
@@ -123,7 +123,7 @@ final class EventFallbacks {
             .update, true, max(pass.plan.ledger.count, 8 * devices.count) > Self.recordsPerStep
         )
         item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? now.wallMilliseconds + storedSeconds * 1000
-        var groups: LargeMap<UInt32, [Destination]> = LargeMap()
+        var groups = LargeMap<UInt32, [Destination]>()
         let mayTry: Bool = registry.mayTryDevices(pass.plan.ledger.app)
         for token in devices.compactMap({ ordinaryToken(ifCardless: $0, pass) }) {
             guard registry.mayUse(token, ifRefused: mayTry) else { continue }

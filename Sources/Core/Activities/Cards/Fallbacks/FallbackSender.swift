@@ -9,7 +9,7 @@ import LiveActivity
 
 /// Sends the fallback notifications that the rules have decided on, and counts their results.
 final class FallbackSender {
-    private(set) var inFlight: Fallbacks = Fallbacks()
+    private(set) var inFlight = Fallbacks()
     /// The devices whose fallback notification leaves at the end of this turn, grouped by the start that it stands in
     /// for.
     private var due: [(event: FallbackEvent, devices: [(StartCandidate, DeviceToken)])] = []
@@ -61,7 +61,7 @@ final class FallbackSender {
             records.flush(request.plan)
             var composer = StartComposer(
                 request, update: nil, storedSeconds: context.settings.storedSeconds, now: context.now)
-            var groups: LargeMap<StartComposer.Variant, [Destination]> = LargeMap()
+            var groups = LargeMap<StartComposer.Variant, [Destination]>()
             for (device, token) in devices where registry.table.owner(of: token.destination) != nil {
                 groups.change(composer.variant(for: device, token: token), from: []) { $0.append(token.destination) }
             }

@@ -8,8 +8,8 @@ import CarillonPrimitives
 struct FallbackWalk {
     private var ordinals: Range<Int>
     private var unstarted: [StartTargets]
-    private var walk: AudienceWalk = AudienceWalk(.apns)
-    private var reached: LargeMap<DeviceName, Void> = LargeMap()
+    private var walk = AudienceWalk(.apns)
+    private var reached = LargeMap<DeviceName, Void>()
 
     init(_ plan: StartPlan, for event: StoredEvent) {
         let time: Int64 = event.record.dueAtMilliseconds

@@ -15,15 +15,15 @@ struct Card: Hashable, Sendable {
     struct Notes: OptionSet, Hashable {
         let rawValue: UInt8
 
-        static let predecessor: Notes = Notes(rawValue: 1)
+        static let predecessor = Notes(rawValue: 1)
         /// A start with `fallback` went without its alert, as to a late follower.
-        static let quiet: Notes = Notes(rawValue: 8)
+        static let quiet = Notes(rawValue: 8)
         /// The start was for a guest who had just returned from a sign-out.
-        static let afterSignOut: Notes = Notes(rawValue: 16)
+        static let afterSignOut = Notes(rawValue: 16)
         /// The phone has listed this successor, which only its update token can confirm.
-        static let listed: Notes = Notes(rawValue: 32)
+        static let listed = Notes(rawValue: 32)
         /// The card's update token was signed out, or has passed to another user, at the record's time.
-        static let tokenLeft: Notes = Notes(rawValue: 64)
+        static let tokenLeft = Notes(rawValue: 64)
     }
 
     /// The precision of `predecessorAge`, in milliseconds.

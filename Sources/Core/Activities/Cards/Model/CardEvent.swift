@@ -85,28 +85,28 @@ struct CardEffects: OptionSet, Hashable {
     var rawValue: UInt16
 
     /// Takes the device's start back from its lane.
-    static let recallStart: CardEffects = CardEffects(rawValue: 1 << 0)
+    static let recallStart = CardEffects(rawValue: 1 << 0)
     /// Sends an end to the card's update token, if it has one, which takes the card off the screen.
-    static let endToken: CardEffects = CardEffects(rawValue: 1 << 1)
+    static let endToken = CardEffects(rawValue: 1 << 1)
     /// Removes the subscriber that a start has added, without telling the phone.
-    static let unsubscribe: CardEffects = CardEffects(rawValue: 1 << 2)
+    static let unsubscribe = CardEffects(rawValue: 1 << 2)
     /// Stores the record's `CardPhase` and `CardMarks`.
-    static let store: CardEffects = CardEffects(rawValue: 1 << 3)
+    static let store = CardEffects(rawValue: 1 << 3)
     /// Stores the record's `Card`, and schedules its renewal.
-    static let storeCard: CardEffects = CardEffects(rawValue: 1 << 4)
+    static let storeCard = CardEffects(rawValue: 1 << 4)
     /// Sends an end to the update token of the device's previous card, once the new start's record is committed.
-    static let endRetiredToken: CardEffects = CardEffects(rawValue: 1 << 5)
+    static let endRetiredToken = CardEffects(rawValue: 1 << 5)
     /// Begins the wait that ends with `CardEvent.tokenOverdue`.
-    static let awaitToken: CardEffects = CardEffects(rawValue: 1 << 6)
+    static let awaitToken = CardEffects(rawValue: 1 << 6)
     /// Runs `CardRules` again for the record.
-    static let review: CardEffects = CardEffects(rawValue: 1 << 7)
+    static let review = CardEffects(rawValue: 1 << 7)
     /// Writes the stored page that holds the `CardRecord` at once, instead of waiting to batch further changes.
-    static let flush: CardEffects = CardEffects(rawValue: 1 << 8)
-    static let reportDismissal: CardEffects = CardEffects(rawValue: 1 << 9)
+    static let flush = CardEffects(rawValue: 1 << 8)
+    static let reportDismissal = CardEffects(rawValue: 1 << 9)
 
     /// The first start has failed, so its alert may be sent as an ordinary notification instead. `StartSender` does
     /// that instead of `CardEditor`, because it needs the start.
-    static let considerFallback: CardEffects = CardEffects(rawValue: 1 << 10)
+    static let considerFallback = CardEffects(rawValue: 1 << 10)
 
     func when(_ condition: Bool) -> CardEffects { condition ? self : [] }
 }

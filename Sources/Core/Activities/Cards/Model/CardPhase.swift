@@ -92,15 +92,15 @@ enum StartFailure: Hashable {
 struct CardMarks: OptionSet, Hashable {
     var rawValue: UInt8
 
-    static let sent: CardMarks = CardMarks(rawValue: 1)
-    static let accepted: CardMarks = CardMarks(rawValue: 2)
-    static let tokenReported: CardMarks = CardMarks(rawValue: 4)
-    static let onChannel: CardMarks = CardMarks(rawValue: 8)
-    static let hadFallback: CardMarks = CardMarks(rawValue: 16)
+    static let sent = CardMarks(rawValue: 1)
+    static let accepted = CardMarks(rawValue: 2)
+    static let tokenReported = CardMarks(rawValue: 4)
+    static let onChannel = CardMarks(rawValue: 8)
+    static let hadFallback = CardMarks(rawValue: 16)
     /// The device got its `CardRecord` through a start for a topic.
-    static let ofTopic: CardMarks = CardMarks(rawValue: 32)
+    static let ofTopic = CardMarks(rawValue: 32)
     /// Another partition serves the device. The record only says that its user's cards were ended.
-    static let elsewhere: CardMarks = CardMarks(rawValue: 64)
+    static let elsewhere = CardMarks(rawValue: 64)
     /// The start itself has subscribed the device, as on Android.
-    static let subscribedByStart: CardMarks = CardMarks(rawValue: 128)
+    static let subscribedByStart = CardMarks(rawValue: 128)
 }

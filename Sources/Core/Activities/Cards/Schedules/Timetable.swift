@@ -11,7 +11,7 @@ import Wire
 /// start changes only the start.
 final class Timetable {
     /// Each activity's scheduled starts, by `EventID.mark`. No inner map is empty.
-    private var waiting: LargeMap<KeyState, [UInt64: StartRequest]> = LargeMap()
+    private var waiting = LargeMap<KeyState, [UInt64: StartRequest]>()
 
     private let context: OwnerContext
     private let events: EventLayer

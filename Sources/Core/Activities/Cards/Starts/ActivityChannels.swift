@@ -36,7 +36,7 @@ final class ActivityChannels {
     /// The channels of each activity's latest instance that had one.
     private var latest: [KeyState: [Binding]] = [:]
     /// When each channel is due to be deleted, in milliseconds since 1970.
-    private var deletions: TimeLine<Binding> = TimeLine()
+    private var deletions = TimeLine<Binding>()
 
     private let context: OwnerContext
     private let keys: KeyStore
@@ -134,7 +134,7 @@ final class ActivityChannels {
     private func ask(for binding: Binding, _ request: StartRequest, _ need: ChannelNeed) {
         guard binding.askedAt.map({ now.bootMilliseconds - $0 >= 1_000 }) ?? true else { return }
         binding.askedAt = now.bootMilliseconds
-        let producer: ChannelProducer = ChannelProducer(
+        let producer = ChannelProducer(
             name: request.storedEvent.record.producer, channelsMax: share(of: request.channelsMax, request, need),
             rank: need.rank)
         context.buffer.afterWrites(binding.shard, .channelWanted(binding.key, request.targets.channelStorage, producer))

@@ -11,11 +11,11 @@ struct AudienceWalk {
     private let provider: PushProvider
     private var recipient: Int = 0
     private var topic: Int = 0
-    private var cursor: TopicCursor = TopicCursor()
+    private var cursor = TopicCursor()
     private var isThrough: Bool = false
     /// Devices whose start a lane has given back unsent, and that are tried again before the start gets its outcome.
-    private var retries: FIFO<DeviceName> = FIFO()
-    private var latecomers: FIFO<DeviceName> = FIFO()
+    private var retries = FIFO<DeviceName>()
+    private var latecomers = FIFO<DeviceName>()
     private(set) var hasBegun: Bool = false
 
     init(_ provider: PushProvider) { self.provider = provider }

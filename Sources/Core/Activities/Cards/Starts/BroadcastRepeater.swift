@@ -16,7 +16,7 @@ final class BroadcastRepeater {
     final class Repeats {
         fileprivate let keyState: KeyState
         fileprivate let instance: UInt32
-        fileprivate var schedule: BroadcastSchedule = BroadcastSchedule()
+        fileprivate var schedule = BroadcastSchedule()
         /// When the channels last got a broadcast, in milliseconds since boot.
         fileprivate var broadcastAt: Int64 = .min
         /// The instance's end, once the next instance has begun.
@@ -34,7 +34,7 @@ final class BroadcastRepeater {
     private static let inFlightMilliseconds: Int64 = 60_000
 
     /// By `BroadcastSchedule.dueAt`, in milliseconds since boot. An entry whose time has changed is skipped.
-    private var timers: TimeLine<Repeats> = TimeLine()
+    private var timers = TimeLine<Repeats>()
     /// The channels whose lanes have the repeat of an end.
     private var inLanes: [Destination: Repeats] = [:]
     private let context: OwnerContext
@@ -104,7 +104,7 @@ final class BroadcastRepeater {
 
     /// Continues the repeats of an end that `keepEnd` has stored.
     func resume(_ end: ActivityChannelRow.End, of keyState: KeyState, instance: UInt32) {
-        let repeats: Repeats = Repeats(keyState, instance: instance)
+        let repeats = Repeats(keyState, instance: instance)
         repeats.end = end.record
         change(repeats) { $0.noteStart(expiresAt: end.until - wallOffset, isOutdated: true, now: now) }
     }
@@ -176,7 +176,7 @@ final class BroadcastRepeater {
     }
 
     private func offer(_ end: EventRecord, to channel: ChannelSubscriber, of keyState: KeyState) {
-        var item: PushItem = PushItem(
+        var item = PushItem(
             StoredEvent(loaded: end, keyHandle: keyState.keyHandles.current), of: keyState, payload: Array(end.payload),
             layout: end.layout, timestamp: max(end.timestampSeconds, context.now.wallSeconds),
             storedSeconds: context.settings.storedSeconds)
@@ -205,7 +205,7 @@ final class BroadcastRepeater {
 
     /// When the instance's last start on a channel was sent, and when the last expires, in milliseconds since 1970.
     private func lastStart(in plan: StartPlan) -> (sentAt: Int64, expiresAt: Int64) {
-        let own: Int64 = Int64(plan.anchor?.storedEvent.record.lifecycle?.startExpirationSeconds ?? 0)
+        let own = Int64(plan.anchor?.storedEvent.record.lifecycle?.startExpirationSeconds ?? 0)
         let stored: Int64 = 1_000 * (own > 0 ? own : context.settings.storedSeconds)
         var (sentAt, expiresAt): (Int64, Int64) = (0, 0)
         for ordinal in plan.ledger.indices where plan.ledger.status(at: ordinal).marks.contains(.onChannel) {

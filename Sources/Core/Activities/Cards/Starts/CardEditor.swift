@@ -38,7 +38,7 @@ final class CardEditor {
             apply(event, at: known, in: plan)
             return known
         }
-        var record: CardRecord = CardRecord(marks: marks)
+        var record = CardRecord(marks: marks)
         let effects: CardEffects = record.apply(event, now: context.now.wallMilliseconds)
         let ordinal: Int = records.add(record.storedStatus, of: device, in: plan)
         perform(effects.subtracting(.store), of: record, at: ordinal, in: plan, [])

@@ -12,7 +12,7 @@ struct CardLabel {
     /// An upper bound on the bytes that Carillon adds to a start: the label without its activity and attribute names,
     /// an empty alert, the channel or token field, and the timestamp.
     private static let additionsMax: Int = 450
-    private static let plainBytes: Set<UInt8> = Set(
+    private static let plainBytes = Set<UInt8>(
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)
 
     let activity: String

@@ -22,9 +22,9 @@ final class CardReviewer {
     private static let stepsMax: Int = 3
 
     /// The devices that have changed, each with the topics that it has left, if any.
-    private var changed: FIFO<(device: DeviceName, topics: [[UInt8]])> = FIFO()
+    private var changed = FIFO<(device: DeviceName, topics: [[UInt8]])>()
     /// The card records to check because their phone has sent a list that is not stored (see `CardLayer.isRoutine`).
-    private var listed: FIFO<(plan: StartPlan, ordinal: Int)> = FIFO()
+    private var listed = FIFO<(plan: StartPlan, ordinal: Int)>()
     /// The apps' card settings as last seen. When they or the next two values change, all card records are checked
     /// again.
     private var policies: [UInt16: CardPolicy]
@@ -87,7 +87,7 @@ final class CardReviewer {
             let card: ReportedCard? = list.cards.first {
                 $0.instance == plan.instance && $0.activity[...] == plan.keyState.stem.ownNameBytes
             }
-            let entry: RoutineLists.Entry = RoutineLists.Entry(
+            let entry = RoutineLists.Entry(
                 reportedAt: list.reportedAt, generation: card?.generation ?? 0, isRunning: card?.status == .running)
             if let known = plan.routineLists[ordinal], entry.precedes(known), !isAhead(known) { continue }
             plan.routineLists.set(entry, at: ordinal)
@@ -159,7 +159,7 @@ final class CardReviewer {
             records.schedule.check(ordinals.lowerBound, in: plan, at: now + 100 + Int64(ordinals.lowerBound % 997))
             return 0
         }
-        var due: LargeMap<UInt64, [Due]> = LargeMap()
+        var due = LargeMap<UInt64, [Due]>()
         for ordinal in ordinals
         where plan.ledger.status(at: ordinal).phase != .waiting || plan.ledger.card(at: ordinal) != nil {
             if hasEnded, !registry.table.provider(of: plan.ledger.device(at: ordinal)).subscribesAtStart { continue }

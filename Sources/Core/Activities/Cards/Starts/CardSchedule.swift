@@ -7,7 +7,7 @@ final class CardSchedule {
 
     /// When each block of records is due, in milliseconds since 1970. An entry is valid only while its time is the one
     /// in `StartPlan.cardChecks`.
-    private var timers: TimeLine<(plan: StartPlan, block: Int)> = TimeLine()
+    private var timers = TimeLine<(plan: StartPlan, block: Int)>()
 
     /// When the earliest timer is due, in milliseconds since 1970; nil if there is none.
     var nextTime: Int64? { timers.first?.milliseconds }

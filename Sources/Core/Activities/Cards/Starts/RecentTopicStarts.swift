@@ -27,9 +27,9 @@ final class RecentTopicStarts {
 
     /// The cached starts of each device with many topics, by the hash of its name. `count` confirms each in its
     /// activity's `StartLedger`, so a hash collision cannot add a start.
-    private var entries: LargeMap<Int, Entry> = LargeMap()
+    private var entries = LargeMap<Int, Entry>()
     /// When each entry is dropped, in milliseconds since boot.
-    private var expiries: FIFO<(key: Int, at: Int64)> = FIFO()
+    private var expiries = FIFO<(key: Int, at: Int64)>()
 
     private let context: OwnerContext
     private let registry: DeviceRegistry

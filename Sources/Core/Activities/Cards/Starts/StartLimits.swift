@@ -9,7 +9,7 @@ import CarillonRows
 final class StartLimits {
     /// Each device's starts in the last hour. It omits each activity's latest topic start, which would cost a row for
     /// each device; `RecentTopicStarts` finds those in the activities' `StartLedger`s.
-    private(set) var history: StartHistory = StartHistory()
+    private(set) var history = StartHistory()
 
     private let context: OwnerContext
     private let records: StartRecords

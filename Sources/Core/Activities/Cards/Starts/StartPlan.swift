@@ -52,11 +52,11 @@ final class StartPlan {
     /// The tables, which a packed plan does without.
     private final class Tables {
         var ledger: StartLedger
-        var pages: StartPages = StartPages()
-        var missingSince: LargeMap<Int, Int64> = LargeMap()
-        var moves: LargeMap<Int, CardHolders.Move> = LargeMap()
-        var requests: LargeMap<UInt64, StartRequest> = LargeMap()
-        var attempts: LargeMap<Token, Attempt> = LargeMap()
+        var pages = StartPages()
+        var missingSince = LargeMap<Int, Int64>()
+        var moves = LargeMap<Int, CardHolders.Move>()
+        var requests = LargeMap<UInt64, StartRequest>()
+        var attempts = LargeMap<Token, Attempt>()
         var attemptCounts: ByProvider<Int> = ByProvider { _ in 0 }
 
         init(_ ledger: StartLedger) { self.ledger = ledger }
@@ -78,13 +78,13 @@ final class StartPlan {
     /// When `CardSchedule` next checks each block of 256 records in `ledger`, in milliseconds since 1970; `.max` for
     /// never.
     var cardChecks: [Int64] = []
-    var routineLists: RoutineLists = RoutineLists()
+    var routineLists = RoutineLists()
     /// The instance's first published start. Its other starts and pages of start records are valid only while its row
     /// exists, so one deletion voids them all.
     var anchor: StartRequest? {
         willSet { _ = tables }
     }
-    var lostStarts: LostStarts = LostStarts()
+    var lostStarts = LostStarts()
     /// The topics of the instance's starts, apart from cancelled ones.
     var topics: Set<[UInt8]> = []
     /// The keys under which `Audiences` lists the cards that devices have kept after leaving those topics.
@@ -168,7 +168,7 @@ final class StartPlan {
     }
 
     private func unpack() -> Tables {
-        let tables: Tables = Tables(StartLedger(app: keyState.account.app, instance: instance))
+        let tables = Tables(StartLedger(app: keyState.account.app, instance: instance))
         unpacked = tables
         if let records = packed.take() { tables.ledger.append(records) }
         if let anchor { tables.requests.updateValue(anchor, forKey: anchor.storedEvent.record.eventMark) }

@@ -14,10 +14,10 @@ final class StartQueue {
         let provider: PushProvider
     }
 
-    private var ready: FIFO<StartRequest> = FIFO()
+    private var ready = FIFO<StartRequest>()
     /// When waiting starts are woken: `pauses` in milliseconds since boot, and `alarms` in milliseconds since 1970.
-    private var pauses: TimeLine<StartRequest> = TimeLine()
-    private var alarms: TimeLine<StartRequest> = TimeLine()
+    private var pauses = TimeLine<StartRequest>()
+    private var alarms = TimeLine<StartRequest>()
     private var chunks: [UInt64: Chunk] = [:]
     private var serial: UInt64 = 0
     private let context: OwnerContext

@@ -18,7 +18,7 @@ final class StartReconciler {
     private static let pairsPerTurn: Int = 16_384
 
     /// Devices that have changed in the device registry, and have yet to be passed to the starts that include them.
-    private var changed: FIFO<DeviceName> = FIFO()
+    private var changed = FIFO<DeviceName>()
     /// `DeviceRegistry.tableVersion` as last seen.
     private var registryVersion: Int = 0
     /// `OwnerContext.projectChangedAt` as last seen.

@@ -34,7 +34,7 @@ final class StartRequest {
         let event: StoredEvent
         var options: StartAudience
         var targets: StartTargets
-        var walks: ByProvider<AudienceWalk> = ByProvider(AudienceWalk.init)
+        var walks = ByProvider<AudienceWalk>(AudienceWalk.init)
         var windows: ByProvider<StartWindow> = ByProvider { _ in StartWindow() }
 
         init(_ event: StoredEvent, _ options: StartAudience, _ targets: StartTargets) {
@@ -46,7 +46,7 @@ final class StartRequest {
     private var unpacked: Details?
     /// The start's own row, which the shard's table shares.
     var row: RowContent?
-    private var packedTally: Tally = Tally()
+    private var packedTally = Tally()
     /// Whether the published payload already says whether the card gets a channel or an update token.
     let choosesSubscription: Bool
     /// `StartTime.number` of its producer, by which the hourly limit counts.
@@ -113,9 +113,9 @@ final class StartRequest {
         guard let stored = row?.value.flatMap({ StartRequestRow($0) }), let record = stored.record,
             let options = StartAudience(packed: record.audience)
         else { preconditionFailure("a start was packed without a readable row") }
-        let event: StoredEvent = StoredEvent(loaded: record, keyHandle: keyState.keyHandles.current)
+        let event = StoredEvent(loaded: record, keyHandle: keyState.keyHandles.current)
         event.restoreSettled(packedTally)
-        let details: Details = Details(event, options, stored.targets)
+        let details = Details(event, options, stored.targets)
         unpacked = details
         plan.packSoon()
         return details

@@ -101,7 +101,7 @@ struct StartSelector {
         let most = request.storedEvent.startsMax ?? context.settings.startsPerProducerMax
         let isAtLimit = limits.hasReached(
             most, producer: request.storedEvent.record.producer, app: plan.keyState.account.app, plan.keyState)
-        let fresh: CardRecord = CardRecord(marks: request.hasTopics ? .ofTopic : [])
+        let fresh = CardRecord(marks: request.hasTopics ? .ofTopic : [])
         let limitedBefore: UInt64 = context.outbox.counters.startsLimited
         var chosen: [StartChoice] = []
         chosen.reserveCapacity(devices.count)

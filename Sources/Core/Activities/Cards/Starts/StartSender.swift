@@ -16,7 +16,7 @@ final class StartSender {
     private static let smallChunkMax: Int = 100
 
     /// The activity instances with starts in the lanes, by `StartPlan.keyHandle`.
-    private var busy: LargeMap<UInt64, StartPlan> = LargeMap()
+    private var busy = LargeMap<UInt64, StartPlan>()
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -61,7 +61,7 @@ final class StartSender {
         var composer = StartComposer(
             request, update: update, storedSeconds: context.settings.storedSeconds, cardAttribute: policy?.attribute,
             now: now)
-        var groups: LargeMap<StartComposer.Variant, [StartChoice]> = LargeMap()
+        var groups = LargeMap<StartComposer.Variant, [StartChoice]>()
         let settings: OwnerSettings = context.settings
         let isSilenced: Bool = context.silencesAlert(of: event, keyState)
         for choice in choices {
@@ -168,7 +168,7 @@ final class StartSender {
         to group: [StartChoice], of request: StartRequest, _ variant: StartComposer.Variant, _ item: PushItem,
         isOnChannel: Bool
     ) {
-        var new: Card = Card(
+        var new = Card(
             request: request.storedEvent.record.eventMark, sentAt: now.wallMilliseconds,
             expiresAt: max(now.wallMilliseconds, item.expirationSeconds * 1_000), generation: variant.generation,
             isOnChannel: isOnChannel, isMuted: isOnChannel && variant.isMuted)

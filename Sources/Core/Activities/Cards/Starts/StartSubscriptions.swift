@@ -112,7 +112,7 @@ struct StartSubscriptions {
             let start = plan.requests[card.request] ?? plan.anchor,
             registry.table.isServed(facts.name, by: plan.keyState)
         else { return }
-        let address: CardAddress = CardAddress(
+        let address = CardAddress(
             start: CardEnvelopes.id(ofStart: card.request, instance: plan.instance, in: plan.keyState),
             generation: card.generation, floor: card.floor)
         guard

@@ -15,7 +15,7 @@ final class StateResender {
 
     /// The phones' lists of cards, each with when it is examined, in milliseconds since boot. The delay lets a push
     /// that APNs has stored arrive first.
-    private var waiting: FIFO<(at: Int64, list: CardList)> = FIFO()
+    private var waiting = FIFO<(at: Int64, list: CardList)>()
     private let context: OwnerContext
     private let registry: DeviceRegistry
     private let events: EventLayer

@@ -45,7 +45,7 @@ struct StartLedger: RandomAccessCollection {
     /// Each record's card, by position. It stays empty until a record has one, and may be shorter than `entries`.
     private var cards: [StoredCard?] = []
     private var names: [UInt8] = []
-    private var index: HashIndex = HashIndex()
+    private var index = HashIndex()
     private var reasons: [String] = [""]
     private var counts: [(code: Code, count: Int)] = []
 
@@ -150,7 +150,7 @@ struct StartLedger: RandomAccessCollection {
         if !packed.reasons.isEmpty { reasons = packed.reasons }
         for (entry, card) in packed.records {
             let middle: Int = entry.nameOffset + Int(entry.userLength)
-            let name: DeviceName = DeviceName(
+            let name = DeviceName(
                 app: app, user: Array(packed.names[entry.nameOffset..<middle]),
                 device: Array(packed.names[middle...].prefix(Int(entry.deviceLength))))
             name.withParts { append(user: $0, device: $1, status(entry.code, since: entry.since)) }

@@ -29,7 +29,7 @@ struct StartLoader {
     /// Loads the activities' starts and start records, and returns the rows that a former owner had not finished
     /// deleting.
     func load(_ staged: StagedCards, _ summary: inout RecoverySummary) -> [CardRemains] {
-        var activities: LargeMap<[UInt8], Rows> = LargeMap()
+        var activities = LargeMap<[UInt8], Rows>()
         for row in staged.starts {
             activities.change(row.activity, from: Rows(shard: row.shard)) { $0.starts.append(row.start) }
         }

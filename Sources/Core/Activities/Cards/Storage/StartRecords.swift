@@ -14,23 +14,23 @@ final class StartRecords {
     /// in milliseconds.
     private static let flushMilliseconds: Int64 = 250
 
-    private(set) var plans: LargeMap<KeyState, StartPlan> = LargeMap()
+    private(set) var plans = LargeMap<KeyState, StartPlan>()
     /// How many start records the activities created by each producer have, apart from those of topic starts.
     /// `dismissalsByCreator` counts the dismissed ones among them.
-    private(set) var countsByCreator: Holdings = Holdings()
-    private(set) var dismissalsByCreator: Holdings = Holdings()
-    private(set) var countsByApp: AppCounts = AppCounts()
-    private(set) var topicCounts: AppCounts = AppCounts()
+    private(set) var countsByCreator = Holdings()
+    private(set) var dismissalsByCreator = Holdings()
+    private(set) var countsByApp = AppCounts()
+    private(set) var topicCounts = AppCounts()
     /// How many devices were sent a start and have yet to register an update token.
     private(set) var awaitedCount: Int = 0
     /// When the changed pages of start records are written, in milliseconds since boot.
     private(set) var flushAt: Int64 = .max
-    let finished: FinishedPlans = FinishedPlans()
-    let schedule: CardSchedule = CardSchedule()
+    let finished = FinishedPlans()
+    let schedule = CardSchedule()
     /// The devices that have yet to register an update token, by when their wait began, in milliseconds since boot. An
     /// entry is obsolete if `since` no longer matches its `CardRecord.since`.
-    var tokenWaits: TimeLine<(plan: StartPlan, ordinal: Int, since: Int64, attributesType: [UInt8])> = TimeLine()
-    private var dirty: LargeMap<KeyState, StartPlan> = LargeMap()
+    var tokenWaits = TimeLine<(plan: StartPlan, ordinal: Int, since: Int64, attributesType: [UInt8])>()
+    private var dirty = LargeMap<KeyState, StartPlan>()
     private var serial: UInt64 = 0
 
     private let context: OwnerContext

@@ -49,7 +49,7 @@ extension StartRowKey {
 
 struct StartRequestRow {
     private var recordBytes: [UInt8] = []
-    private(set) var targets: StartTargets = StartTargets()
+    private(set) var targets = StartTargets()
     private(set) var outcome: EventOutcome = .accepted
     private(set) var channelsMax: Int = 0
 
@@ -155,7 +155,7 @@ enum StartPageRows {
     private static func codeWaits(_ states: inout [StoredStatus], _ coder: inout Coder) {
         let latest: Int64 = states.reduce(0) { max($0, $1.since) }
         for index in states.indices where states[index].awaitsToken {
-            var seconds: UInt64 = UInt64(clamping: (latest &- states[index].since) / 1_000)
+            var seconds = UInt64(clamping: (latest &- states[index].since) / 1_000)
             coder.scaled(&seconds)
             states[index].since = latest - 1_000 * Int64(min(seconds, UInt64(latest / 1_000)))
         }

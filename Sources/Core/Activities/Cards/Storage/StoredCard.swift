@@ -15,7 +15,7 @@ struct StoredCard: Hashable, Sendable {
         case absent, same, counts, whole
     }
 
-    var card: Card = Card()
+    var card = Card()
     var revocation: CardPhase.Revocation?
 
     var fate: Fate {

@@ -60,7 +60,7 @@ extension CardRecord {
     }
 
     var storedStatus: StoredStatus {
-        var status: StoredStatus = StoredStatus(state: phase.state, marks: marks, since: since)
+        var status = StoredStatus(state: phase.state, marks: marks, since: since)
         if case .failed(.activitiesOff) = phase { status.reason = StartState.activitiesOff }
         if case .failed(.phoneFull) = phase { status.reason = StartState.phoneFull }
         if case .failed(.refused(let reason)) = phase { status.reason = reason }

@@ -24,7 +24,7 @@ package struct DeviceProfile: Hashable, Sendable {
     /// The size limit of all muted topics together, so that the device fits into one line of an export.
     package static let mutedBytesMax: Int = 32_768
 
-    package var traits: DeviceTraits = DeviceTraits()
+    package var traits = DeviceTraits()
     /// The topics that the device follows, sorted by their bytes and without duplicates.
     package var topics: [[UInt8]] = []
     package var updatedAtMilliseconds: Int64 = 0
@@ -61,7 +61,7 @@ package struct DeviceProfile: Hashable, Sendable {
         }
         applyTopics(of: update, topicScope: topicScope)
         guard !endedTopics.isEmpty || !update.endedTopics.isEmpty else { return }
-        let obsolete: Set<[UInt8]> = Set(topics + update.endedTopics)
+        let obsolete = Set<[UInt8]>(topics + update.endedTopics)
         endedTopics = Array(endedTopics.filter { !obsolete.contains($0.name) }.suffix(Self.endedTopicsMax))
         var seen: Set<[UInt8]> = []
         endedTopics += update.endedTopics.filter { seen.insert($0).inserted }.map {
@@ -70,7 +70,7 @@ package struct DeviceProfile: Hashable, Sendable {
     }
 
     private mutating func applyTopics(of update: DeviceUpdate, topicScope: [[UInt8]]) {
-        let removed: Set<[UInt8]> = Set(update.removedTopics + update.endedTopics)
+        let removed = Set<[UInt8]>(update.removedTopics + update.endedTopics)
         guard update.topics != nil || !update.addedTopics.isEmpty || !removed.isEmpty else { return }
         if update.topics != nil, !topics.isEmpty {
             let replaced: PrefixSet? = update.topicPrefixes.map(PrefixSet.init)
@@ -131,7 +131,7 @@ package struct DeviceProfile: Hashable, Sendable {
         let version = bytes.field(at: RegistryKey(bytes).device.upperBound + 1)
         let language = bytes.field(at: version.upperBound)
         let switches: UInt8 = topicsEnd < bytes.count ? bytes[topicsEnd] : 0
-        let candidate: StartCandidate = StartCandidate()
+        let candidate = StartCandidate()
         (candidate.osMajor, candidate.language) = (major(of: bytes[version]), Array(bytes[language]))
         (candidate.activitiesEnabled, candidate.frequentUpdates) = (flag(in: switches), flag(in: switches >> 2))
         candidate.hasCardFields = topicsEnd + 1 < bytes.count

@@ -43,31 +43,31 @@ package final class DeviceTable {
     package static let tokensPerDeviceMax: Int = 32
 
     let tableVersion: Int
-    private var entries: Slab<Device> = Slab(blank: Device())
-    private var tokenEntries: Slab<Token> = Slab(blank: Token())
-    private var byName: HashIndex = HashIndex()
+    private var entries = Slab<Device>(blank: Device())
+    private var tokenEntries = Slab<Token>(blank: Token())
+    private var byName = HashIndex()
     /// Finds the slot of each user's first device. `Device.nextOfUser` links to the others.
-    private var byUser: HashIndex = HashIndex()
-    private var byToken: HashIndex = HashIndex()
+    private var byUser = HashIndex()
+    private var byToken = HashIndex()
     private var byApp: [UInt16: SlotSet] = [:]
-    private(set) var topics: TopicIndex = TopicIndex()
+    private(set) var topics = TopicIndex()
     /// `DeviceToken.refusal` and `isDisputed` of the few tokens that have either, by index in `tokenEntries`. They are
     /// not stored in rows, so only this node knows them.
-    private var notes: LargeMap<Int, (refusal: DeviceToken.Refusal?, isDisputed: Bool)> = LargeMap()
+    private var notes = LargeMap<Int, (refusal: DeviceToken.Refusal?, isDisputed: Bool)>()
     private var tokenlessCount: Int = 0
     /// The hashed names of the devices that have frequent updates off.
-    private var infrequent: LargeMap<Int, Void> = LargeMap()
+    private var infrequent = LargeMap<Int, Void>()
     /// The devices whose last reported list has more than one running card.
-    private var withSeveralCards: SlotSet = SlotSet()
+    private var withSeveralCards = SlotSet()
     private var changed: [Int] = []
     private var departures: [TopicDeparture] = []
     private var reporters: [Int] = []
     private var endedTopicCount: Int = 0
-    private(set) var mutes: MuteIndex = MuteIndex()
+    private(set) var mutes = MuteIndex()
     /// The devices that have an FCM token, which is then their only one.
-    private(set) var android: SlotSet = SlotSet()
+    private(set) var android = SlotSet()
     /// The devices whose last reported list has at least as many running cards as an iPhone can show.
-    private(set) var crowded: SlotSet = SlotSet()
+    private(set) var crowded = SlotSet()
     /// By slot, the hash that assigns each device to a part of a split activity (`AudienceSplit`).
     private(set) var homes: [UInt32] = []
 
@@ -75,7 +75,7 @@ package final class DeviceTable {
     /// devices charge the growth of this number to their turn; see `Effort`.
     package var topicsVisited: Int = 0
     /// How much each producer contributes to `load`. Only registrations that this node handled are counted.
-    package private(set) var holdings: Holdings = Holdings()
+    package private(set) var holdings = Holdings()
 
     init(tableVersion: Int = 0) { self.tableVersion = tableVersion }
 

@@ -2,9 +2,9 @@ import Wire
 
 /// The devices that want no alerts, or none of some topics, as their slots in `DeviceTable`.
 struct MuteIndex {
-    private var whole: SlotSet = SlotSet()
-    private var partial: SlotSet = SlotSet()
-    private var byTopic: TopicIndex = TopicIndex()
+    private var whole = SlotSet()
+    private var partial = SlotSet()
+    private var byTopic = TopicIndex()
 
     var isEmpty: Bool { whole.count + partial.count == 0 }
 

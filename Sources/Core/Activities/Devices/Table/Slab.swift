@@ -3,7 +3,7 @@ import CarillonPrimitives
 /// An array whose elements keep their positions. A free position holds `blank` until it is used again.
 struct Slab<Element> {
     private let blank: Element
-    private var elements: PagedArray<Element> = PagedArray()
+    private var elements = PagedArray<Element>()
     private var free: [Int32] = []
 
     init(blank: Element) { self.blank = blank }

@@ -26,7 +26,7 @@ struct TopicIndex {
         }
     }
 
-    private var members: LargeMap<Topic, SlotSet> = LargeMap()
+    private var members = LargeMap<Topic, SlotSet>()
 
     var isEmpty: Bool { members.isEmpty }
     var count: Int { members.count }

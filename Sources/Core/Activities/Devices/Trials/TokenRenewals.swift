@@ -8,7 +8,7 @@ struct TokenRenewals {
     private static let stepMilliseconds: Int64 = 100
     private static let waitingMax: Int = 4_000_000
 
-    private var waiting: FIFO<Destination> = FIFO()
+    private var waiting = FIFO<Destination>()
     private var left: Int = 0
     private var nextStepAt: Int64 = .min
 

@@ -25,9 +25,9 @@ package final class StateReminders {
     private static let storeInterval: Int64 = 300_000
     private static let adoptionAgeMax: Int64 = 180_000
 
-    private var paces: LargeMap<KeyState, Pace> = LargeMap()
+    private var paces = LargeMap<KeyState, Pace>()
     /// When `sendDue` next examines each key in `paces`.
-    private var checks: TimeLine<KeyState> = TimeLine()
+    private var checks = TimeLine<KeyState>()
 
     private let context: OwnerContext
     let envelopes: CardEnvelopes
@@ -84,14 +84,14 @@ package final class StateReminders {
         guard let state = event.isReleased ? event : keyState.protected, state.isReleased, Self.isPlain(state),
             !state.isExpired(now: context.now)
         else { return }
-        var cards: LargeMap<CardAddress, [Destination]> = LargeMap()
+        var cards = LargeMap<CardAddress, [Destination]>()
         // Skip subscribers whose message is still in its lane. When it leaves, it will be too old to count as fleeting,
         // so FCM will store it for long anyway.
         for subscriber in keyState.audience(of: state) where subscriber.underWay == nil && !subscriber.lacks(state) {
             guard let card = CardAddress(subscriber.destination) else { continue }
             cards.change(card, from: []) { $0.append(subscriber.destination) }
         }
-        var item: PushItem = PushItem(
+        var item = PushItem(
             state, of: keyState, payload: Array(state.record.payload), layout: state.record.layout,
             timestamp: state.record.timestampSeconds, storedSeconds: context.settings.storedSeconds)
         (item.offer, item.priority) = (Offer(subject: .reminder), 5)

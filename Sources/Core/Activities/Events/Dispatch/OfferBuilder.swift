@@ -144,7 +144,7 @@ final class OfferBuilder {
 
     /// Records in each subscriber that it is offered the event, and groups those that can share a `PushItem`.
     private func assign(_ event: StoredEvent, of keyState: KeyState, to subscribers: [Subscriber]) -> Groups {
-        var groups: Groups = Groups()
+        var groups = Groups()
         var flight: Subscriber.Flight?
         let excess: PriorityAllowance.Spending? = scheduler.priorities.excess(
             of: event, keyState, in: registry.table, now: now.bootMilliseconds)

@@ -49,8 +49,8 @@ package struct PriorityAllowance {
     }
 
     private struct App {
-        var use: PriorityUse = PriorityUse()
-        var busiest: Hour = Hour()
+        var use = PriorityUse()
+        var busiest = Hour()
     }
 
     private static let hourMilliseconds: Int64 = 3_600_000
@@ -58,7 +58,7 @@ package struct PriorityAllowance {
     /// How many events of priority 10 a key may send in an hour; nil if they are counted but never demoted.
     private let perHour: Int?
     /// Each key's counts for its current hour, keyed by `KeyState.keyHandles.first`.
-    private var hours: NumberMap<Hour> = NumberMap()
+    private var hours = NumberMap<Hour>()
     private var apps: [App] = []
 
     init(perHour: Int?) { self.perHour = perHour }
@@ -69,7 +69,7 @@ package struct PriorityAllowance {
         guard event.record.priority == 10, keyState.subscribers.count(of: event.record.instance, at: .apns) > 0 else {
             return
         }
-        let app: Int = Int(keyState.account.app)
+        let app = Int(keyState.account.app)
         while apps.count <= app { apps.append(App()) }
         var hour: Hour = hour(of: keyState, instance: event.record.instance, now: now)
         if let perHour, hour.count >= perHour, Self.isPlain(event) {
@@ -82,7 +82,7 @@ package struct PriorityAllowance {
     }
 
     private mutating func store(_ hour: Hour, of keyState: KeyState, now: Int64) {
-        let app: Int = Int(keyState.account.app)
+        let app = Int(keyState.account.app)
         while apps.count <= app { apps.append(App()) }
         hours.set(hour, for: keyState.keyHandles.first)
         guard hour.pushes > apps[app].busiest.pushes || apps[app].busiest.end <= now else { return }

@@ -29,9 +29,9 @@ package final class PriorityRepeats {
     private static let lookupsMax: Int = 4
 
     /// The event that each key has last offered at priority 5, by `StoredEvent.originalSequence`.
-    private var offered: LargeMap<KeyState, UInt64> = LargeMap()
+    private var offered = LargeMap<KeyState, UInt64>()
     /// When `sendDue` next examines each key in `offered`.
-    private var checks: TimeLine<KeyState> = TimeLine()
+    private var checks = TimeLine<KeyState>()
     /// Loaded keys that may need a repeat. They are examined once this node has received the device registry.
     private var adopted: [KeyState] = []
 

@@ -11,7 +11,7 @@ package final class SendScheduler {
     /// The pause between checks of an event that is withheld because its producer has lost the right to publish it.
     private static let withheldPauseMilliseconds: Int64 = 10_000
 
-    package let holds: KeyHolds = KeyHolds()
+    package let holds = KeyHolds()
     package let paused: PausedKeys
     package private(set) var admission: Admission
     package private(set) var priorities: PriorityAllowance
@@ -24,7 +24,7 @@ package final class SendScheduler {
     }
 
     /// The keys that last asked to release a plain update to a large audience.
-    private var plainBulk: KeySet = KeySet()
+    private var plainBulk = KeySet()
 
     private var resends: ResendQueue
 

@@ -98,7 +98,7 @@ package final class Settler {
     func giveUp(_ event: StoredEvent, of keyState: KeyState, as outcome: EventOutcome) {
         guard !event.isSettled, !event.isPushToStart else { return }
         guard !event.isUnoffered, !event.isDeserted else { return conclude(event, of: keyState, outcome) }
-        let expiredBefore: Int = Int(event.tally.expired)
+        let expiredBefore = Int(event.tally.expired)
         event.giveUpWaiting(as: outcome)
         logFeed.recordUnsent(Int(event.tally.expired) - expiredBefore, as: .expired, of: event, keyState)
         if event.hasResponse { conclude(event, of: keyState, event.outcome) }

@@ -14,8 +14,8 @@ package final class KeyTimers {
 
     /// When each key is checked next, in milliseconds since 1970. An event that postpones the automatic end leaves this
     /// alone, and `takeDue` then sets a new timer.
-    private var times: LargeMap<KeyState, Int64> = LargeMap()
-    private var line: TimeLine<KeyState> = TimeLine()
+    private var times = LargeMap<KeyState, Int64>()
+    private var line = TimeLine<KeyState>()
 
     /// When the earliest timer fires, in milliseconds since boot; `.max` if there is none.
     package func deadline(now: Moment) -> Int64 {

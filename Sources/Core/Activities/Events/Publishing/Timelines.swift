@@ -43,7 +43,7 @@ package final class Timelines {
     package func follow(_ event: PublishInput, in keyState: KeyState, beginsInstance: Bool, historyEnd: Int64) {
         guard !event.isEntry, event.timeline != nil || event.event != .update || beginsInstance else { return }
         guard let entries = event.timeline, !entries.isEmpty, event.event != .end else { return clear(keyState) }
-        var timeline: StoredTimeline = StoredTimeline()
+        var timeline = StoredTimeline()
         (timeline.eventID, timeline.producer) = (event.eventID, event.producer)
         (timeline.acceptedAt, timeline.pending) = (now, entries)
         var hasMovedAlert: Bool = false
@@ -104,7 +104,7 @@ package final class Timelines {
             var memory: RunMemory = keyState.runMemory
             if memory.admitAlert(withID: StableHash.of(due.entry.alertID)) { writer.write(runs: memory, of: keyState) }
         }
-        var event: PublishInput = PublishInput(
+        var event = PublishInput(
             due, producer: timeline.producer, app: keyState.account.app, key: keyState.key)
         // A protected alert would take the place of the carrying event's, if that is still unsent.
         event.conflates = yieldsToAlert

@@ -31,8 +31,8 @@ struct ResendQueue {
     private static let checkMilliseconds: Int64 = 10
 
     private let sendingMax: Int
-    private var waiting: LargeMap<KeyState, Loaded> = LargeMap()
-    private var newestFirst: TimeLine<KeyState> = TimeLine()
+    private var waiting = LargeMap<KeyState, Loaded>()
+    private var newestFirst = TimeLine<KeyState>()
     private var sending: [(keyState: KeyState, since: Int64)] = []
     private var checkAt: Int64 = 0
     private var lastAdded: (at: Int64, count: Int) = (0, 0)

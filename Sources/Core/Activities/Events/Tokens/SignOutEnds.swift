@@ -26,9 +26,9 @@ package final class SignOutEnds {
 
     private static let checkMilliseconds: Int64 = 1_000
 
-    private var pending: LargeMap<Destination, End> = LargeMap()
+    private var pending = LargeMap<Destination, End>()
     /// When `offerDue` next examines each pending end, in milliseconds since boot, earliest first.
-    private var checks: FIFO<(at: Int64, end: End)> = FIFO()
+    private var checks = FIFO<(at: Int64, end: End)>()
 
     private let context: OwnerContext
     private let envelopes: CardEnvelopes

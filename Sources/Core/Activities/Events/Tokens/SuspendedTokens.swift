@@ -9,7 +9,7 @@ struct SuspendedTokens {
     /// environment.
     private static let perSecondMax: Int = 500
 
-    private var queue: FIFO<(token: Destination, dueAt: Int64)> = FIFO()
+    private var queue = FIFO<(token: Destination, dueAt: Int64)>()
     private var queued: Set<Destination> = []
     private var nextBatchAt: Int64 = .min
 

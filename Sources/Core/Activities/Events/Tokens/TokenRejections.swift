@@ -33,7 +33,7 @@ package final class TokenRejections {
 
     /// The retry schedules of refused tokens.
     private(set) var trials: [Scope: TokenTrials] = [:]
-    private var suspended: SuspendedTokens = SuspendedTokens()
+    private var suspended = SuspendedTokens()
 
     private let context: OwnerContext
     private let keys: KeyStore

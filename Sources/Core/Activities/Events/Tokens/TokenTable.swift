@@ -53,7 +53,7 @@ package final class TokenTable {
     /// The latest token of each named device, for each activity instance. A `TokenOwner` includes the `KeyState`, so a
     /// lookup for a key in use never finds a token of one that has left.
     private var owners = LargeMap<ByOwner, Void>()
-    private var byUser: TokensByUser = TokensByUser()
+    private var byUser = TokensByUser()
     private(set) var counts = Counts()
     /// Each shard's part of `counts`, so that a handoff need not look at each token.
     private var countsByShard: [UInt16: Counts] = [:]

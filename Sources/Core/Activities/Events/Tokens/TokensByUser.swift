@@ -8,8 +8,8 @@ import CarillonPrimitives
 struct TokensByUser {
     /// One token for each hash of a user or device; the others are in `further`. Most users have only one, which then
     /// needs no collection.
-    private var first: LargeMap<Int, TokenEntry> = LargeMap()
-    private var further: LargeMap<Int, [ObjectIdentifier: TokenEntry]> = LargeMap()
+    private var first = LargeMap<Int, TokenEntry>()
+    private var further = LargeMap<Int, [ObjectIdentifier: TokenEntry]>()
 
     mutating func add(_ token: TokenEntry, on device: DeviceName) {
         guard let key = Self.key(device), first.change(key, from: token, { $0 !== token }) else { return }

@@ -9,14 +9,14 @@ package import Codes
 
 /// The update tokens in use and in quarantine, and their rows.
 package final class UpdateTokens {
-    package let active: TokenTable = TokenTable()
+    package let active = TokenTable()
     package private(set) var quarantine = Quarantine()
     /// Tokens that are in use but must be removed, because their user has signed out or their card was replaced.
-    package private(set) var signedOut: FIFO<TokenEntry> = FIFO()
+    package private(set) var signedOut = FIFO<TokenEntry>()
 
-    package private(set) var largeActivities: LargeActivities = LargeActivities()
+    package private(set) var largeActivities = LargeActivities()
 
-    private var former: FormerTokens = FormerTokens()
+    private var former = FormerTokens()
 
     private let context: OwnerContext
     private let registry: DeviceRegistry

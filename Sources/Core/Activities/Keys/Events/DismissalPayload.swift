@@ -7,7 +7,7 @@ package struct DismissalPayload {
     private static let pastSeconds: Int64 = 3_600
 
     package let bytes: [UInt8]
-    package let layout: PayloadLayout = PayloadLayout(
+    package let layout = PayloadLayout(
         stampOffset: UInt16(#"{"aps":{"#.utf8.count), stampLength: 0, stampInsertion: .beforeMembers)
 
     /// The `dismissal-date` for a value of `dismiss_after_s`, in seconds since 1970. Nil for a negative value, which

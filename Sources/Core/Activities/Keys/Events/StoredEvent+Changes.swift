@@ -119,5 +119,5 @@ extension StoredEvent {
 
 extension EventRecordFields.Flags {
     /// The event's priority was lowered from 10 to 5.
-    fileprivate static let demoted: Self = Self(rawValue: 128)
+    fileprivate static let demoted = Self(rawValue: 128)
 }

@@ -6,7 +6,7 @@ package final class AudienceShare {
     /// The shard of the partition that this key is; nil if the key is the activity itself.
     package let part: UInt16?
     /// The totals of the split's other parts, as last reported. A partition learns only their token count.
-    package var others: AudienceTotals = AudienceTotals()
+    package var others = AudienceTotals()
     /// For a partition: whether its activity's timeline has an entry to come. Nil until the activity has said so.
     package var hasPendingEntry: Bool?
     /// The outcome and tally of each event that has settled in this part. They are kept for the activity to add up,
@@ -40,7 +40,7 @@ package final class AudienceShare {
 
     package func keepResults(of events: [EventReference]) {
         guard results.count > events.count else { return }
-        let kept: Set<EventReference> = Set(events)
+        let kept = Set<EventReference>(events)
         results = results.filter { kept.contains($0.key) }
     }
 }

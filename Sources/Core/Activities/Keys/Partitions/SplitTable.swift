@@ -32,7 +32,7 @@ package final class SplitTable {
 
     /// Keeps the outcome that an event has in this part, until the activity has added it up.
     package func record(_ outcome: EventOutcome, of event: StoredEvent, _ keyState: KeyState) {
-        var result: EventResult = EventResult(.active, outcome, event.tally)
+        var result = EventResult(.active, outcome, event.tally)
         result.isDemoted = event.isDemoted
         keyState.share?.record(result, of: EventReference(event.record))
         keyState.share?.noteSettled(event)

@@ -37,7 +37,7 @@ extension KeyState {
     package func makeAdminEnd(_ input: AdminEndInput, dismissAfterSeconds: Int32, now: Moment) -> PublishInput {
         let state: StoredEvent? = current.flatMap { $0.isDue(now: now) && !$0.isExpired(now: now) ? $0 : nil }
         let mayShowState: Bool = input.removesCards || state?.isReleased == true && pendingSubscribers.isEmpty
-        let payload: DismissalPayload = DismissalPayload(
+        let payload = DismissalPayload(
             state: mayShowState ? state.map { Array($0.record.payload) } : nil, nowSeconds: now.wallSeconds,
             afterSeconds: input.removesCards ? 0 : dismissAfterSeconds)
         return PublishInput(

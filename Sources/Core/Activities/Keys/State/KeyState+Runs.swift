@@ -109,7 +109,7 @@ extension KeyState {
             !full.droppedAlert, full.bytes != end.payload
         else { return }
         // A retry is recognized by the payload as its caller wrote it.
-        var lifecycle: StoredLifecycle = StoredLifecycle()
+        var lifecycle = StoredLifecycle()
         lifecycle.payloadHash = RecentEvents.content(of: end.payload, end.layout)
         (end.payload, end.layout, end.storedLifecycle) = (full.bytes, full.layout, end.storedLifecycle ?? lifecycle)
     }
@@ -141,8 +141,8 @@ extension KeyState {
         guard let end = newest, hasEnded else { return nil }
         let silent: TimelinePayload? = TimelinePayload(
             entry: Array(end.record.payload), newest: nil, kind: .device, keepsAlert: false)
-        let dismissal: DismissalPayload = DismissalPayload(state: nil, nowSeconds: now.wallSeconds)
-        var event: PublishInput = PublishInput(
+        let dismissal = DismissalPayload(state: nil, nowSeconds: now.wallSeconds)
+        var event = PublishInput(
             ownEnd: wasEndedForIdleness ? end.record.eventID : Self.unclaimedEndID,
             payload: silent?.bytes ?? dismissal.bytes,
             layout: silent?.layout ?? dismissal.layout, producer: end.record.producer, app: account.app, key: key)

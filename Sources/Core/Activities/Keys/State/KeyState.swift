@@ -57,7 +57,7 @@ package final class KeyState {
     /// The key's index in `ShardKeys.keyStates`.
     var position: Int32 = 0
     package internal(set) var lastSequence: UInt64 = 0
-    package internal(set) var timestamps: KeyTimestamps = KeyTimestamps()
+    package internal(set) var timestamps = KeyTimestamps()
     /// The `originalSequence` in the key's intent row. Events up to this one may have been handed to a lane.
     package internal(set) var intended: UInt64 = 0
 
@@ -138,7 +138,7 @@ package final class KeyState {
     /// Builds the row (`StoredKind.beside`) of an event other than the newest. The event's record then shares that
     /// row's bytes.
     package func moveIntoProtectedRow(_ event: StoredEvent) -> RowContent {
-        var none: RecentEvents = RecentEvents()
+        var none = RecentEvents()
         return event.record.moveIntoRow(.beside, key: stem.bytes, recent: &none)
     }
 

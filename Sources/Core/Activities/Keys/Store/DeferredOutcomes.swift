@@ -15,7 +15,7 @@ struct DeferredOutcomes {
     /// The most pushes that a lost outcome may cause to be repeated.
     fileprivate static let destinationsMax: Int = 10
 
-    private var queue: FIFO<(keyState: KeyState, dueAt: Int64)> = FIFO()
+    private var queue = FIFO<(keyState: KeyState, dueAt: Int64)>()
 
     var isEmpty: Bool { queue.isEmpty }
 

@@ -8,8 +8,8 @@ package import Wire
 
 /// The activities and channels in memory, and this node's replica of the channel catalog.
 package final class KeyStore {
-    package let states: KeyTable = KeyTable()
-    package let splits: SplitTable = SplitTable()
+    package let states = KeyTable()
+    package let splits = SplitTable()
     package let lockouts = Lockouts()
     package private(set) var channels = KnownChannels()
     package let writer: KeyWriter

@@ -16,7 +16,7 @@ package final class KeyTable {
     package private(set) var slots: [KeyState?] = []
     /// How many keys each producer has created. After a restart a key counts against its last publisher.
     package private(set) var countsByCreator = Holdings()
-    package private(set) var countsByApp: AppCounts = AppCounts()
+    package private(set) var countsByApp = AppCounts()
     /// Finds a key's slot by the hash of its app, kind and name.
     private var index = HashIndex()
     private var freeSlots: [Int] = []

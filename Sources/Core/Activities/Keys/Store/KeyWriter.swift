@@ -14,7 +14,7 @@ package final class KeyWriter {
     private var settlementsDueAt: Int64 = .max
     private var records: [KeyState] = []
     private var settlements: [KeyState] = []
-    private var deferred: DeferredOutcomes = DeferredOutcomes()
+    private var deferred = DeferredOutcomes()
     private var isStopping: Bool = false
 
     private let context: OwnerContext

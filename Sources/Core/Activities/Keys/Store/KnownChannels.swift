@@ -10,7 +10,7 @@ package struct KnownChannels {
     package var watch = ChannelWatch()
     /// How many channels the cluster has, by app name.
     private(set) var countsByApp: [String: Int] = [:]
-    package private(set) var countsByProducer: Holdings = Holdings()
+    package private(set) var countsByProducer = Holdings()
     package private(set) var entries: [Key: ChannelEntry] = [:]
     /// How many keys send their events to each APNs channel.
     private var users: [Destination: Int] = [:]

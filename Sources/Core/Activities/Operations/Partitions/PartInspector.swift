@@ -41,7 +41,7 @@ struct PartInspector {
     }
 
     func totals(of keyState: KeyState) -> AudienceTotals {
-        var totals: AudienceTotals = AudienceTotals()
+        var totals = AudienceTotals()
         let quarantined = events.tokens.quarantine.destinations(of: keyState)
         (totals.tokenCount, totals.quarantinedCount) = (keyState.tokenCount, quarantined.count)
         for token in quarantined.prefix(Self.faultsMax) {

@@ -108,7 +108,7 @@ final class PartitionFeed {
         releaseResponses()
         for index in links.indices where links[index].sendAt <= now && isAwaited(links[index]) {
             let link: PartitionLink = links[index]
-            var feed: PartitionMessage.Feed = PartitionMessage.Feed()
+            var feed = PartitionMessage.Feed()
             (feed.base, feed.changes) = log.next(after: link.position)
             (feed.questions, feed.instance, feed.isOver) = (events.questions, keyState.instance, isOver)
             (feed.hasPendingEntry, feed.usesPut) = (keyState.hasPendingEntry, keyState.usesPut)

@@ -87,7 +87,7 @@ package final class PartitionLayer {
                 partitions.noteChange(of: keyState, isOnlyCounts: false)
                 continue
             }
-            var log: ChangeLog = ChangeLog(of: keyState, rows.progress, rows.changes, context: context)
+            var log = ChangeLog(of: keyState, rows.progress, rows.changes, context: context)
             // After data loss or a restore, drop the changes whose events are retired, since phones may show newer
             // states.
             let loss: DataLoss = context.loss(isPartial: partialShards.contains(rows.shard))

@@ -34,7 +34,7 @@ final class PartitionReceiver {
 
     /// When `reportDue` next has work, in milliseconds since boot.
     private(set) var deadline: Int64 = .max
-    private var partitions: LargeMap<KeyState, Partition> = LargeMap()
+    private var partitions = LargeMap<KeyState, Partition>()
     /// The most recently forgotten partitions, which a late message must not create again.
     private var forgotten: [(key: Key, splitID: Int64)] = []
 
@@ -151,7 +151,7 @@ final class PartitionReceiver {
     /// Stores all that a partition needs of a `RunMemory`: that cards started after the end wait for the next run.
     private func markServedByPut(_ keyState: KeyState) {
         guard !keyState.usesPut else { return }
-        var memory: RunMemory = RunMemory(instance: keyState.instance)
+        var memory = RunMemory(instance: keyState.instance)
         memory.usesPut = true
         inspector.events.writer.write(runs: memory, of: keyState)
     }
@@ -201,7 +201,7 @@ final class PartitionReceiver {
     }
 
     private func report(on keyState: KeyState, _ partition: Partition) {
-        var report: PartitionMessage.Report = PartitionMessage.Report()
+        var report = PartitionMessage.Report()
         (report.position, report.instance) = (partition.position, keyState.newest?.record.instance ?? 0)
         report.totals = inspector.totals(of: keyState)
         let results: [EventResult] = inspector.results(of: partition.questions, in: keyState)

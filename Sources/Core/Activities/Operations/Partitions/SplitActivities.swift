@@ -21,7 +21,7 @@ package final class SplitActivities {
 
     /// When `endTurn` next has a message to send to a partition, in milliseconds since boot.
     private(set) var deadline: Int64 = .max
-    private var feeds: LargeMap<KeyState, PartitionFeed> = LargeMap()
+    private var feeds = LargeMap<KeyState, PartitionFeed>()
     private var grown: [KeyState] = []
 
     private let context: OwnerContext
@@ -113,7 +113,7 @@ package final class SplitActivities {
         guard let keyState = keys.states[message.key.whole], context.mayExchange(in: keyState.shard) else { return }
         guard let feed = feeds[keyState], keyState.share?.split.id == message.splitID else {
             guard report.position != nil else { return }
-            var end: PartitionMessage.Feed = PartitionMessage.Feed()
+            var end = PartitionMessage.Feed()
             end.isOver = true
             let order = PartitionMessage(for: message.key, splitID: message.splitID, feed: end)
             let shard: UInt16 = context.shards.shard(of: message.key)

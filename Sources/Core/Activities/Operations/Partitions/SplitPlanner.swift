@@ -79,7 +79,7 @@ struct SplitPlanner {
         guard !owners.isEmpty else { return [] }
         let each: Int = min((count + owners.count - 1) / owners.count, most / owners.count)
         return owners.flatMap { (shards: [UInt16]) -> [UInt16] in
-            let first: Int = Int(seed % UInt64(shards.count))
+            let first = Int(seed % UInt64(shards.count))
             let taken: Int = min(each, shards.count)
             return (0..<taken).map { shards[(first + $0 * shards.count / taken) % shards.count] }
         }

@@ -59,7 +59,7 @@ extension WriteBuffer {
         _ part: SplitRowKey.Part, at position: Version = .zero, of keyState: KeyState,
         fields: ((inout Coder) -> Void)?
     ) {
-        let key: SplitRowKey = SplitRowKey(part: part, position: position, name: keyState.rowKey)
+        let key = SplitRowKey(part: part, position: position, name: keyState.rowKey)
         write(keyState, .split, key.bytes, fields.map { SplitRowKey.value($0) })
     }
 
@@ -84,7 +84,7 @@ package struct StagedSplits {
     struct Rows {
         let shard: UInt16
         var split: AudienceSplit?
-        var progress: SplitProgress = SplitProgress()
+        var progress = SplitProgress()
         var changes: [ActivityChange] = []
     }
 
@@ -96,7 +96,7 @@ package struct StagedSplits {
 
     /// Decodes a row of kind `split`, and keeps it for later. Returns false if it is corrupt or of an unknown app.
     package mutating func add(_ row: RowContent, in shard: UInt16, apps: [String: UInt16]) -> Bool {
-        var key: SplitRowKey = SplitRowKey()
+        var key = SplitRowKey()
         guard Coder.decode(row.key, { key.code(&$0) }), let name = Key(nameBytes: key.name), apps[name.app] != nil
         else { return false }
         var (split, progress, change) = (AudienceSplit(), SplitProgress(), ActivityChange())

@@ -21,9 +21,9 @@ final class SummedEvents {
         /// The event, until its final receipt has been sent.
         var awaitingReceipt: StoredEvent?
         /// The result to assume for a partition that reports the event as absent.
-        var ifAbsent: EventResult = EventResult(.absent)
+        var ifAbsent = EventResult(.absent)
         var partitions: [EventResult?]
-        var sum: EventResult = EventResult()
+        var sum = EventResult()
         var isSkipped: Bool { ifAbsent.outcome == .superseded }
 
         init(_ reference: EventReference, position: Version, partitionCount: Int) {

@@ -56,7 +56,7 @@ final class Deduplication {
             return .failure(Fault(.reusedID, "an earlier start with this ID has another audience; use a new ID"))
         }
         let (epoch, replicaCount) = (context.shards[keyState.shard].epoch, context.shards[keyState.shard].replicaCount)
-        var ack: Acknowledgement = Acknowledgement(
+        var ack = Acknowledgement(
             eventID: event.eventID, version: Version(epoch: epoch, sequence: known.sequence),
             instance: known.instance, replicaCount: replicaCount, isRepeated: true, outcome: known.outcome)
         ack.matchesEarlierRun = event.instance == nil && known.instance < keyState.instance
@@ -72,7 +72,7 @@ final class Deduplication {
             openings.add(InstanceOpening(start))
         } else if openings.all.isEmpty, event.event == .start, let known = keyState.recent.find(id: event.eventID) {
             // Nothing says how a first instance without a start began, but this shows that its IDs are used again.
-            var opening: InstanceOpening = InstanceOpening()
+            var opening = InstanceOpening()
             (opening.idHash, opening.payloadHash) = (EventID.mark(of: event.eventID), known.content)
             (opening.instance, opening.version, opening.dueAt) = (known.instance, known.sequence, now.wallMilliseconds)
             openings.add(opening)

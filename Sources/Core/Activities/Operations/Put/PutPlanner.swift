@@ -84,7 +84,7 @@ struct PutPlanner {
         // `Putter` sets the instance once the event has been checked.
         let memory: RunMemory =
             succession == .resumes ? former.forResumedRun(in: former.instance) : former.forNextRun(in: former.instance)
-        var plan: PutPlan = PutPlan(result: .opened, memory: memory, keepsCards: succession == .keepsCards)
+        var plan = PutPlan(result: .opened, memory: memory, keepsCards: succession == .keepsCards)
         plan.memory.grownAt = now
         if plan.keepsCards {
             (plan.memory.attributes, plan.memory.attributesType) = (former.attributes, former.attributesType)
@@ -117,7 +117,7 @@ struct PutPlanner {
     }
 
     private func planUpdate(_ memory: RunMemory) throws(PutRefusal) -> PutPlan {
-        var plan: PutPlan = PutPlan(result: .updated, memory: memory)
+        var plan = PutPlan(result: .updated, memory: memory)
         if !memory.usesPut { (plan.memory.grownAt, plan.memory.alert) = (now, alertOfNewestEvent) }
         plan.event = makeUpdate(remembering: &plan.memory)
         try serveAudience(in: &plan)
@@ -131,7 +131,7 @@ struct PutPlanner {
     }
 
     private func planRepeat(_ memory: RunMemory) throws(PutRefusal) -> PutPlan {
-        var plan: PutPlan = PutPlan(result: .unchanged, memory: memory)
+        var plan = PutPlan(result: .unchanged, memory: memory)
         plan.event = keyState.flatMap(makeRefresh)
         try serveAudience(in: &plan)
         if plan.result == .unchanged, plan.event != nil || plan.start != nil { plan.result = .refreshed }
@@ -214,7 +214,7 @@ struct PutPlanner {
         }
         let single: StartTargets.Recipient? =
             names.topics.isEmpty && names.recipients.count == 1 ? names.recipients[0] : nil
-        var audience: StartAudience = StartAudience(
+        var audience = StartAudience(
             user: single?.user ?? [], device: single?.device ?? [], attributesType: input.call.attributesType,
             fallback: input.wantsFallback && alerts && call.startsCards)
         audience.isLasting = true
@@ -228,7 +228,7 @@ struct PutPlanner {
     // MARK: End
 
     private func planEnd(_ decision: PutRules.EndDecision, _ memory: RunMemory) throws(PutRefusal) -> PutPlan {
-        var plan: PutPlan = PutPlan(result: .unchanged, memory: memory)
+        var plan = PutPlan(result: .unchanged, memory: memory)
         switch decision {
         case .refuse(let refusal): throw refusal
         case .skip:

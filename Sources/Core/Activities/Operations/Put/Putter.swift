@@ -200,7 +200,7 @@ package final class Putter {
     private func response(
         to input: PutInput, _ event: Acknowledgement, _ result: PutReport.Result, _ keyState: KeyState
     ) -> PutResponse {
-        var response: PutResponse = PutResponse(event: event, result: result)
+        var response = PutResponse(event: event, result: result)
         let (count, hasPendingStarts): (Int, Bool) = cards.census(of: keyState)
         response.cards = count
         guard !keyState.hasEnded else { return response }

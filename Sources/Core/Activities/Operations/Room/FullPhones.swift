@@ -61,7 +61,7 @@ package final class FullPhones {
         guard hasWork else { return }
         guard nextStepAt <= now.bootMilliseconds else { return isBehind = true }
         let (names, next) = registry.table.fullPhones(from: nextSlot, atMost: StoppedCards.entriesMax)
-        let message: StoppedCards = StoppedCards(names.compactMap(stoppedCards))
+        let message = StoppedCards(names.compactMap(stoppedCards))
         (nextSlot, isBehind) = (next ?? 0, next != nil || !message.entries.isEmpty)
         nextStepAt = now.bootMilliseconds + (next == nil ? Self.pauseMilliseconds : Self.stepMilliseconds)
         guard !message.entries.isEmpty else { return }
@@ -98,7 +98,7 @@ package final class FullPhones {
     private func hasStopped(_ card: ReportedCard, of list: [ReportedCard], on name: DeviceName, listedAt: Int64) -> Bool
     {
         let app: String = context.settings.apps[Int(name.app)]
-        let text: String = String(decoding: card.activity, as: UTF8.self)
+        let text = String(decoding: card.activity, as: UTF8.self)
         // A card that the app has started itself may be named after a channel, and need not know its instance.
         let isOwn: Bool = card.generation == 0
         if isOwn, let channel = Key(app: app, kind: .channel, name: text).flatMap(served), hasEnded(channel) {
@@ -117,7 +117,7 @@ package final class FullPhones {
             return timeLimit <= now.wallMilliseconds
         }
         let hasSuccessor: Bool = list.contains { $0.activity == card.activity && $0.generation > card.generation }
-        let running: RunningCard = RunningCard(
+        let running = RunningCard(
             generation: card.generation, listedAt: listedAt, hasSuccessor: hasSuccessor)
         return cards.hasStopped(running, on: name, in: keyState, now: now.wallMilliseconds)
     }

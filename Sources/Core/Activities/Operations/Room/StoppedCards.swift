@@ -22,7 +22,7 @@ struct StoppedCards {
     init(_ entries: [Entry]) { self.entries = entries }
 
     init?(bytes: [UInt8]) {
-        var message: StoppedCards = StoppedCards([])
+        var message = StoppedCards([])
         guard bytes.first == Self.tag, Coder.decode(bytes, { message.code(&$0) }) else { return nil }
         self = message
     }

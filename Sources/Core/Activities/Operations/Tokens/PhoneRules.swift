@@ -20,7 +20,7 @@ package final class PhoneRules {
 
     /// The activities that each user's phones have created, by the hash of the user. Some may since have had an event
     /// or been forgotten, until `prune` drops them.
-    private var created: LargeMap<Int, [Key]> = LargeMap()
+    private var created = LargeMap<Int, [Key]>()
     /// The position in `created` that is checked next for outdated entries.
     private var sweepAt: Int = 0
 
@@ -61,7 +61,7 @@ package final class PhoneRules {
         guard !input.user.isEmpty, keyState.tokenCount >= most else { return nil }
         let own: [TokenEntry] = tokens.active.tokens(matching: Self.owner(of: input)).filter { $0.keyState == keyState }
         // A device keeps its tokens of earlier instances too.
-        let devices: Set<[UInt8]> = Set(own.map(\.owner.device))
+        let devices = Set<[UInt8]>(own.map(\.owner.device))
         guard devices.count >= most, !devices.contains(input.device) else { return nil }
         return Fault(.phoneLimit, "the user has tokens of \(most) devices for this activity")
     }

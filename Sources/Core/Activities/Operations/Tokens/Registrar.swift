@@ -217,7 +217,7 @@ package final class Registrar {
         // A producer at its limit may still exchange one token for another.
         if !token.mayBeLate, replacesToken { return }
         let detail = "this node holds the producer's maximum of update tokens (update_tokens = \(input.tokensMax))"
-        let fault: Fault = Fault(.producerLimit, detail, at: "update_tokens")
+        let fault = Fault(.producerLimit, detail, at: "update_tokens")
         throw Refusal(context.settings.refusal(at: .producerTokens, of: input.producer, fixed: fault))
     }
 
@@ -392,7 +392,7 @@ package final class Registrar {
             instance < keyState.instance, events.tokens.active[token] == nil, events.tokens.quarantine[token] == nil,
             !events.signOutEnds.isReplacing(token), confusion(in: input) == nil, phones.refusal(ofOthers: input) == nil
         else { return }
-        let late: NewToken = NewToken(input: input, instance: instance, role: .outdated, mayBeLate: true)
+        let late = NewToken(input: input, instance: instance, role: .outdated, mayBeLate: true)
         guard (try? checkLimits(late, keyState)) != nil else { return }
         retention.evictOldInstances(keyState, for: instance)
         guard events.tokens.hasRoom(for: token, keyState, instance) else { return }

@@ -49,7 +49,7 @@ package import Wire
     /// A producer's per-node limit assumes an even share of the shards. It is scaled up while this node owns more, as
     /// when other nodes are down.
     package func scaled(_ most: Int) -> Int {
-        let share: Int = Int(Shard.count)
+        let share = Int(Shard.count)
         return most > 1 << 40 ? most : most * max(share, shardCount * membersCount) / share
     }
 

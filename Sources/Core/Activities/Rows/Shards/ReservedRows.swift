@@ -11,7 +11,7 @@ final class ReservedRows {
         private let mark: Int
 
         init(_ row: RowContent, _ shard: UInt16) {
-            var hasher: Hasher = Hasher()
+            var hasher = Hasher()
             row.withKey { hasher.combine(bytes: $0) }
             (self.shard, self.row, mark) = (shard, row, hasher.finalize())
         }
@@ -22,7 +22,7 @@ final class ReservedRows {
         func hash(into hasher: inout Hasher) { hasher.combine(mark) }
     }
 
-    private var rows: LargeMap<Name, RowContent> = LargeMap()
+    private var rows = LargeMap<Name, RowContent>()
 
     var count: Int { rows.count }
 

@@ -17,7 +17,7 @@ package final class WriteBuffer {
     package private(set) var batchNumber: UInt64 = 1
     private var writes: [ShardWrite] = []
     private var gate = Gate()
-    private let reserved: ReservedRows = ReservedRows()
+    private let reserved = ReservedRows()
     /// True while disk writes fail. Events are refused meanwhile.
     package private(set) var storeIsFailing = false
 

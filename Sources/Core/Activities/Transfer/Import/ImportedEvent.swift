@@ -34,7 +34,7 @@ struct ImportedEvent {
             producer: event.producer, layout: layout, payload: report.payloadWithoutNulls ?? payload,
             lifecycle: event.lifecycle)
         (outcome, mayBeSent) = (try EventOutcome(name: event.outcome, reason: event.reason), event.mayBeSent)
-        let record: EventRecord = EventRecord(fields)
+        let record = EventRecord(fields)
         plan = [.lost, .pending].contains(record.state(isSettled: outcome.isFinal)) ? record.plan : nil
         guard kind == .start else { return }
         var options = StartAudience(
@@ -52,7 +52,7 @@ struct ImportedEvent {
 
     /// Whether the event may still be sent after the import.
     func survives(_ loss: DataLoss) -> Bool {
-        let record: EventRecord = EventRecord(fields)
+        let record = EventRecord(fields)
         let state: FutureState = record.state(isSettled: outcome.isFinal)
         return state.isOpen && !loss.affects(state, dueAt: record.dueAtMilliseconds, mayHaveLeft: mayBeSent)
     }
@@ -60,7 +60,7 @@ struct ImportedEvent {
     /// Keeps the event from ever being sent, even to later subscribers or by later owners. A start is opened again if
     /// the import's last step lets it take new devices.
     mutating func close(by cause: FutureState.Event) {
-        var record: EventRecord = EventRecord(fields)
+        var record = EventRecord(fields)
         record.apply(cause, isSettled: outcome.isFinal)
         fields = record.fields
         fields.lifecycle?.idleEndSeconds = 0
@@ -80,7 +80,7 @@ extension RecentEvents {
     /// their outcomes override the list's.
     init(_ list: [TransferRecord.RecentEvent], with events: [ImportedEvent]) throws(Fault) {
         let items: [Item] = list.map {
-            var item: Item = Item(
+            var item = Item(
                 mark: $0.idHash, sequence: $0.version, instance: $0.instance, code: 0, content: $0.payloadHash)
             item.isEntry = $0.isEntry
             return item

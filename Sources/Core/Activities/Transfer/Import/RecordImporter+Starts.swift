@@ -51,7 +51,7 @@ extension RecordImporter {
     /// registered: a failover can advance the record's own time.
     func erasableTime(of start: TransferRecord.Start) -> Int64 {
         guard let app = context.appIndex[start.key.app] else { return start.since }
-        let device: DeviceName = DeviceName(app: app, user: start.user, device: start.device)
+        let device = DeviceName(app: app, user: start.user, device: start.device)
         return registry.table.slot(of: device) == nil ? 0 : start.since
     }
 

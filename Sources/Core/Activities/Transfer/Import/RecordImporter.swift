@@ -28,7 +28,7 @@ struct RecordImporter {
     let retention: Retention
     let partitions: PartitionLayer
     let options: ImportOptions
-    let report: PlanReport = PlanReport()
+    let report = PlanReport()
 
     var now: Moment { context.now }
     /// Unless the import resumes, anything may have happened since the export.
@@ -130,8 +130,8 @@ struct RecordImporter {
             events.writer.writeIntent(for: sent, of: keyState)
         }
         // The key is now treated as after a restart.
-        var summary: RecoverySummary = RecoverySummary()
-        let adoption: Adoption = Adoption(shard: keyState.shard, epoch: context.shards[keyState.shard].epoch, rows: [])
+        var summary = RecoverySummary()
+        let adoption = Adoption(shard: keyState.shard, epoch: context.shards[keyState.shard].epoch, rows: [])
         cards.resume(keyState, isPartial: false)
         events.recovery.resume(keyState, adoption, [:], &summary)
         partitions.activities.resume(keyState)

@@ -94,7 +94,7 @@ package final class ActivityLister {
     private func entry(of keyState: KeyState) -> ActivityList.Entry {
         let lost: [PlanView] = cards.lostPlans(of: keyState)
         let status: ActivityListing.Status? = lost.isEmpty ? status(of: keyState) : .lost
-        var entry: ActivityList.Entry = ActivityList.Entry(
+        var entry = ActivityList.Entry(
             activity: keyState.key.name, instance: keyState.instance, status: status?.rawValue ?? "none")
         (entry.lost, entry.lostCount) = (Array(lost.prefix(PlanView.listedMax)), lost.count)
         entry.isChannel = keyState.isChannel

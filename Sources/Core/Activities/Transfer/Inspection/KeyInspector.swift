@@ -256,7 +256,7 @@ package final class KeyInspector {
     func keyRow(_ keyState: KeyState, _ now: Moment) -> KeyRow {
         let since = keyState.unsentSinceMilliseconds
         let isReplaced = events.keys.channels.watch.wasReplaced(keyState.key, now: now.bootMilliseconds)
-        var row: KeyRow = KeyRow(
+        var row = KeyRow(
             key: keyState.instanceKey, event: keyState.newest?.record.event,
             acceptedAtMilliseconds: keyState.newest?.record.acceptedAtMilliseconds,
             unsentMilliseconds: since.map { max(0, now.bootMilliseconds - $0) },
@@ -301,7 +301,7 @@ package final class KeyInspector {
 
     /// The tokens and starts of a key's newest instance.
     func activity(_ keyState: KeyState) -> ActivityResponse {
-        var response: ActivityResponse = ActivityResponse(
+        var response = ActivityResponse(
             key: keyState.instanceKey, event: keyState.newest?.record.event,
             tokenCount: keyState.tokenCount,
             tokens: Array(views(keyState).prefix(ActivityResponse.entriesMax)),
@@ -333,7 +333,7 @@ package final class KeyInspector {
 
     package func diagnosis(of key: Key, now: Moment) -> KeyDiagnosis {
         guard let keyState = events.keys.states[key] else { return KeyDiagnosis() }
-        var found: KeyDiagnosis = KeyDiagnosis(
+        var found = KeyDiagnosis(
             hasLostChannel: cards.hasLostChannel(keyState) || keyState.share?.others.hasLostChannel == true,
             staleAt: cards.staleTime(of: keyState),
             priorityUse: events.scheduler.priorities.use(of: keyState, now: now.bootMilliseconds))

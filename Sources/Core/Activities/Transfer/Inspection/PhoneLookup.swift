@@ -126,7 +126,7 @@ package final class PhoneLookup {
     ) {
         var (cancellations, leftToApp): ([Pair: Int64], Set<Pair>) = ([:], [])
         for match in inspector.starts.cardlessStarts(for: devices, among: activities) {
-            let pair: Pair = Pair(keyState: match.keyState, device: match.name)
+            let pair = Pair(keyState: match.keyState, device: match.name)
             if let time = match.cancelledAt {
                 cancellations[pair] = max(cancellations[pair] ?? time, time)
             } else {
@@ -180,7 +180,7 @@ package final class PhoneLookup {
 
     private func row(_ pair: Pair, cancelledAt: Int64?, isLeftToApp: Bool, _ now: Moment) -> PhoneRow {
         let (keyState, device): (KeyState, DeviceName) = (pair.keyState, pair.device)
-        var row: PhoneRow = PhoneRow(
+        var row = PhoneRow(
             app: device.app, name: inspector.keyRow(keyState, now),
             start: cards.queries.starts(of: keyState).start(on: device))
         row.isLeftToApp = isLeftToApp && row.start == nil
@@ -205,7 +205,7 @@ package final class PhoneLookup {
     /// Describes a device's card for `why`, with the details that belong to `explanation.reason`.
     private func card(_ pair: Pair, _ explanation: CardExplanation, cancelledAt: Int64?) -> PhoneRow.Card {
         let (keyState, device): (KeyState, DeviceName) = (pair.keyState, pair.device)
-        var card: PhoneRow.Card = PhoneRow.Card(
+        var card = PhoneRow.Card(
             device: device, explanation: explanation, staleAt: cards.staleTime(of: keyState, on: device))
         switch explanation.reason {
         case .notInAudience: card.cancelledAt = cancelledAt
@@ -250,7 +250,7 @@ package final class PhoneLookup {
     }
 
     private func row(_ entry: TokenEntry, _ now: Moment) -> PhoneRow {
-        let pair: Pair = Pair(keyState: entry.keyState, device: Self.owner(of: entry))
+        let pair = Pair(keyState: entry.keyState, device: Self.owner(of: entry))
         let name: KeyRow = narrow(inspector.keyRow(entry.keyState, now), to: pair, entry, now)
         return PhoneRow(app: entry.destination.app, name: name, token: ActivityToken(entry), start: nil)
     }

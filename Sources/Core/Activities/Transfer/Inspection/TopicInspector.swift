@@ -66,9 +66,9 @@ package struct TopicInspector {
         let followed: [[UInt8]] = Array(devices.lazy.flatMap(\.profile.topics).prefix(Self.comparedMax.own))
         guard !followed.isEmpty else { return [] }
         let own: [TopicSpelling] = followed.map(TopicSpelling.init)
-        let apps: Set<UInt16> = Set(devices.map(\.name.app))
+        let apps = Set<UInt16>(devices.map(\.name.app))
         let rows: [TopicRow] = inUse(holding: [], atMost: Self.comparedMax.used).rows.filter { row in
-            let used: TopicSpelling = TopicSpelling(row.name)
+            let used = TopicSpelling(row.name)
             return apps.contains(row.app) && own.contains { $0.isMisspelling(of: used) }
         }
         return Array(rows.prefix(most))

@@ -57,7 +57,7 @@ struct UsageSurvey {
 
     private func usage(_ capacity: Capacity, of producer: [UInt8], most: Int, _ mostTokensOfApp: Int) -> CapacityUsage?
     {
-        let name: String = String(decoding: producer, as: UTF8.self)
+        let name = String(decoding: producer, as: UTF8.self)
         return switch capacity {
         case .producerKeys:
             context.usage(

@@ -1,6 +1,6 @@
 /// The owner's explanation of one card on one device.
 package struct CardReport: TypedReport {
-    package var holder: RecipientReport = RecipientReport()
+    package var holder = RecipientReport()
     package var reason: String = ""
     package var generation: Int64 = 0
     package var isOnChannel: Bool = false
@@ -34,7 +34,7 @@ package struct CardReport: TypedReport {
 
 /// The start of an activity on one device.
 package struct StartReport: TypedReport {
-    package var holder: RecipientReport = RecipientReport()
+    package var holder = RecipientReport()
     package var instance: Int64 = 0
     package var state: String = ""
     package var since: Int64?

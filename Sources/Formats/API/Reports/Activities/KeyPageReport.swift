@@ -49,7 +49,7 @@ package struct KeyPageReport: TypedReport {
     package var key: KeyReport?
     /// Nil unless the app's schema has exactly one type for the key.
     package var stateFields: [StateField]?
-    package var startCounts: ReportMap<Int64> = ReportMap()
+    package var startCounts = ReportMap<Int64>()
     package var newest: RecordReport?
     package var showsPayloads: Bool = false
     /// The last state that APNs or FCM accepted.

@@ -33,7 +33,7 @@ package struct KeyReport: TypedReport {
     /// The admin who has ended the latest run; nil if none has.
     package var endedBy: String?
     package var isCancelled: Bool = false
-    package var lost: LostPlansReport = LostPlansReport()
+    package var lost = LostPlansReport()
     /// When the first start is due; nil unless that is still to come. `endsAt` is the same for a scheduled end.
     package var startsAt: Int64?
     package var endsAt: Int64?
@@ -42,7 +42,7 @@ package struct KeyReport: TypedReport {
     package var reason: String = ""
     /// Whether `outcome` applies to only some of the key's phones.
     package var isPartial: Bool = false
-    package var details: KeyDetails = KeyDetails()
+    package var details = KeyDetails()
 
     package init() {}
 

@@ -14,7 +14,7 @@ package struct ProfileReport: TypedReport {
     }
 
     package var app: String = ""
-    package var holder: RecipientReport = RecipientReport()
+    package var holder = RecipientReport()
     /// Empty if the device has no token, and its app serves both platforms.
     package var platform: String?
     /// 0 if the device has left the registry.

@@ -3,7 +3,7 @@ package struct RecentEventReport: TypedReport, Equatable {
     package var instance: Int64 = 0
     package var outcome: String = ""
     package var reason: String = ""
-    package var record: RecordReport = RecordReport()
+    package var record = RecordReport()
     package var publishedAt: Int64?
     package var settledAt: Int64?
 

@@ -24,9 +24,9 @@ package struct SearchReport: TypedReport {
 
     /// A start that names a user or device that is not registered.
     package struct UnregisteredStart: TypedReport {
-        package var recipient: RecipientReport = RecipientReport()
+        package var recipient = RecipientReport()
         package var cancelledAt: Int64?
-        package var key: KeyReport = KeyReport()
+        package var key = KeyReport()
 
         package init() {}
 

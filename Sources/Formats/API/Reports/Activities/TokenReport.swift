@@ -3,7 +3,7 @@ package struct TokenReport: TypedReport {
     package var kind: String = ""
     package var abbreviation: String = ""
     package var attributesType: String = ""
-    package var holder: RecipientReport = RecipientReport()
+    package var holder = RecipientReport()
     package var registeredAt: Int64?
     package var isBehind: Bool = false
     /// Nil for an APNs token.

@@ -8,7 +8,7 @@ package struct TraceReport: TypedReport {
         package var keyHash: String = ""
         /// `APP/KIND/NAME`; empty if this node knows only the hash.
         package var key: String = ""
-        package var identifiers: Identifiers = Identifiers()
+        package var identifiers = Identifiers()
 
         package init() {}
 

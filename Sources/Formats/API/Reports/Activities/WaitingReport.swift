@@ -2,7 +2,7 @@
 package struct WaitingReport: TypedReport {
     /// A key with the number of its recent events.
     package struct BusyKey: TypedReport {
-        package var key: KeyReport = KeyReport()
+        package var key = KeyReport()
         package var eventCount: Int64 = 0
         package var windowMilliseconds: Int64 = 0
 
@@ -28,7 +28,7 @@ package struct WaitingReport: TypedReport {
     package var busiest: [BusyKey] = []
     package var traffic: [TrafficInterval]?
     /// By stage, the times since an event's arrival, as pairs of an upper bound in microseconds and a count.
-    package var stages: ReportMap<[[Int64]]> = ReportMap()
+    package var stages = ReportMap<[[Int64]]>()
 
     package init() {}
 

@@ -3,7 +3,7 @@ package import LiveActivity
 /// The metrics of one section of the status. A node writes all that its table has; a reader gets those that `Key`
 /// names, and nil for one that the node does not report.
 package struct MetricValues<Key: MetricKey>: TypedReport {
-    private var values: ReportMap<MetricValue> = ReportMap()
+    private var values = ReportMap<MetricValue>()
 
     package init() {}
 

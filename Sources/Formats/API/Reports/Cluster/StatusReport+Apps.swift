@@ -6,7 +6,7 @@ extension StatusReport {
         package var failingReason: String?
         package var refused: [Refused] = []
         package var lastReplaced: ReplacedConnection?
-        package var metrics: MetricValues<APNsMetric> = MetricValues()
+        package var metrics = MetricValues<APNsMetric>()
 
         package init() {}
 
@@ -25,7 +25,7 @@ extension StatusReport {
         package var project: String?
         package var failingReason: String?
         package var refused: [Refused] = []
-        package var metrics: MetricValues<FCMMetric> = MetricValues()
+        package var metrics = MetricValues<FCMMetric>()
 
         package init() {}
 
@@ -41,7 +41,7 @@ extension StatusReport {
     package struct Refused: TypedReport {
         package var status: Int64 = 0
         package var reason: String = ""
-        package var metrics: MetricValues<RefusalMetric> = MetricValues()
+        package var metrics = MetricValues<RefusalMetric>()
 
         package init() {}
 
@@ -79,7 +79,7 @@ extension StatusReport {
         /// The key that has sent the most pushes of priority 10 in its current hour.
         package var priority10Key: String?
         package var android: Quota?
-        package var metrics: MetricValues<BudgetMetric> = MetricValues()
+        package var metrics = MetricValues<BudgetMetric>()
 
         package init() {}
 

@@ -1,12 +1,12 @@
 /// The cluster as one node sees it.
 extension StatusReport {
     package struct Cluster: TypedReport {
-        package var metrics: MetricValues<ClusterMetric> = MetricValues()
+        package var metrics = MetricValues<ClusterMetric>()
         package var conditions: [Condition] = []
         package var name: String?
         /// Empty until the node has joined a cluster.
         package var identity: String?
-        package var node: Identity = Identity()
+        package var node = Identity()
         package var coordinator: String?
         package var voters: [String] = []
         /// The nodes in the coordinator's state, including stopped ones, which `members` may omit.
@@ -16,7 +16,7 @@ extension StatusReport {
         /// Nil from a node of 0.2 or older.
         package var rebalance: Rebalance?
         package var isSingle: Bool = false
-        package var lease: MetricValues<LeaseMetric> = MetricValues()
+        package var lease = MetricValues<LeaseMetric>()
         package var isHealthy: Bool?
         /// Deprecated in favor of `nodeCount`.
         package var nodesExpected: Int?

@@ -1,7 +1,7 @@
 /// The settings and credentials in effect on a node.
 extension StatusReport {
     package struct Configuration: TypedReport {
-        package var metrics: MetricValues<UnreadMetric> = MetricValues()
+        package var metrics = MetricValues<UnreadMetric>()
         package var sinceMilliseconds: Int64?
         package var needsRestart: [String] = []
         /// The settings that the node knows to differ on its peers.

@@ -58,7 +58,7 @@ extension StatusReport {
 
     /// The replicas of the shards that the reporting node serves.
     package struct Replicas: TypedReport {
-        package var metrics: MetricValues<ReplicaMetric> = MetricValues()
+        package var metrics = MetricValues<ReplicaMetric>()
         /// The nodes whose replicas are not in sync.
         package var lacking: [NodeShards] = []
         /// The nodes without which shards would have too few replicas.

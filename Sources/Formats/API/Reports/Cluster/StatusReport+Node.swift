@@ -1,10 +1,10 @@
 /// The metrics of a node's own parts.
 extension StatusReport {
     package struct Mesh: TypedReport {
-        package var metrics: MetricValues<UnreadMetric> = MetricValues()
+        package var metrics = MetricValues<UnreadMetric>()
         package var control: MetricValues<UnreadMetric>?
         package var data: MetricValues<UnreadMetric>?
-        package var pings: MetricValues<PingMetric> = MetricValues()
+        package var pings = MetricValues<PingMetric>()
         package var refused: [Named] = []
 
         package init() {}
@@ -19,12 +19,12 @@ extension StatusReport {
     }
 
     package struct Stages: TypedReport {
-        package var ingest: MetricValues<IngestMetric> = MetricValues()
-        package var route: MetricValues<RouteMetric> = MetricValues()
-        package var replicate: MetricValues<ReplicateMetric> = MetricValues()
-        package var admit: MetricValues<AdmitMetric> = MetricValues()
-        package var dispatch: MetricValues<DispatchMetric> = MetricValues()
-        package var settle: Settle = Settle()
+        package var ingest = MetricValues<IngestMetric>()
+        package var route = MetricValues<RouteMetric>()
+        package var replicate = MetricValues<ReplicateMetric>()
+        package var admit = MetricValues<AdmitMetric>()
+        package var dispatch = MetricValues<DispatchMetric>()
+        package var settle = Settle()
 
         package init() {}
 
@@ -39,7 +39,7 @@ extension StatusReport {
     }
 
     package struct Settle: TypedReport {
-        package var metrics: MetricValues<SettleMetric> = MetricValues()
+        package var metrics = MetricValues<SettleMetric>()
         package var startsByType: [Starts] = []
 
         package init() {}
@@ -53,7 +53,7 @@ extension StatusReport {
     package struct Starts: TypedReport {
         package var app: String = ""
         package var type: String = ""
-        package var metrics: MetricValues<StartMetric> = MetricValues()
+        package var metrics = MetricValues<StartMetric>()
 
         package init() {}
 
@@ -69,7 +69,7 @@ extension StatusReport {
     }
 
     package struct Store: TypedReport {
-        package var metrics: MetricValues<UnreadMetric> = MetricValues()
+        package var metrics = MetricValues<UnreadMetric>()
         /// Deprecated and always 0: the store has no journal table.
         package var journalRows: Int = 0
         package var disk: String?
@@ -88,7 +88,7 @@ extension StatusReport {
     /// A producer, peer, webhook or listener.
     package struct Named: TypedReport {
         package var name: String = ""
-        package var metrics: MetricValues<UnreadMetric> = MetricValues()
+        package var metrics = MetricValues<UnreadMetric>()
 
         package init() {}
 
@@ -105,7 +105,7 @@ extension StatusReport {
     package struct Limit: TypedReport {
         package var name: String = ""
         package var holder: String = ""
-        package var metrics: MetricValues<UnreadMetric> = MetricValues()
+        package var metrics = MetricValues<UnreadMetric>()
 
         package init() {}
 

@@ -9,17 +9,17 @@ package struct StatusReport: TypedReport {
     package var phase: String?
     package var timeMilliseconds: Int64?
     package var uptimeMilliseconds: Int64?
-    package var metrics: MetricValues<NodeMetric> = MetricValues()
-    package var configuration: Configuration = Configuration()
+    package var metrics = MetricValues<NodeMetric>()
+    package var configuration = Configuration()
     /// By the kind of credential.
-    package var credentials: ReportMap<[Credential]> = ReportMap()
+    package var credentials = ReportMap<[Credential]>()
     package var cluster: Cluster?
     package var members: [Member] = []
-    package var shards: MetricValues<ShardMetric> = MetricValues()
-    package var replicas: Replicas = Replicas()
-    package var mesh: Mesh = Mesh()
-    package var stages: Stages = Stages()
-    package var store: Store = Store()
+    package var shards = MetricValues<ShardMetric>()
+    package var replicas = Replicas()
+    package var mesh = Mesh()
+    package var stages = Stages()
+    package var store = Store()
     package var apps: [App] = []
     package var android: [AndroidApp]?
     package var budgets: [Budget]?
@@ -27,9 +27,9 @@ package struct StatusReport: TypedReport {
     package var webhooks: [Named] = []
     package var listeners: [Named] = []
     package var limits: [Limit] = []
-    package var eventLog: MetricValues<UnreadMetric> = MetricValues()
-    package var process: MetricValues<ProcessMetric> = MetricValues()
-    package var memory: MetricValues<UnreadMetric> = MetricValues()
+    package var eventLog = MetricValues<UnreadMetric>()
+    package var process = MetricValues<ProcessMetric>()
+    package var memory = MetricValues<UnreadMetric>()
 
     package init() {}
 

@@ -10,7 +10,7 @@ extension Forward {
     /// Returns a blank `Forward` for the decoder to fill in. The caller chooses the case of `content` from the
     /// `MeshKind`, because the message's body does not encode it.
     static func blank(_ content: Content, part: UInt16? = nil) -> Self {
-        var blank: Self = Self(request: 0, hops: 0, user: [], session: 0, content: content)
+        var blank = Self(request: 0, hops: 0, user: [], session: 0, content: content)
         blank.part = part
         return blank
     }

@@ -23,7 +23,7 @@ struct Seen {
         case subscriber
     }
 
-    var phone: Capabilities = Capabilities()
+    var phone = Capabilities()
     /// When the card's update token was first registered; nil if there is none.
     var tokenSince: Int64?
     /// Whether the phone has registered itself between that token and its last list, which so cannot have crossed.
