@@ -21,6 +21,8 @@ struct EventReview {
 
     /// A placeholder with the length of an APNs channel ID, used to check that a start still fits once it has one.
     private static let sampleChannelID: [UInt8] = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
+    /// More than a timestamp, a channel ID and the names of their fields and the alert's take together.
+    private static let addedBytesMax: Int = 128
 
     init(_ publish: Publish, app: UInt16, _ linters: AppLinters, nowMilliseconds: Int64) {
         // A payload's dates must be right when it is sent.
@@ -90,6 +92,10 @@ struct EventReview {
         inspection.alerts = localized?.alerts ?? []
         // A start without `audience` or translations needs no room for a subscription, as in release 0.2.
         guard publish.audience != nil || localized != nil else { return .accepted(inspection) }
+        // Composing the variants would be half of the core's work for a poller's `put`.
+        let longestAlert: Int = inspection.alerts.map(\.json.count).max() ?? 0
+        let surelyFits: Bool = payload.count + longestAlert + Self.addedBytesMax <= RequestKind.start.payloadBytesMax
+        if surelyFits, publish.audience?.channelStorage == nil { return .accepted(inspection) }
         guard !StartPayload.choosesSubscription(payload) else {
             guard publish.audience?.channelStorage != nil else { return .accepted(inspection) }
             return badField(

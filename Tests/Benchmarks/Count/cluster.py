@@ -55,11 +55,14 @@ class Cluster:
         owners = [s["owner"] for s in json.loads(self.carillon("shards", "--all", "-o", "json"))]
         return min(owners.count(f"n{n}") for n in range(1, size + 1)) > 0.99 * 4096 / size
 
+    def connect(self):
+        return contextlib.closing(http.client.HTTPConnection("127.0.0.1", APNS_PORT + 13, timeout=120))
+
     def post(self, path, body, **headers):
         headers["Authorization"] = "Bearer " + self.token
         headers["Content-Type"] = "application/x-ndjson" if isinstance(body, list) else "application/json"
         data = b"".join(compact(line) + b"\n" for line in body) if isinstance(body, list) else compact(body)
-        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", APNS_PORT + 13, timeout=120)) as connection:
+        with self.connect() as connection:
             connection.request("POST", "/v1/apps/a/" + path, data, headers)
             response = connection.getresponse()
             text = response.read().decode()

@@ -55,6 +55,28 @@ def small(cluster, at_a_time=500, activities=ACTIVITIES):
     return cluster.count(lambda: publish([3]), lambda: publish([4, 5]), 2 * activities)
 
 
+def put(cluster, changes, activities=200):
+    connection = cluster.stack.enter_context(cluster.connect())
+    def poll(revision, score, expected):
+        goal = cluster.mock.requests + activities * (expected != "unchanged")
+        for n in range(activities):
+            call = {"state": update(score)["aps"]["content-state"], "revision": revision, "users": [f"u{n}"],
+                    "attributes_type": "M", "attributes": {"order": n}}
+            headers = {"Authorization": "Bearer " + cluster.token, "Content-Type": "application/json"}
+            connection.request("PUT", f"/v1/apps/a/activities/order-{n}", compact(call), headers)
+            text = connection.getresponse().read().decode()
+            if f'"{expected}"' not in text:
+                sys.exit(text)
+        wait_for(lambda: cluster.mock.requests >= goal, "pushes")
+    def repeat(*revisions):
+        for revision in revisions:
+            poll(*((revision, revision, "updated") if changes else (1, 1, "unchanged")))
+    for n in range(activities):
+        cluster.register(f"activities/order-{n}/tokens", lambda n: {"token": token("order", n)}, [n])
+    poll(1, 1, "opened")
+    return cluster.count(lambda: repeat(2), lambda: repeat(3, 4), 2 * activities)
+
+
 def h2load(home, keep):
     uris = [f"https://127.0.0.1:{APNS_PORT}/3/device/{token('t', n)}\n" for n in range(1000)]
     (home / "uris").write_text("".join(uris))
@@ -90,6 +112,8 @@ WORKLOADS = {
                   small, {"instructions": 145_000, "atomics": 720}),
     "S": Workload("C with 100 activities and 10 events at a time, as at 1,000 events a second",
                   lambda cluster: small(cluster, 10, 100)),
+    "U": Workload("one unchanged put over HTTP, one at a time", lambda cluster: put(cluster, changes=False)),
+    "P": Workload("one changed put over HTTP, one at a time", lambda cluster: put(cluster, changes=True)),
     "C3": Workload("C on three nodes, all of them summed",
                    small, {"instructions": 240_000, "atomics": 1_150}, nodes=3),
 }
