@@ -242,7 +242,8 @@ package final class OwnerCore {
         TurnStep { $0.events.rejections.tryTokens() },
         TurnStep { $0.registry.renewUsedTokens() },
         TurnStep(
-            { $0.signOuts.endTurn() }, due: { min($0.atOnce(if: $0.signOuts.hasWork), $0.events.signOutEnds.deadline) }),
+            { $0.signOuts.endTurn() },
+            due: { min($0.atOnce(if: $0.signOuts.hasWork), $0.events.signOutEnds.deadline) }),
         TurnStep(
             { if !$0.context.buffer.storeIsFailing { $0.eraser.step(now: $0.now.bootMilliseconds) } },
             due: { $0.context.buffer.storeIsFailing ? .max : max($0.eraser.deadline, $0.now.bootMilliseconds) }),

@@ -33,7 +33,8 @@ package final class RequestSubject: Sendable {
             key: (publish.activity ?? publish.target).name, user: onlyUser ?? publish.user)
     }
 
-    /// For a `put` or `end` whose body is invalid. The user may be what is wrong with it, as a number or outside a list.
+    /// For a `put` or `end` whose body is invalid. The user may be what is wrong with it, as a number or outside a
+    /// list.
     convenience init(invalid body: [UInt8], as kind: EventKind, for target: Target) {
         let fields: JSONValue? = try? JSONValue(parsing: body.span, limits: PutBody.limits)
         let named: [JSONValue] = ["users", "user", "devices"].compactMap { fields?[$0] }.flatMap { $0.array ?? [$0] }

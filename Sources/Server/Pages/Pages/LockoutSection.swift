@@ -10,8 +10,8 @@ struct LockoutSection {
     var summary: String? {
         let count: Int64 = data.waiting.reduce(0) { $0 + $1.report.lockedOutCount }
         guard count > 0 else { return nil }
-        return
-            "\(Format.count(count)) \(count == 1 ? "activity has" : "activities have") refused every call for five minutes"
+        let subject: String = count == 1 ? "activity has" : "activities have"
+        return "\(Format.count(count)) \(subject) refused every call for five minutes"
     }
 
     var body: HTML {

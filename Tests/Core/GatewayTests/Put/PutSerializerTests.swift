@@ -34,7 +34,8 @@ import Wire
 
     @Test(arguments: ["put", "end"]) func onlyACompactStateCanBeTooLarge(command: String) throws {
         func body(_ count: Int) -> String {
-            #"{"state":{\#(String(repeating: " ", count: 5_000))"t": "\#(String(repeating: #"\u0436"#, count: count)) \"\/\n"}}"#
+            let text = String(repeating: #"\u0436"#, count: count)
+            return #"{"state":{\#(String(repeating: " ", count: 5_000))"t": "\#(text) \"\/\n"}}"#
         }
         #expect(try poller.call(command, body(2_100)) == "refused: too-large")
         try poller.call(command, body(1_800))

@@ -56,8 +56,7 @@ import Testing
             incident.history.map { "after \(Time.text($0.pause)), \($0.step)" } + [
                 "then \(incident.call(Incident.state))"
             ]
-        Issue.record(
-            "seed \(incident.seed): \(failure ?? "")\n\(steps.joined(separator: "\n").replacing("\"", with: "").replacing("\\", with: ""))"
-        )
+        let history = steps.joined(separator: "\n").filter { !#""\"#.contains($0) }
+        Issue.record("seed \(incident.seed): \(failure ?? "")\n\(history)")
     }
 }

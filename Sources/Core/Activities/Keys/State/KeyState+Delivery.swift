@@ -44,8 +44,8 @@ extension KeyState {
         older.needsProtectedSlot && !isApart(older) && !isEndedByNewest(older)
     }
 
-    /// Whether an update with an alert that `precedes` the start `event` still waits for its release. A card that joined
-    /// now would get that alert.
+    /// Whether an update with an alert that `precedes` the start `event` still waits for its release. A card that
+    /// joined now would get that alert.
     package func hasUnreleasedAlert(before event: StoredEvent) -> Bool {
         [protected, newest].contains {
             guard let update = $0, !update.isReleased, update.dueAtMilliseconds == .min else { return false }

@@ -65,7 +65,8 @@ extension KeyState {
         return .ended(at: time, isSent: !newest.isRetired)
     }
 
-    /// Whether an admin or the automatic end has ended the run, and neither its backend nor a reset has closed it since.
+    /// Whether an admin or the automatic end has ended the run, and neither its backend nor a reset has closed it
+    /// since.
     package var isCutShort: Bool { (newest?.isAdminEnd == true || wasEndedForIdleness) && runMemory.endedAt == 0 }
 
     package var dispute: Dispute? { calls?.dispute }

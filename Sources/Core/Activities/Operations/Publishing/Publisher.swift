@@ -81,8 +81,8 @@ package final class Publisher {
         }
     }
 
-    /// Ends the running instance, if there is one, so that the event can begin the next. Returns a fault if the event must
-    /// be refused then. The end remains, and the producer's retry begins the next instance.
+    /// Ends the running instance, if there is one, so that the event can begin the next. Returns a fault if the event
+    /// must be refused then. The end remains, and the producer's retry begins the next instance.
     func endInstance(replacedBy event: PublishInput, _ keyState: KeyState, next instance: UInt32) -> Fault? {
         guard keyState.needsEnd(now: now) else { return nil }
         _ = accept(keyState.makeEnd(replacedBy: event, now: now), keyState, instance: keyState.instance)
