@@ -1,6 +1,9 @@
 extension Grammar {
     /// Docs/Reference/CommandLine.md: every command with its examples and options.
-    public func reference() -> String {
+    public func reference() -> String { reference(connectionOptions: []) }
+
+    /// Prints `connectionOptions` once, instead of under each command that has them all.
+    package func reference(connectionOptions: [CommandOption]) -> String {
         var page = """
             # Command line
 
@@ -16,11 +19,12 @@ extension Grammar {
 
             \(optionTable(globals))
             """
-        for command in commands { page += "\n" + section(command) }
+        if !connectionOptions.isEmpty { page += "\n## Connection options\n\n" + optionTable(connectionOptions) }
+        for command in commands { page += "\n" + section(command, shared: connectionOptions) }
         return page
     }
 
-    private func section(_ command: Command) -> String {
+    private func section(_ command: Command, shared: [CommandOption]) -> String {
         var text = "## \(program) \(command.name)\n\n\(command.summary)\n\n```\n"
         text += command.examples.map { "\($0.line)    # \($0.does)\n" }.joined() + "```\n\n"
         text += "`\(usage(command))`\n"
@@ -29,7 +33,10 @@ extension Grammar {
             text += "\n| argument | meaning |\n|---|---|\n"
             text += command.arguments.map { "| `\($0.name)` | \($0.help) |\n" }.joined()
         }
-        if !command.options.isEmpty { text += "\n" + optionTable(command.options) }
+        let connects: Bool = !shared.isEmpty && Set(shared.map(\.name)).isSubset(of: command.options.map(\.name))
+        let own: [CommandOption] = command.options.filter { !connects || !shared.contains($0) }
+        if !own.isEmpty { text += "\n" + optionTable(own) }
+        if connects { text += "\nTakes the [connection options](#connection-options).\n" }
         return text
     }
 

@@ -189,7 +189,8 @@ function members(value, name = '') {
 function draw(card, text) {
   let state;
   try {
-    state = JSON.parse(text)?.aps?.['content-state'];
+    const body = JSON.parse(text);
+    state = body?.aps?.['content-state'] ?? body?.state;
   } catch {
     return; // somebody is typing
   }
@@ -212,9 +213,15 @@ function publishing(form) {
   let eventID;
   let timer;
 
+  /** 'put' or 'end'; undefined for an event, also one that was pasted over a call's template. */
+  function call() {
+    const isEvent = field('kind').value === 'channels' || /"aps"\s*:/.test(field('payload').value);
+    return isEvent ? undefined : field('template').selectedOptions[0].dataset.call;
+  }
+
   function ask(path, header) {
     return fetch(path, {
-      method: 'POST',
+      method: call() === 'put' ? 'PUT' : 'POST',
       credentials: 'omit',
       body: field('payload').value,
       headers: { Authorization: `Bearer ${field('token').value}`, 'Content-Type': 'application/json', ...header },
@@ -235,7 +242,8 @@ function publishing(form) {
     const rows = element('ul');
     for (const finding of list) {
       const row = element('li', undefined, finding.severity);
-      row.append(element('strong', `${finding.line}:${finding.column} ${finding.severity}: `), prose('span', finding.text));
+      const position = finding.line ? `${finding.line}:${finding.column}` : finding.path;
+      row.append(element('strong', `${position} ${finding.severity}: `), prose('span', finding.text));
       if (finding.action) row.append(prose('small', finding.action));
       rows.append(row);
     }
@@ -253,6 +261,7 @@ function publishing(form) {
 
   async function lint() {
     eventID = undefined;
+    if (call()) return findings.replaceChildren(element('p', 'A call is checked when you publish it.', 'none'));
     if (!field('token').value) return findings.replaceChildren(element('p', 'Enter a producer token to check the payload.', 'none'));
     const kind = field('kind').value === 'channels' ? 'broadcast' : 'device';
     try {
@@ -282,11 +291,13 @@ function publishing(form) {
     eventID ??= `console-${Date.now().toString(36)}-${crypto.getRandomValues(new Uint32Array(1))[0].toString(36)}`;
     result.className = '';
     try {
-      const [answer, body] = await publish(`${place()}/events?${options()}`, { 'Idempotency-Key': eventID });
+      const [answer, body] = call()
+        ? await publish(call() === 'end' ? `${place()}/end` : place())
+        : await publish(`${place()}/events?${options()}`, { 'Idempotency-Key': eventID });
       if (answer.ok) {
         const link = element('a', 'View trace');
-        link.href = `/console/event?id=${encodeURIComponent(eventID)}`;
-        result.replaceChildren('Published. ', link, ...(body.warnings ?? []).map(({ text }) => prose('p', text, 'problem')));
+        link.href = `/console/event?id=${encodeURIComponent(body.id ?? eventID)}`;
+        result.replaceChildren(body.result ? `Result: ${body.result}. ` : 'Published. ', link, ...(body.warnings ?? []).map(({ text }) => prose('p', text, 'problem')));
         eventID = undefined;
       } else {
         result.className = 'bad';
@@ -295,7 +306,7 @@ function publishing(form) {
       }
     } catch {
       result.className = 'bad';
-      result.textContent = 'The node is not responding. It is safe to publish again: the event ID stays the same.';
+      result.textContent = 'The node is not responding. It is safe to publish again.';
     }
     send.disabled = false;
   });

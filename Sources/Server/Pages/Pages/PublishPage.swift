@@ -18,11 +18,12 @@ struct PublishPage {
         let (name, user): (String, String) = app.isEmpty ? ("", "") : ("demo/1", "anna")
         let options: [HTML] = apps.map { "<option\($0 == app ? " selected" : "")>\($0)</option>" }
         let events: [HTML] = SampleCard.events.map { "<option value=\"\(sample.payload($0).pretty)\">\($0)</option>" }
+        let put: String = sample.put(users: user.isEmpty ? [] : [user]).pretty
         return """
             <section class="head"><h1>Publish</h1>
-            <p class="lead">Send a test event. The payload is checked as you type.</p></section>
+            <p class="lead">Send a test call or event. An event is checked as you type.</p></section>
             <noscript><p class="none">This page needs JavaScript. On the command line, run
-            <code>carillon publish --app APP --activity NAME FILE</code></p></noscript>
+            <code>carillon put NAME STATE</code></p></noscript>
             <form id="publish" class="publish" autocomplete="off">
             <div class="fields">
             <p><label for="token">Producer token</label>
@@ -32,16 +33,19 @@ struct PublishPage {
             <p><label for="kind">Kind</label><select id="kind"><option value="activities">activity</option>
             <option value="channels">channel</option></select></p>
             <p><label for="name">Name</label><input id="name" required maxlength="200" value="\(name)"></p>
-            <p><label for="template">Template</label><select id="template">\(events)</select></p>
-            <p><label for="user">User (for a start)</label><input id="user" maxlength="128" value="\(user)"></p>
-            <p><label for="topics">Topics (for a start)</label><input id="topics" placeholder="team.red, team.blue"></p>
-            <p><label for="priority">Priority</label><select id="priority"><option value="">default</option>
+            <p><label for="template">Template</label><select id="template">
+            <optgroup label="Calls"><option value="\(put)" data-call="put">put</option>
+            <option value="{}" data-call="end">end</option></optgroup>
+            <optgroup label="Events">\(events)</optgroup></select></p>
+            <p><label for="user">User (start event)</label><input id="user" maxlength="128" value="\(user)"></p>
+            <p><label for="topics">Topics (start event)</label><input id="topics" placeholder="team.red, team.blue"></p>
+            <p><label for="priority">Priority (event)</label><select id="priority"><option value="">default</option>
             <option>5</option><option>10</option></select></p>
             </div>
             <div class="pair">
             <div><p><label for="payload">Payload</label>
             <textarea id="payload" rows="18" spellcheck="false" required>\
-            \(sample.payload("start").pretty)</textarea></p>
+            \(put)</textarea></p>
             <div class="row"><button id="send">Publish</button>
             <div id="result" role="status" aria-live="polite"></div></div></div>
             <div><figure class="phone"><figcaption><h2>Preview</h2></figcaption>

@@ -31,6 +31,16 @@ struct SampleCard {
         return ["aps": .object((aps.object ?? []).filter { $0.value != .null })]
     }
 
+    /// The body of a `put` that starts this card.
+    func put(users: [String]) -> JSONValue {
+        let start: JSONValue? = payload("start")["aps"]
+        return [
+            "state": start?["content-state"] ?? [:], "users": .array(users.map { .string($0) }),
+            "attributes_type": start?["attributes-type"] ?? .null, "attributes": start?["attributes"] ?? [:],
+            "alert": start?["alert"] ?? .null,
+        ]
+    }
+
     /// Nil if the user has signed out, or the app may reach real phones.
     func request(_ event: String) -> Publish? {
         guard let app, phone.isSignedIn, let id = EventID("\(event)-\(now)"),
