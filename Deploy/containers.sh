@@ -3,8 +3,8 @@
 # of the match's channel is killed and started again on the way, and the demo's checks must hold. Then all containers
 # are stopped and started again. Every node that comes back has a new address, and must be who it was.
 #
-# No registry is asked: base images are made here. `Deploy/containers.sh` puts the program that Deploy/test.sh has
-# built, or CARILLON_BINARY, into the build stage; `Deploy/containers.sh --compile` compiles it in the container.
+# No registry is asked: base images are made here. `Deploy/containers.sh` puts the release
+# build, or CARILLON_BINARY, into the build stage; `Deploy/containers.sh --compile` compiles it in the container.
 # `--monitoring` also starts Prometheus and checks what it sees. `--image-only` stops after printing the size of the
 # image. A single container, Deploy/start.sh and the tutorials come before the cluster; `--one-container` stops there.
 # One tutorial runs on the cluster of Docs/Guides/Cluster.md. `--all` plays them all, there and on a single container,

@@ -48,7 +48,7 @@ jobs:
           git ls-files --stage '*.swift' | while read -r _ hash _ file; do
             touch --date "@$((1000000000 + 16#${hash:0:7}))" "$file"
           done
-      - run: Deploy/test.sh
+      - run: Deploy/test.sh --all
       - name: Install the languages of the example clients
         run: bash -c 'source Deploy/install.sh && need_packages "${example_packages[@]}"'
       - name: Test the guides, the libraries, the API and the console

@@ -3,6 +3,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
+if [ -z "${CARILLON_BINARY:-}" ]; then Deploy/build.sh; fi
 for fault in "$@"; do
     status=0
     "${CARILLON_BINARY:-.build/release/carillon}" demo --plain --seconds 15 --sabotage "$fault" || status=$?

@@ -14,7 +14,12 @@
 # CARILLON_BINARY names the program, otherwise one with assertions is built.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
+need_swift
+need_packages "${build_packages[@]}"
+
 if [ "$*" = --scenarios ]; then
+    build_release
+    export CARILLON_BINARY=${CARILLON_BINARY:-$carillon}
     CARILLON_SEEDS=300 CARILLON_KILLS=27 Deploy/test.sh \
         --filter 'ConsensusWorldTests|HandoffWorldTests|SubscriberTests|KillTests|SimulationTests'
     CARILLON_DAYS=365 CARILLON_COMMUTES=1,2,3 swift test --build-system native --skip-build --filter theLastRunOfAName
@@ -27,12 +32,9 @@ if [ "$*" = --scenarios ]; then
     Tests/Scripts/sabotage.sh drop-last reorder double-ring
     Tests/Scripts/busy-demo.sh
     need_python
-    CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} python3 -m unittest discover -s Tests/System/Load
-    source Tests/System/Clients/tools.sh
-    need_environment credentials httpx pyzmq standardwebhooks
-    CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} python3 -m unittest discover -s Tests/System/Setup
-    CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} PYTHONPATH="Sources/Clients/Python:$PYTHONPATH" \
-        .build/libraries/credentials/bin/python -m unittest discover -s Tests/System/Credentials
+    python3 -m unittest discover -s Tests/System/Load
+    python3 -m unittest discover -s Tests/System/Setup
+    Tests/Scripts/credentials.sh
     Tests/Scripts/libraries.sh -p 'bench_*.py'
     CARILLON_ROUNDS=120 Tests/Scripts/libraries.sh -p test_pytest_plugin.py
     Tests/Scripts/released-guides.sh
@@ -77,8 +79,6 @@ done
 [ -n "$minutes$seeds" ] || minutes=10
 
 if [ -z "${CARILLON_BINARY:-}" ]; then
-    need_swift
-    need_packages "${build_packages[@]}"
     build_asserting carillon
     CARILLON_BINARY=.build/stories/release/carillon
 fi

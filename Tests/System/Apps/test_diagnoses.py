@@ -64,6 +64,7 @@ class ClusterTests(unittest.TestCase):
             return all("paces the messages" in facts(text) for text in ("andy", "red"))
 
         wait_for("the pacing", is_served_while_android_is_paced)
+        self.assertNotIn("activity=red", self.complete_page("names?status=failing", "support"))
 
     def test_a_card_is_shown_to_those_who_may_see_payloads(self) -> None:
         for number in range(6):  # on several owners
