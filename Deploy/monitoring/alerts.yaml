@@ -1,4 +1,4 @@
-# Prometheus alert rules. The runbooks are in Docs/Monitoring.md, "Alerts"; the tests are in alerts-test.yaml.
+# Prometheus alert rules. The runbooks are in Docs/Reference/Alerts.md; the tests are in alerts-test.yaml.
 # Page on `critical`, and handle `warning` the same day.
 groups:
   - name: carillon

@@ -21,6 +21,10 @@ NAMES: dict[Path, str] = {
 }
 
 
+# Each of these groups is one entry in the sidebar, which leads to a list of its pages.
+APART: tuple[str, ...] = ("Reference", "Contributors")
+
+
 def _contents() -> Iterator[tuple[str, str, Path]]:
     """The group, title and target of each link in the table. A bold text begins a group, and `Label:` a part of it."""
     group = ""
@@ -39,7 +43,7 @@ def _toctree(lines: Iterable[str]) -> str:
     return "\n".join(["", "```{toctree}", *lines, "```", ""])
 
 
-def _navigation() -> str:
+def _groups() -> dict[str, list[str]]:
     groups: dict[str, list[str]] = {}
     unlisted = set(NAMES) - {HOME, CONTENTS}
     for group, title, page in _contents():
@@ -49,12 +53,24 @@ def _navigation() -> str:
             groups.setdefault(group, []).append(NAMES[page] if title.islower() else f"{title} <{NAMES[page]}>")
     if missing := sorted(str(page.relative_to(DOCS)) for page in unlisted if page.parent not in NAMES):
         sys.exit(f"Add these pages to the table in Docs/README.md: {', '.join(missing)}")
-    top = _toctree([":hidden:", "Quick start <self>", f"All pages <{NAMES[CONTENTS]}>"])
-    return top + "".join(_toctree([":hidden:", f":caption: {group}", *entries]) for group, entries in groups.items())
+    return groups
+
+
+def _navigation() -> str:
+    own = [[f":caption: {group}", *entries] for group, entries in _groups().items() if not group.startswith(APART)]
+    more = [":caption: More", *APART, f"All pages <{NAMES[CONTENTS]}>"]
+    return "".join(_toctree([":hidden:", *lines]) for lines in [["Quick start <self>"], *own, more])
+
+
+def _list_of(name: str) -> str:
+    parts = [[f":caption: {group}", *entries] for group, entries in _groups().items() if group.startswith(name)]
+    return f"# {name}\n" + "".join(_toctree([":maxdepth: 1", *lines]) for lines in parts)
 
 
 def main(folder: Path) -> None:
     shutil.copytree(DOCS / "Images", folder / "Docs/Images")
+    for name in APART:
+        (folder / f"{name}.md").write_text(_list_of(name))
     for page, name in NAMES.items():
         text = f"# {page.name}\n" + _toctree([":glob:", ":maxdepth: 1", "*"]) if page.is_dir() else page.read_text()
         copy = folder / f"{name}.md"

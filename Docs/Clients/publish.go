@@ -1,4 +1,4 @@
-// Publishes one event: TOKEN=… go run publish.go NODE[,NODE…] APP/channels/NAME ID REVISION PAYLOAD
+// Calls put or end: TOKEN=… go run publish.go NODE[,NODE…] put|end APP/activities/NAME BODY
 package main
 
 import (
@@ -13,15 +13,19 @@ import (
 )
 
 func main() {
-	nodes, path, id, revision, payload := strings.Split(os.Args[1], ","), os.Args[2], os.Args[3], os.Args[4], os.Args[5]
+	nodes, call, path, payload := strings.Split(os.Args[1], ","), os.Args[2], os.Args[3], os.Args[4]
+	method := "PUT"
+	if call == "end" {
+		method, path = "POST", path+"/end"
+	}
 	client := http.Client{Timeout: 10 * time.Second}
 	for attempt := 0; attempt < 30; attempt++ {
-		address, seconds := nodes[attempt%len(nodes)]+"/v1/apps/"+path+"/events?revision="+revision, 1
-		request, err := http.NewRequest("POST", address, strings.NewReader(payload))
+		address, seconds := nodes[attempt%len(nodes)]+"/v1/apps/"+path, 1
+		request, err := http.NewRequest(method, address, strings.NewReader(payload))
 		if err != nil {
 			log.Fatal(err)
 		}
-		request.Header = http.Header{"Authorization": {"Bearer " + os.Getenv("TOKEN")}, "Idempotency-Key": {id}}
+		request.Header = http.Header{"Authorization": {"Bearer " + os.Getenv("TOKEN")}}
 		answer, err := client.Do(request)
 		if err == nil {
 			text, _ := io.ReadAll(answer.Body) // The status decides, even when the body is cut.
@@ -35,8 +39,8 @@ func main() {
 				log.Fatal(err)
 			}
 		}
-		log.Println("trying again:", err) // The ID makes it harmless to send the event again.
+		log.Println("trying again:", err) // With a run and a revision, a repeat is harmless.
 		time.Sleep(time.Duration(seconds)*time.Second + time.Duration(rand.Int63n(1e9)))
 	}
-	log.Fatal("no node confirmed the event")
+	log.Fatal("no node confirmed the call")
 }

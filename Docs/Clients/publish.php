@@ -1,14 +1,15 @@
 <?php
-// Publishes one event: TOKEN=… php publish.php NODE[,NODE…] APP/channels/NAME ID REVISION PAYLOAD
+// Calls put or end: TOKEN=… php publish.php NODE[,NODE…] put|end APP/activities/NAME BODY
 
-function publish($nodes, $path, $id, $revision, $payload) {
+function publish($nodes, $call, $path, $payload) {
+    [$method, $suffix] = $call === "end" ? ["POST", "/end"] : ["PUT", ""];
     $token = getenv("TOKEN");
     $context = stream_context_create(["http" => [
-        "method" => "POST", "content" => $payload, "timeout" => 10, "ignore_errors" => true,
-        "header" => ["Authorization: Bearer $token", "Idempotency-Key: $id", "Content-Type: application/json"],
+        "method" => $method, "content" => $payload, "timeout" => 10, "ignore_errors" => true,
+        "header" => ["Authorization: Bearer $token", "Content-Type: application/json"],
     ]]);
     for ($attempt = 0; $attempt < 30; $attempt++) {
-        $address = $nodes[$attempt % count($nodes)] . "/v1/apps/$path/events?revision=$revision";
+        $address = $nodes[$attempt % count($nodes)] . "/v1/apps/$path$suffix";
         if ($answer = @fopen($address, "r", false, $context)) {
             $header = implode("\n", stream_get_meta_data($answer)["wrapper_data"]);
             [$status, $text] = [(int) explode(" ", $header)[1], stream_get_contents($answer)];
@@ -16,7 +17,7 @@ function publish($nodes, $path, $id, $revision, $payload) {
             $trouble = "$status $text";
             $after = preg_match('/^Retry-After: *(\d*)/mi', $header, $found) ? (int) $found[1] : null;
             if ($after === null && $status < 502) break;
-        } else { // The ID makes it harmless to send the event again.
+        } else { // With a run and a revision, a repeat is harmless.
             [$trouble, $after] = [error_get_last()["message"] ?? "no answer", null];
         }
         error_log("trying again: $trouble");

@@ -1,4 +1,4 @@
-"""The tutorials' simulated phones, controlled through the console (Docs/Guides/Setup.md).
+"""The tutorials' simulated phones, controlled through the console (Docs/Guides/Delivery.md).
 
     python3 phones.py USER...    prints their Lock Screens
 """
@@ -21,7 +21,7 @@ BUNDLE_ID: str = "com.example.cricket"
 
 def post(path: str, variable: str, body: dict[str, Any]) -> Any:
     if not os.environ.get(variable):
-        sys.exit(f"{variable} is not set. Export it as in Docs/Guides/Setup.md.")
+        sys.exit(f"{variable} is not set. Export it as in Docs/Guides/Delivery.md.")
     headers = {"Authorization": f"Bearer {os.environ[variable]}", "Content-Type": "application/json"}
     request = urllib.request.Request(URL + path, json.dumps(body).encode(), headers)
     try:
@@ -29,7 +29,7 @@ def post(path: str, variable: str, body: dict[str, Any]) -> Any:
             return json.load(response)
     except urllib.error.HTTPError as error:
         if error.code == 401:
-            sys.exit(f"The node refused {variable}. Export it again as in Docs/Guides/Setup.md.")
+            sys.exit(f"The node refused {variable}. Export it again as in Docs/Guides/Delivery.md.")
         sys.exit(f"The node responded with {error.code}: {error.read().decode()[:500]}")
     except OSError as error:
         sys.exit(f"No node responds at {URL}: {error}. Start it as in README.md.")

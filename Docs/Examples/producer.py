@@ -1,9 +1,9 @@
 """A producer in plain pyzmq that survives a failover (Docs/Protocol/Producer.md).
 
-    producer.py producer.json --activity match/7 < EVENTS
+    echo 'put {"state":{"home":1}}' | producer.py producer.json --activity match/7
 
-Each line of the input is an event ID, a space and an APNs payload. Every response is printed. The exit status is 1 if
-an event was refused, or not acknowledged in time.
+Each line of the input is `put` or `end`, a space and the call's body. An event, as for a channel, is its ID, a space
+and an APNs payload. Every response is printed. The exit status is 1 if a line was refused, or not acknowledged in time.
 """
 
 import argparse
@@ -118,6 +118,13 @@ class Producer:
         return self.session.ask(command, *payload, **fields)
 
 
+def is_apns_payload(text: str) -> bool:
+    try:
+        return "aps" in json.loads(text)
+    except (ValueError, TypeError):
+        return False
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("nodes", help="the file from `carillon keys export`, or endpoints separated by commas")
@@ -135,14 +142,19 @@ def main() -> int:
     producer, status = Producer(options), 0
     for line in filter(None, map(str.strip, sys.stdin)):
         event, _, payload = line.partition(" ")
-        response = producer.request("publish", payload.encode(), **key, id=event, receipts=True)
+        is_call = event in ("put", "end") and not is_apns_payload(payload)
+        if is_call:
+            response = producer.request(event, payload.encode(), **key)
+        else:
+            response = producer.request("publish", payload.encode(), **key, id=event, receipts=True)
         if "retry_ms" in response:
             sys.exit(f"{event} was not acknowledged, and later events were not sent: {response['text']}")
         if response["command"] != "ack":
             print(f"{event} was refused: {response['text']}", file=sys.stderr)
             status = 1
-        producer.request("get", **key)
-        producer.request("status", **key, id=event)  # Unlike a receipt, this cannot get lost.
+        if not is_call:
+            producer.request("get", **key)
+            producer.request("status", **key, id=event)  # Unlike a receipt, this cannot get lost.
     if producer.session:
         producer.session.ask("bye")
     return status

@@ -30,7 +30,7 @@ await() { # FILE TEXT: until every client has written it; 30 s, or until the cli
     done
 }
 
-publish() { # ID REVISION [FIRST]: starts every client with an event; FIRST is an address to try before the node's
+publish() { # CALL REVISION [FIRST]: starts every client with a call; FIRST is an address to try before the node's
     local name program
     clients=()
     for name in "${names[@]}"; do
@@ -43,8 +43,8 @@ publish() { # ID REVISION [FIRST]: starts every client with an event; FIRST is a
         esac
         # The files are emptied here, so that `await` cannot find what the last run wrote.
         : >"$home/$name.out" 2>"$home/$name.err"
-        "${program[@]}" "${3:+$3,}$address" "cricket/channels/match%2F$name" "$1" "$2" \
-            "{\"aps\":{\"event\":\"update\",\"content-state\":{\"home\":$2,\"away\":0}}}" \
+        "${program[@]}" "${3:+$3,}$address" "$1" "cricket/activities/match%2F$name" \
+            "{\"run\":7,\"revision\":$2,\"state\":{\"home\":$2,\"away\":0}}" \
             >"$home/$name.out" 2>"$home/$name.err" &
         clients+=($!)
         children+=($!)
@@ -68,22 +68,22 @@ if [ ${#names[@]} -eq 0 ]; then
     exit 1
 fi
 echo "run: ${names[*]}; skipped (language not installed): ${left_out[*]:-none}"
-publish one 1 http://127.0.0.1:9 # Nobody listens there: a client has to go on to the next address.
+publish put 1 http://127.0.0.1:9 # Nobody listens there: a client has to go on to the next address.
 await out '"copies":1'
 
 stage "the node is killed"
 kill -KILL "$node"
 wait "$node" 2>/dev/null || true
-publish two 2
+publish put 2
 await err 'trying again'
 start_node
 await out '"copies":1'
-publish three 3
+publish put 3
 await out '"copies":1'
 
 stage "an old event"
-publish late 1
-await err '409 .*revision 1 is lower than the stored revision 3.*CRL-P108'
+publish put 1
+await err '409 .*CRL-P108'
 for client in "${clients[@]}"; do
     if wait "$client"; then
         echo "A client exited successfully although its event was rejected." >&2
@@ -93,9 +93,11 @@ done
 clients=()
 for name in "${names[@]}"; do
     # Three versions: no event was stored twice, however often it was sent.
-    ask "channels/match%2F$name/state" | grep -q '"id":"three",.*"version":3,' || {
-        echo "$name: unexpected state after three events: $(ask "channels/match%2F$name/state")" >&2
+    ask "activities/match%2F$name/state" | grep -q '"version":3,.*"home":3' || {
+        echo "$name: unexpected state after three events: $(ask "activities/match%2F$name/state")" >&2
         exit 1
     }
 done
+publish end 4
+await out '"result":"ended"'
 stage "done: ${#names[@]} clients (${names[*]})"

@@ -27,6 +27,8 @@ if [ "$*" = --scenarios ]; then
     .build/release/carillon simulate --seeds 3..4 --nodes 5
     python3 Tests/Mobile/Kit/dependent.py
     Deploy/site.sh
+    need_packages nodejs
+    node Tests/System/Site/search.mjs
     Deploy/faults.sh
     Deploy/faults.sh sickness
     Tests/Scripts/sabotage.sh drop-last reorder double-ring

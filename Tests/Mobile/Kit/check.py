@@ -16,8 +16,8 @@ HERE: Path = Path(__file__).resolve().parent
 ROOT: Path = HERE.parents[2]
 KIT: Path = ROOT / "Sources/Clients/CarillonKit"
 OUTPUT: Path = ROOT / ".build/kit"
-GUIDES: list[str] = ["Guides/Sports.md"]
-OTHER_PAGES: list[str] = ["Kit.md", "Guides/DeliveryApp.md", "Guides/Poller.md", "Guides/Plugins.md"]
+GUIDES: list[str] = ["Guides/Examples.md"]
+OTHER_PAGES: list[str] = ["Kit.md", "Guides/DeliveryApp.md", "Guides/Plugins.md"]
 # A page that uses the types of an earlier one.
 CONTINUES: dict[str, list[str]] = {"Guides/DeliveryApp.md": ["Guides/Delivery.md"]}
 SAMPLE: Path = ROOT / "Docs/Examples/iOS"

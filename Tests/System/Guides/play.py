@@ -5,6 +5,7 @@ node and one shell. `tutorials` plays them all in order. The blocks of a page ar
 
 sh          Run in the shell. What a `text` block after it says must be printed, line by line, with anything for "…".
             What a phone shows is asked for again until it is so.
+bash        In Cluster.md, run without containers, in place of the `sh` blocks that need an engine.
 env         The node is restarted with these variables.
 python, ts  The examples of Libraries.md, one program for each language. After each, Anna's cards must be current.
 """
@@ -26,8 +27,9 @@ ROOT = Path(__file__).resolve().parents[3]
 PAGES = Path(os.environ.get("CARILLON_PAGES", ROOT)).resolve()
 SETUP, README, LIBRARIES = (PAGES / name for name in ["Docs/Guides/Setup.md", "README.md", "Docs/Libraries.md"])
 DELIVERY = PAGES / "Docs/Guides/Delivery.md"
-# Releases up to 0.7 have Home in place of Poller and Events.
-LATER = ["Guides/Tokens", "Guides/Poller", "Guides/Sports", "Guides/Parking", "Guides/Home", "Events", "Guides/Flight"]
+# Releases up to 0.8 have Setup, and a page for each example. Up to 0.7, Home stands in place of Poller and Events.
+LATER = ["Guides/Poller", "Guides/Sports", "Guides/Parking", "Guides/Home", "Events", "Guides/Flight",
+         "Guides/Examples"]
 OTHERS = [page for name in LATER if (page := PAGES / f"Docs/{name}.md").exists()]
 CLUSTER = PAGES / "Docs/Guides/Cluster.md"
 SECRETS = {"PRODUCER_TOKEN": "token", "PHONE_SECRET": "phone-secret", "CONSOLE_PASSWORD": "console-password"}
@@ -172,6 +174,14 @@ def play_cluster(node, home):
             shell.run(f"curl --fail --noproxy '*' -H 'Authorization: Bearer {token}' {url}")
 
 
+def play_cluster_without_containers(shell):
+    for name in ("Docs", "cluster.toml"):
+        (shell.home / name).symlink_to(ROOT / name)
+    for _, commands, expected in blocks(CLUSTER, "sh|bash"):
+        if not re.search(r"docker |start\.sh", commands):
+            shell.expect(commands, expected)
+
+
 def play_libraries(shell, node):
     """In a container, the examples that need more than the Python client are left out."""
     is_debian = isinstance(node, DebianNode)
@@ -209,6 +219,10 @@ def play_readme(shell):
 
 def play(page, shell, node=None):
     print(f"== {page}", flush=True)
+    if page == SETUP and not page.exists():
+        # The README's reader adds this phone in the console, and watches it there.
+        shell.run("""cards() { python3 phones.py "$@"; }; python3 -c 'import phones; phones.new_phone("anna")'""")
+        return
     if page == LIBRARIES:
         play_libraries(shell, node)
         return
@@ -260,6 +274,8 @@ def main():
             if unplayed := [guide.name for guide in guides if blocks(guide, "sh")]:
                 sys.exit(f"Add {unplayed} to the tutorials in {__file__}.")
             play_tutorials([SETUP, README, DELIVERY, LIBRARIES, *OTHERS], home, options, stack)
+        elif page == CLUSTER:
+            play_cluster_without_containers(stack.enter_context(contextlib.closing(Shell(home))))
         elif any("carillon init" in commands for _, commands, _ in blocks(page, "sh")):
             shell = Shell(home)
             stack.callback(shell.close)

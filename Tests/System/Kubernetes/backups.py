@@ -1,4 +1,4 @@
-"""Scheduled backups, and their restore as Docs/KubernetesRecovery.md describes it."""
+"""Scheduled backups, and their restore as Docs/Kubernetes.md describes it."""
 
 from release import CARILLON, Release, create_storage_class, create_volumes, deliver, get, refused, run, step, wait_for
 

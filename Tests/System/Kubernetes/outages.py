@@ -1,4 +1,4 @@
-"""Outages, and the ways out that Docs/KubernetesRecovery.md describes."""
+"""Outages, and the ways out that Docs/Kubernetes.md describes."""
 
 import json
 

@@ -1,4 +1,4 @@
-"""Scheduled starts and timelines across the recoveries of Docs/KubernetesRecovery.md."""
+"""Scheduled starts and timelines across the recoveries of Docs/Kubernetes.md."""
 
 import json
 import re

@@ -15,7 +15,7 @@ import Testing
     }
 
     @Test func everyAlertHasARunbook() throws {
-        let page = try text("Docs/Monitoring.md")
+        let page = try text("Docs/Reference/Alerts.md")
         let alerts = try text("Deploy/monitoring/alerts.yaml").matches(of: /- alert: (\w+)/).map(\.output.1)
         #expect(alerts.count >= 10)
         for alert in alerts { #expect(page.contains("\n- **\(alert)**: "), "\(alert) has no runbook") }
