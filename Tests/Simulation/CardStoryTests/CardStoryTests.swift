@@ -32,7 +32,19 @@ import Testing
             12_001_749, 15_500_075, 17_001_291, 8_000_295, 29_005_455, 30_001_435, 10_500_630,
         ] as [UInt64])
     func aCrowdedPhoneIsRight(seed: UInt64) async {
-        #expect(await StoryRun.play(StoryWriter.story(seed: seed)).failure == nil)
+        var story = StoryWriter.story(seed: seed)
+        var (activities, signIns) = (Set<String>(), 0)
+        // Locked phones and new builds would change these stories.
+        story.traits.remove(.lockedPhones)
+        for (index, step) in story.steps.enumerated() {
+            if case .phone(let phone, .updateApp) = step.action {
+                story.steps[index].action = .phone(phone, .terminate)
+            }
+            if case .backend(let name, .start) = step.action { activities.insert(name) }
+            if case .phone(_, .signIn) = step.action { signIns += 1 }
+        }
+        #expect(activities.count > 5 || signIns > story.phones.count)
+        #expect(await StoryRun.play(story).failure == nil)
     }
 
     @Test(

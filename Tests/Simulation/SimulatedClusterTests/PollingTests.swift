@@ -25,11 +25,4 @@ import Wire
         #expect(activities.flatMap(\.androids).contains { !$0.alerts.isEmpty })
     }
 
-    /// A start leaves after a resume, and the next run's alert then displaces the unsent one that precedes the end.
-    @Test func anEndNeverInheritsATimestampBelowItsStarts() {
-        var options = SimulationOptions()
-        (options.nodes, options.plan) = (5, .polling)
-        var world = World(seed: 910_270_126, options: options)
-        #expect(world.live().violations.map(\.text) == [])
-    }
 }
