@@ -180,7 +180,7 @@ package final class CSVDeviceReader {
     private static func sample(_ lines: CSVLines, delimiter: UInt8) throws(Fault) -> [[String]] {
         var (rows, ahead): ([[String]], Int) = ([], 0)
         while ahead < sampleLinesMax, try lines.peek(ahead) != nil {
-            let row: CSVRow = try CSVRow(lines, delimiter: delimiter, ahead: ahead)
+            let row = try CSVRow(lines, delimiter: delimiter, ahead: ahead)
             if row.problem == nil, !row.isBlank { rows.append(row.cells) }
             ahead += row.lineCount
         }

@@ -48,7 +48,7 @@ class RepairTests(unittest.TestCase):
         bench.expect(anna, "state", [{"n": 3}])
 
         bench.run("activity end order --remove --yes")
-        self.assertEqual(self.put(4)["title"], "ended")
+        self.assertEqual(self.put(4)["type"], "/v1/errors/ended")
         self.assertIn("because the admin ", bench.run("why order"))
         self.follow(bench.run("why order"))
         self.put(4)

@@ -15,6 +15,10 @@ from harness.members import TOKEN, three_members
 EXTRA = """
 [app.shop]
 bundle_id = "com.example.shop"
+environment = "simulator"
+team_id = "SIMTEAM001"
+key_id = "SIMKEY0001"
+key_file = "data/simulator/AuthKey_SIMKEY0001.p8"
 [admin.oncall]
 apps = ["*"]
 [admin.shop]
@@ -28,9 +32,10 @@ class AdministrationTests(unittest.TestCase):
         cls.files = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         for name in ("token", "oncall", "shop"):
             (cls.files / name).write_text(secrets.token_hex(32) + "\n")
+        (cls.files / "extra").write_text(EXTRA)
         variables = {
             "CARILLON_SECRET": secrets.token_hex(32),
-            "CARILLON_EXTRA_CONFIG": EXTRA,
+            "CARILLON_EXTRA_CONFIG_FILE": f"{cls.files}/extra",
             f"{TOKEN}_FILE": f"{cls.files}/token",
             f"{TOKEN}_NEXT_FILE": f"{cls.files}/next",
             "CARILLON_ADMIN_ONCALL_TOKEN_FILE": f"{cls.files}/oncall",
@@ -53,6 +58,12 @@ class AdministrationTests(unittest.TestCase):
             for action in ("pause", "resume"):
                 self.laptop(f"app {action} cricket", "shop", node, status=77)
                 self.laptop(f"app {action} shop", "shop", node)
+
+    def test_an_admin_goes_with_its_section(self):
+        for text, status in (EXTRA.partition("[admin.shop]")[0], 77), (EXTRA, 0):
+            (self.files / "extra").write_text(text)
+            self.laptop("reload")
+            self.laptop("members", "shop", status=status)
 
     def test_no_command_hides_an_app(self):
         self.laptop('put order {"n":1} --app shop')

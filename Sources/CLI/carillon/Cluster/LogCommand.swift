@@ -43,7 +43,7 @@ enum LogCommand {
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let query: LogQuery = try query(invocation, now: Clock.wallMilliseconds())
-        let connections: NodeConnections = try NodeConnections(program, invocation)
+        let connections = try NodeConnections(program, invocation)
         defer { connections.close() }
         let responses: [NodeResponse] = connections.ask(log: query)
         _ = try responses.documents()

@@ -117,8 +117,8 @@ enum KeysExportCommand {
     private static func key(of name: String, _ program: Program, _ settings: Settings) throws(Fault) -> Certificate {
         let files = CertificateFiles(settings, .producer, name)
         if files.exists {
-            let next: NextCredentials = try NextCredentials(settings, ContainerVariables(program.environment))
-            if let key = try next.key(of: name) { return key }
+            let variables = ContainerVariables(program.environment)
+            if let key = try NextCredentials.key(of: name, settings, variables) { return key }
             return try Certificate.readOwn(files.secretPath)
         }
         guard settings.isClusterOfOne else {

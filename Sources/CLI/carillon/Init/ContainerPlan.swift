@@ -13,6 +13,9 @@ struct ContainerPlan {
         cluster.app = try appName(apps.map(\.name))
         guard apps.count <= 1, apps.allSatisfy({ $0.environment == .simulator }) else { return nil }
         let prefix: String = ContainerVariables.prefix("app", cluster.app)
+        // Only variables replace an existing volume's configuration.
+        let variables: ContainerVariables =
+            apps.isEmpty ? try self.variables.addingAppleSettings(of: cluster.app) : self.variables
         func hasKey(_ key: String) -> Bool { variables.hasRealKey(prefix + key) }
         // The variable itself is checked with the configuration. This only keeps the file well-formed.
         func need(_ setting: String) throws(Fault) -> String {

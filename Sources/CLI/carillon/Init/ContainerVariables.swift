@@ -56,6 +56,23 @@ struct ContainerVariables {
         return try secret(inFileOf: variable).flatMap { $0.isEmpty ? nil : $0 }
     }
 
+    /// These with Apple's key and IDs from the app's extra section, if that is complete and no app needs the simulator.
+    func addingAppleSettings(of app: String) throws(Fault) -> ContainerVariables {
+        let extra = try ExtraConfiguration(environment)
+        if extra.names(of: "app").contains(where: { extra.strings(ofApp: $0)["environment"] == "simulator" }) {
+            return self
+        }
+        var all: [String: String] = environment
+        for setting in ["environment", "bundle_id", "team_id", "key_id", "key_file"] {
+            let name: String = Self.prefix("app", app) + setting.uppercased()
+            guard let text = values[name] ?? extra.strings(ofApp: app)[setting], text != "simulator" else {
+                return self
+            }
+            all[name] = text
+        }
+        return ContainerVariables(all)
+    }
+
     /// Whether the variable `name`, or `name_FILE`, gives a key that is not the simulator's.
     func hasRealKey(_ name: String) -> Bool {
         values[name] != nil || values[name + "_FILE"]?.contains("data/simulator/") == false

@@ -39,11 +39,12 @@ struct ContainerVolume {
         let text: String = ContainerPlan.openingListeners(in: cluster?.configuration ?? former ?? "")
         let settings: Settings = try program.settings(Array(text.utf8))
         try SuppliedKey.check(settings)
-        let further: FurtherCredentials = try FurtherCredentials(settings, variables)
+        let further = try FurtherCredentials(settings, variables)
         given.merge(further.given) { own, _ in own }
         let next: ClusterSecret? = try NextCredentials(settings, variables).secret
         let isNew: Bool = former == nil || access(settings.keys.directory(of: .node), F_OK) != 0
         let isGrowing: Bool = secret != nil && !belongsToCluster
+        if isTrial, former == nil { try preview(settings) }
         guard !isTrial else { return !isNew && !isGrowing && cluster == nil }
         try further.revokeFormer(in: place)
         if next != nil, !isNew { try VolumeCredentials(place, settings.keys).detachRevoked() }
@@ -57,6 +58,15 @@ struct ContainerVolume {
         try file.store(text, mode: 0o644)
         if former == nil { program.console.say("Set up a node. Its secrets are in \(place.path("data")).") }
         return former != nil
+    }
+
+    /// The simulator's values fill what the variables leave out, so this says what the apps would be.
+    private func preview(_ settings: Settings) throws(Fault) {
+        _ = try AppSchemas(settings)
+        for app in settings.apps where program.console.format != .json {
+            program.console.say(
+                "App \(app.name): \(app.bundleID), \(app.environment.rawValue), team \(app.teamID), key \(app.keyID)")
+        }
     }
 
     private var belongsToCluster: Bool { VolumeFile(place.path(VolumeCredentials.recordFile)).exists }

@@ -16,7 +16,7 @@ struct FurtherCredentials {
         var holders: [String: String] = [:]
         for name in ContainerVariables.own { holders[variables[name] ?? ""] = name }
         for secret in settings.furtherSecrets {
-            let credential: ContainerCredential = try ContainerCredential(secret)
+            let credential = try ContainerCredential(secret)
             guard let text = try credential.given(in: variables) else {
                 throw Fault(variable: credential.variable, "the secret is empty")
             }
@@ -39,17 +39,25 @@ struct FurtherCredentials {
     func revokeFormer(in place: InitPlace) throws(Fault) {
         let record = VolumeFile(place.path(Self.recordFile))
         guard record.exists || !given.isEmpty else { return }
-        let current: [String] = given.keys.flatMap { [place.path($0.file)] + keyFiles(of: $0) }.sorted()
+        let current: [String] = given.keys.flatMap { [place.path($0.file)] + Self.keyFiles(of: $0, keys) }.sorted()
         let former: [String] = try record.read()?.split(separator: "\n").map(String.init) ?? []
-        for path in Set(former).subtracting(current) {
+        try Self.delete(Set(former).subtracting(current))
+        try record.store(current.map { $0 + "\n" }.joined(), mode: 0o644)
+    }
+
+    static func revoke(_ credential: ContainerCredential, _ keys: KeySettings) throws(Fault) {
+        try delete(keyFiles(of: credential, keys))
+    }
+
+    private static func delete(_ paths: some Sequence<String>) throws(Fault) {
+        for path in paths {
             guard unlink(path) == 0 || crl_errno() == ENOENT else {
                 throw Fault(.outputUnwritable, String(cString: strerror(crl_errno())), at: path)
             }
         }
-        try record.store(current.map { $0 + "\n" }.joined(), mode: 0o644)
     }
 
-    private func keyFiles(of credential: ContainerCredential) -> [String] {
+    private static func keyFiles(of credential: ContainerCredential, _ keys: KeySettings) -> [String] {
         switch credential.kind {
         case .httpToken(let role, let owner, _): ["\(keys.directory(of: role))/\(owner).token"]
         case .producerKey:

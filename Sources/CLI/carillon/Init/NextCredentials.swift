@@ -25,11 +25,13 @@ struct NextCredentials {
     }
 
     /// The ZeroMQ key that a producer is to use from now on; nil unless it is being rotated.
-    func key(of producer: String) throws(Fault) -> Certificate? {
-        guard
-            let (credential, text) = given.second.first(where: {
-                $0.key.kind == .producerKey && $0.key.keyOwner == producer
-            })
+    static func key(of producer: String, _ settings: Settings, _ variables: ContainerVariables) throws(Fault)
+        -> Certificate?
+    {
+        let all: [ContainerCredential] =
+            try ContainerCredential.all + settings.furtherSecrets.map(ContainerCredential.init)
+        guard let credential = all.first(where: { $0.kind == .producerKey && $0.keyOwner == producer }),
+            let text = try credential.next(in: variables)
         else { return nil }
         return try credential.certificate(text)
     }
@@ -46,13 +48,19 @@ struct NextCredentials {
     }
 
     /// Stores only what has changed, so that a reload does not undo a revocation on the volume.
-    private mutating func reread(_ settings: Settings, for node: NodeCredentials?) throws(Fault) -> [String] {
+    private mutating func reread(_ settings: Settings, for node: NodeCredentials?) throws(Fault)
+        -> NodeCredentials.Changes
+    {
         let current: GivenCredentials = try given.reread(settings, variables)
-        let changes: [String] = current.changes(since: given)
-        guard let node, !changes.isEmpty else { return changes }
+        let warnings: [Fault] = current.missingFiles(variables) + SetupMistakes.overriddenFiles(variables)
+        let changes: NodeCredentials.Changes = (current.changes(since: given), warnings)
+        guard let node, !changes.variables.isEmpty else { return changes }
         // A value that moves between first and second must be accepted at every moment.
         try node.use(seconds(values() + current.second.map { ($0.key, $0.value) }))
         try volume.replace(current.first.filter { given.first[$0.key] != $0.value })
+        for credential in given.first.keys where current.first[credential] == nil {
+            try FurtherCredentials.revoke(credential, keys)
+        }
         given = current
         try node.use(seconds(values()))
         return changes

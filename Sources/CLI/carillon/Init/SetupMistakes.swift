@@ -15,7 +15,19 @@ struct SetupMistakes {
         variables = ContainerVariables(environment)
     }
 
-    var warnings: [Fault] { variables.names(withPrefix: "CARILLON_").compactMap(warning(about:)) + portWarnings }
+    var warnings: [Fault] {
+        variables.names(withPrefix: "CARILLON_").compactMap(warning(about:)) + portWarnings
+            + Self.overriddenFiles(variables)
+    }
+
+    /// Overwriting such a file would revoke nothing.
+    static func overriddenFiles(_ variables: ContainerVariables) -> [Fault] {
+        variables.names(withPrefix: "CARILLON_").compactMap { name in
+            let isCredential: Bool = name.hasPrefix("CARILLON_PRODUCER_") || secrets.contains(where: name.hasSuffix)
+            guard isCredential, variables[name + "_FILE"] != nil else { return nil }
+            return Fault(variable: name + "_FILE", "has no effect, because \(name) is set; remove one of them")
+        }
+    }
 
     var portWarnings: [Fault] {
         guard let peers = try? ContainerPeers(environment) else { return [] }

@@ -56,8 +56,13 @@ struct AppCoverage {
         for (index, app) in apps.enumerated() {
             if index > 0 { program.console.write(isJSON ? "," : "\n") }
             program.console.write(isJSON ? "\(JSONValue.string(app).line): " : "App \(Printable.text(app))\n")
-            let own: ExitStatus = try body(program, invocation.setting("app", to: app))
-            if own != .success { status = own }
+            do throws(Fault) {
+                let own: ExitStatus = try body(program, invocation.setting("app", to: app))
+                if own != .success { status = own }
+            } catch {
+                if isJSON { program.console.write("null\n") }
+                status = program.console.fail(error)
+            }
         }
         if isJSON { program.console.write("}}\n") }
         return status

@@ -34,7 +34,7 @@ enum CSVImportCommand {
         let (result, skippedAndroid): (BulkResult, Int)
         let android: Bool? = configuredForAndroid(program, invocation)
         if invocation.flag("dry-run") {
-            let trial: CSVImport = try CSVImport(invocation, console, isConfiguredForAndroid: android)
+            let trial = try CSVImport(invocation, console, isConfiguredForAndroid: android)
             result = try trial.check()
             skippedAndroid = trial.skippedAndroid
         } else {

@@ -64,7 +64,6 @@ import Foundation
         read()
         let shown = sources.flatMap { $0.activities }.filter { $0.state != .dismissed }.map(\.id)
         store.state.cards.reconcile(shown: Set(shown), now: phone.now)
-
     }
 
     /// Does what the server's check says about a card, unless that has stopped meanwhile.

@@ -43,6 +43,14 @@ package struct ExtraConfiguration {
     /// The names of its sections `[kind.NAME]`.
     package func names(of kind: String) -> [String] { entries.first { $0.key == kind }?.node.table?.map(\.key) ?? [] }
 
+    /// The settings of `[app.NAME]` that are strings.
+    package func strings(ofApp name: String) -> [String: String] {
+        let section: TomlEntry? = entries.first { $0.key == "app" }?.node.table?.first { $0.key == name }
+        return (section?.node.table ?? []).reduce(into: [:]) { all, entry in
+            if case .string(let text) = entry.node.value { all[entry.key] = text }
+        }
+    }
+
     /// The entries of the main file with these added. Where both have a key, this one wins.
     func added(to main: [TomlEntry]) -> [TomlEntry] { Self.merged(main, entries) }
 

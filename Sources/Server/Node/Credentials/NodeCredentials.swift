@@ -39,9 +39,11 @@ package final class NodeCredentials: Sendable {
         package init() {}
     }
 
-    /// Reads the credentials' files again, and returns the variables whose values have changed. With a `node`, it also
-    /// applies them.
-    package typealias Reread = @Sendable (Settings, _ node: NodeCredentials?) throws(Unconfirmed.Failure) -> [String]
+    /// The variables whose values have changed, and the files that could not take effect.
+    package typealias Changes = (variables: [String], warnings: [Fault])
+
+    /// Reads the credentials' files again. With a `node`, it also applies them.
+    package typealias Reread = @Sendable (Settings, _ node: NodeCredentials?) throws(Unconfirmed.Failure) -> Changes
 
     let gate: CredentialGate
     let reread: Reread
@@ -49,7 +51,7 @@ package final class NodeCredentials: Sendable {
     private let pending: Lock<[Unconfirmed]>
 
     package init(
-        seconds: Seconds = Seconds(), unconfirmed: [Unconfirmed] = [], reread: @escaping Reread = { _, _ in [] }
+        seconds: Seconds = Seconds(), unconfirmed: [Unconfirmed] = [], reread: @escaping Reread = { _, _ in ([], []) }
     ) {
         gate = CredentialGate(nextTokens: seconds.tokens, nextPhoneKeys: seconds.phoneKeys)
         curve = Lock((seconds.keys, nil))

@@ -9,7 +9,7 @@ enum AndroidDoctor {
     static func examine(_ app: AppSettings, in settings: Settings, timeoutMilliseconds: Int64) -> [DoctorDiagnosis] {
         guard let target = FCMApp(app, settings) else { return [] }
         do throws(Fault) {
-            let probe: FCMProbe = try FCMProbe(target, timeoutMilliseconds: timeoutMilliseconds)
+            let probe = try FCMProbe(target, timeoutMilliseconds: timeoutMilliseconds)
             let warnings: [DoctorDiagnosis] = probe.warning.map { [DoctorDiagnosis(.android, .warning, $0)] } ?? []
             return warnings + [diagnosis(of: try probe.validate(), project: probe.project)]
         } catch {

@@ -26,9 +26,11 @@ struct EventLogFile {
     /// Whether entries could not be written since the last rewrite.
     var hasGap: Bool { access(gapPath, F_OK) == 0 }
 
-    func read() -> [LogChunk] {
+    func read() -> [LogChunk] { readIfPossible() ?? [] }
+
+    private func readIfPossible() -> [LogChunk]? {
         let contents: FileContents? = try? FileContents(path, bytesMax: bytesMax, regularOnly: true, code: .malformed)
-        return (contents?.bytes ?? []).split(separator: UInt8(ascii: "\n")).compactMap { line in
+        return contents?.bytes.split(separator: UInt8(ascii: "\n")).compactMap { line in
             let bytes: [UInt8] = Array(line)
             return (try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: bytesMax))).map(LogChunk.init)
         }
@@ -57,11 +59,10 @@ struct EventLogFile {
 
     /// Removes names in place, which needs no free space. If that fails too, the file is emptied, because they must go.
     func scrub(_ change: ([LogChunk]) -> [LogChunk]) {
-        let written: [LogChunk] = read()
+        // A file that cannot be read just now is not empty. The next attempt to rewrite it comes here again.
+        guard let written = readIfPossible() else { return }
         let scrubbed: [LogChunk] = change(written)
         let bytes: [UInt8] = scrubbed.flatMap(Self.line)
-        // A file that could not be read just now is not empty.
-        guard !written.isEmpty else { return }
         if Self.write(bytes, to: path, flags: O_DSYNC) == nil {
             // This also drops the half line of a failed append, whose names no erasure would find.
             truncate(path, bytes.count)

@@ -65,9 +65,11 @@ struct ConfigurationReader: Sendable {
                 guard report.isTaken else { return nil }
                 let schemas = try AppSchemas(change.settings)
                 var phoneKeys = try PhoneKeys(change.settings, node: nodeName)
-                let rotated: [String] = try credentials.reread(loaded.settings, report.isTrial ? nil : credentials)
-                report.changed += rotated
-                if !rotated.isEmpty {
+                let rotated: NodeCredentials.Changes =
+                    try credentials.reread(loaded.settings, report.isTrial ? nil : credentials)
+                report.changed += rotated.variables
+                report.warnings += rotated.warnings
+                if !rotated.variables.isEmpty {
                     filesNow = StartFiles(appsOf: change.settings)
                     phoneKeys = try PhoneKeys(change.settings, node: nodeName)
                 }

@@ -96,8 +96,8 @@ import Wire
         }
         #expect(ability { _ in } == .takesShards)
         #expect(ability { $0.weight = 0 } == [])
-        #expect(ability { $0.isDraining = true } == [.takesShards, .draining])
-        #expect(ability { ($0.isDraining, $0.weight) = (true, 0) } == [.draining, .leaves])
+        #expect(ability { $0.isDraining = true } == [.takesShards, .draining, .stops])
+        #expect(ability { ($0.isDraining, $0.weight) = (true, 0) } == [.draining, .leaves, .stops])
         #expect(ability { $0.isCutOff = true } == [.takesShards, .degraded])
         #expect(ability { $0.isStranded = true } == [.takesShards, .degraded, .takesNoReplicas])
         #expect(ability { $0.disk = .full } == [.takesShards, .degraded, .takesNoReplicas])

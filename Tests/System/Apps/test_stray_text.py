@@ -1,0 +1,90 @@
+"""What editors and deploy tools do to values. Each mistake is harmless, or a message names its place."""
+
+import secrets
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from harness import BINARY
+
+MISTAKES = {
+    "quotes": lambda text: f'"{text}"',
+    "escaped line breaks": lambda text: (text + "\n").replace("\n", "\\n"),
+    "lost line breaks": lambda text: text.replace("\n", " "),
+    "byte order mark": lambda text: "\ufeff" + text,
+    "CRLF": lambda text: (text + "\n").replace("\n", "\r\n").removesuffix("\n"),
+    "empty": lambda text: "",
+}
+SECRETS = [
+    "SECRET", "SECRET_NEXT", "PRODUCER_TOKEN", "PRODUCER_TOKEN_NEXT", "PRODUCER_KEY", "CONSOLE_PASSWORD",
+    "PHONE_SECRET", "ADMIN_ONCALL_TOKEN",
+]
+# Each of these has a twin that ends in _FILE.
+CONTENTS = {name: secrets.token_hex(20) for name in SECRETS} | {"EXTRA_CONFIG": '# Ours\n[admin.oncall]\napps = ["*"]'}
+SETTINGS = {
+    "NAME": "n1", "PEERS": "n1=127.0.0.1,n2=127.0.0.2,n3=127.0.0.3", "APP": "ride", "THIS_NODE_ZONE": "a",
+    "APP_RIDE_BUNDLE_ID": "com.example.ride", "APP_RIDE_STALE_AFTER_S": "60", "NETWORK_TRUSTED_PROXIES": "10.0.0.0/8",
+}
+
+
+class StrayTextTests(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        # The node sets its volume up, and then stops at this directory.
+        cls.valid = CONTENTS | SETTINGS | {"CONFIG": "cluster.toml", "THIS_NODE_DATA_DIR": "/dev/null/n1"}
+        cls.valid["SIMULATOR_STARTS_WITH_NODE"] = "false"
+
+    def set_up(self, changes, content=""):
+        """What a new container says, and the credentials that it then has."""
+        variables = {f"CARILLON_{name}": text for name, text in (self.valid | changes).items() if text is not None}
+        with tempfile.TemporaryDirectory() as home:
+            Path(home, "given").write_bytes(content.encode())
+            start, export = (
+                subprocess.run(command, env=variables, cwd=home, capture_output=True, timeout=60, check=False)
+                for command in ([BINARY, "node", "--container"], [BINARY, "keys", "export", "--env"])
+            )
+            tokens = {path.name: path.read_text() for path in Path(home).glob("data/further/*oncall*")}
+        return start.stderr.decode(), (start.returncode, export.stdout, tokens)
+
+    def cases(self, spoil):
+        for name, text in (CONTENTS | SETTINGS).items():
+            yield name, {name: spoil(text)}, ""
+        for name, text in CONTENTS.items():
+            yield f"{name}_FILE|given", {name: None, f"{name}_FILE": "given"}, spoil(text)
+
+    def test_variables_and_files(self):
+        _, intended = self.set_up({})
+        self.assertIn(CONTENTS["ADMIN_ONCALL_TOKEN"], str(intended[2]))
+        self.assertIn(CONTENTS["PRODUCER_TOKEN"].encode(), intended[1])
+        for mistake, spoil in MISTAKES.items():
+            for place, changes, content in self.cases(spoil):
+                if changes.items() <= self.valid.items():
+                    continue
+                with self.subTest(place, mistake=mistake):
+                    messages, result = self.set_up(changes, content)
+                    self.assertFalse([name for name in SECRETS if CONTENTS[name] in messages])
+                    if changes == {place: ""}:
+                        self.assertEqual(result[0], self.set_up({place: None})[1][0], "empty means unset")
+                    elif place.startswith("EXTRA") and mistake == "empty":
+                        self.assertIn("ADMIN_ONCALL_TOKEN: matches no setting", messages)
+                    elif result != intended:
+                        self.assertRegex(messages, place)
+
+    def test_the_extra_configuration_can_describe_the_first_app(self):
+        key = Path(self.enterContext(tempfile.TemporaryDirectory()), "key.p8")
+        command = ["openssl", "genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256", "-out", key]
+        subprocess.run(command, check=True)
+        app = {"environment": "production", "team_id": "ABCDE12345", "key_id": "ABC123DEFG", "key_file": key}
+        extra = "[app.ride]\n" + "".join(f'{name} = "{value}"\n' for name, value in app.items())
+        variables = {f"CARILLON_{name}": text for name, text in (self.valid | {"EXTRA_CONFIG": extra}).items()}
+        # Without a network, because this app is configured for Apple.
+        command = ["unshare", "--net", "--map-root-user", BINARY, "node", "--container"]
+        subprocess.run(command, env=variables, cwd=key.parent, capture_output=True, timeout=60, check=False)
+        self.assertIn('environment = "production"', (key.parent / "cluster.toml").read_text())
+
+    def test_arguments(self):
+        for mistake, words in ("quotes", "quotes"), ("escaped line breaks", "escaped"), ("CRLF", "CRLF"):
+            command = [BINARY, "errors", MISTAKES[mistake]("ended")]
+            result = subprocess.run(command, env={}, capture_output=True, text=True, check=False)
+            self.assertRegex(result.stderr, f"argument 2.*{words}")
