@@ -131,7 +131,7 @@ import Foundation
     private func end() async {
         await perform(.end(incident.end(Incident.state + 1)))
         await timeline.run(for: Time.minute)
-        if cardCount > 0, repairs.isEmpty {
+        if cardCount > 0, repairs.allSatisfy({ $0.hasPrefix("carillon card ") }) {
             await follow(admin.why(Incident.name))
             await timeline.run(for: Time.minute)
         }
