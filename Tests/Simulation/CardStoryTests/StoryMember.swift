@@ -89,7 +89,9 @@ import Wire
     var leads: Bool { core?.log.consensus?.role == .leader }
 
     /// Stands in for an election timeout.
-    func campaign(now: Moment) { core?.log.consensus?.campaign(isPreVote: false, isTransfer: true, now.bootMilliseconds) }
+    func campaign(now: Moment) {
+        core?.log.consensus?.campaign(isPreVote: false, isTransfer: true, now.bootMilliseconds)
+    }
 
     /// Puts off the periodic scans of all 4,096 shards, which would take most of a story's time. After an erasure,
     /// tombstones are dropped, so that the disk shows what is left of the user.

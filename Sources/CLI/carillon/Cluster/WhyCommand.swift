@@ -36,7 +36,8 @@ enum WhyCommand {
         }
         _ = try responses.documents()
         for response in responses {
-            if case .failure(let fault) = response.result { program.console.say("\(response.name): \(fault)") }
+            guard case .failure(let fault) = response.result else { continue }
+            program.console.say("\(response.name): \(fault.code == .noAnswer ? fault.code.meaning : "\(fault)")")
         }
         let why = PlainAnswer.why(text, responses, isWide: program.console.format == .wide) { owner, app, name in
             guard let target = Target(app: app, kind: .activity, name: name) else { return nil }

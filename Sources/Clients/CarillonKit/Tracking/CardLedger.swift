@@ -211,7 +211,8 @@ struct CardLedger: Codable, Equatable {
         }
         remove(as: .replaced, now: now) {
             // The app's own card may get its token a moment later, and then takes the place of an unreachable one.
-            let isSpared: Bool = sparingOldest && $0.id == oldest?.id || kept.isUnreachable && $0.card.generation == 0
+            let mayTakeOver: Bool = kept.isUnreachable && $0.card.generation == 0 && $0.status == .running
+            let isSpared: Bool = sparingOldest && $0.id == oldest?.id || mayTakeOver
             return $0.id != kept.id && !isSpared && $0.card.activity == kept.card.activity
                 && ($0.status == .running ? $0.isMissing != true : $0.card.instance == kept.card.instance)
         }

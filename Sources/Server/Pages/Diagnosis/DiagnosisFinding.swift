@@ -77,10 +77,11 @@ extension DiagnosisFinding {
             return DiagnosisFinding(isCause: false, fact: "\(key.link) is scheduled for \(Format.due(time, now: now)).")
         }
         if key.event == "end", key.unsent == nil {
+            let afterReset: String = key.endedBy == nil ? "" : " After a reset, the next `put` reopens it as it is."
             return DiagnosisFinding(
                 isCause: false, fact: end(of: key),
                 advice: "To use the name again, `put` with a new `run`. If you publish events, send a start with "
-                    + "`replace=true` or an update with `begin=true`.")
+                    + "`replace=true` or an update with `begin=true`.\(afterReset)")
         }
         if key.event == "start", key.unsent == nil, let pending = starts(of: key, in: "pending"), pending.isCause {
             return DiagnosisFinding(isCause: false, fact: pending.fact, advice: pending.advice)

@@ -42,6 +42,17 @@ struct AppLedger {
         return .cards(listed.prefix(Self.listedMax).map(\.listing))
     }
 
+    /// The ledger as it will be once the pushed cards that have a token have replaced the app's own.
+    var settled: AppLedger {
+        var ledger: AppLedger = self
+        for pushed in running where pushed.card.generation > 0 && pushed.token != nil {
+            ledger.entries.removeAll {
+                $0.card.activity == pushed.card.activity && $0.card.generation == 0 && $0.status == .running
+            }
+        }
+        return ledger
+    }
+
     /// Lets the app's own card take the place of a pushed one without a token. Returns the cards to remove.
     mutating func preferOwnCards(now: Int64) -> [Int] {
         var replaced: [Int] = []

@@ -82,8 +82,10 @@ struct IPhoneKit {
             if entry.status == .running, getsUpdates { removeDuplicates(of: entry, &world, now: now) }
         }
         for request in tokens { outbox.putIfChanged(request) }
-        if seen > known, mayStaySilent(about: phone.activities[known], outbox, now: now) { withheldList = ledger.list }
-        let token: AppRequest? = ledger.running.first?.report(environment: environment)
+        if seen > known, mayStaySilent(about: phone.activities[known], outbox, now: now) {
+            withheldList = ledger.settled.list
+        }
+        let token: AppRequest? = ledger.settled.running.first?.report(environment: environment)
         if isOpened || outbox.problem != nil || outbox.hasPending(besides: token) { withheldList = nil }
         listAndCheck(&outbox, isOpened: isOpened, now: now)
     }
@@ -153,7 +155,8 @@ struct IPhoneKit {
 
     /// Follows the kit's `Silence`. This app has reported the ends of earlier cards already.
     private func mayStaySilent(about index: Int, _ outbox: AppOutbox, now: Int64) -> Bool {
-        guard ledger.running.map(\.index) == [index], let entry = ledger.running.first, let sentAt = entry.card.sentAt,
+        let running: [AppLedger.Entry] = ledger.settled.running
+        guard running.map(\.index) == [index], let entry = running.first, let sentAt = entry.card.sentAt,
             entry.card.generation == 1, entry.card.isOnChannel || entry.report(environment: environment) != nil
         else { return false }
         return abs(now - sentAt) <= Self.promptMilliseconds
@@ -162,7 +165,7 @@ struct IPhoneKit {
 
     private mutating func listAndCheck(_ outbox: inout AppOutbox, isOpened: Bool, now: Int64) {
         let list: AppRequest = ledger.list
-        if listAt == nil, isOpened || !outbox.contains(list) && list != withheldList {
+        if listAt == nil, isOpened || !outbox.contains(list) && ledger.settled.list != withheldList {
             listAt = now + Self.settlingMilliseconds
             // An app that lists its cards is running, and so sees all of them.
             wake(now: now)

@@ -61,6 +61,23 @@ import Wire
         #expect(try poller.put(1, run) == "opened")
     }
 
+    @Test func aSelectionFreesAReplacedRunButNoEndedOne() throws {
+        try poller.put(1, #""run":8"#, Poller.anna)
+        try poller.end(#""run":8"#)
+        try poller.put(2, run, Poller.anna)
+        try poller.put(3, #""run":"wrong""#, Poller.anna)
+        try poller.reset(skipsEnded: true)
+        #expect(try poller.put(1, #""run":8"#, Poller.anna) == "refused: ended")
+        #expect(try poller.put(4, run, Poller.anna) == "opened")
+    }
+
+    @Test func anEndAfterARemovalKeepsLateCallsOut() throws {
+        try poller.put(1, Poller.anna)
+        try poller.reset(removes: true)
+        try poller.end()
+        #expect(try poller.put(1, Poller.anna) == "refused: ended")
+    }
+
     @Test func itWaitsForTheUpgrade() throws {
         let request = try poller.cluster.request(#""cards","action":"reset","activity":"match""#)
         #expect(poller.node.submit(beforeUpgrade: request, level: .release08) == ["1/1 upgrade-incomplete"])

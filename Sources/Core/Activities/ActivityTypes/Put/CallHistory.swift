@@ -15,7 +15,7 @@ package struct CallHistory {
     private static let lockoutMilliseconds: Int64 = 5 * minute
     /// Fewer refusals, or ones that lie further apart, are single late calls.
     private static let lockoutCountMin: Int = 3
-    private static let gapMax: Int64 = 10 * minute
+    private static let gapMax: Int64 = 20 * minute
 
     package private(set) var dispute: Dispute?
     /// A run that another has replaced before its backend ended it; 0 if none is known.

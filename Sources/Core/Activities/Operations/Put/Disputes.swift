@@ -66,7 +66,7 @@ struct Disputes {
     private func accept(_ dispute: Dispute?, with others: [Fault] = []) -> [Fault] {
         store(dispute)
         var warnings: [Fault] = others
-        if let dispute, !dispute.isRoutine {
+        if let dispute, !dispute.isRoutine || dispute.cause == .heldAudience {
             let text: String = "The call was not applied in full, because \(dispute.cause.text). \(advice(dispute))"
             warnings.append(Fault(.notApplied, text, at: "activity"))
         }
@@ -141,6 +141,7 @@ struct Disputes {
 
     private func advice(_ dispute: Dispute) -> String {
         let key: Key = input.event.key
-        return "If the call is right, an admin can run `\(dispute.command(app: key.app, activity: key.name))`."
+        let condition: String = dispute.cause == .otherRun ? "that other run should end too" : "the call is right"
+        return "If \(condition), an admin can run `\(dispute.command(app: key.app, activity: key.name))`."
     }
 }

@@ -235,6 +235,11 @@ struct PutPlanner {
             guard case .ended(let time, _) = rules.run, !rules.namesOtherRun else { return plan }
             // The backend agrees with an admin's end, so a reset by prefix must leave the run alone.
             if keyState?.isCutShort == true { plan.memory.endedAt = time }
+            // A reset has dated its end back. The backend's own must keep late calls out again.
+            if let end = keyState?.newest, end.isAdminEnd, time < end.record.dueAtMilliseconds {
+                if !call.allowsReopen { plan.memory.endedAt = now }
+                plan.memory.raiseRevision(to: input.event.revision)
+            }
             if call.allowsReopen, keyState?.newest?.isAdminEnd == false, memory.endedAt == 0 {
                 plan.memory.allowReopening(now: now)
             }
