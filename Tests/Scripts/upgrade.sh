@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Upgrades three nodes from a binary of 0.7 during a match, and rolls one back on the way.
+# Upgrades three nodes from a binary of 0.8 during a match, and rolls one back on the way.
 # CARILLON_BINARY names the new program, otherwise a release build is made.
 old="$(realpath -e "${1:?usage: upgrade.sh OLD_BINARY}")" || exit 2
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"

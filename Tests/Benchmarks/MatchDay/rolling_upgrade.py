@@ -1,4 +1,4 @@
-"""Upgrades three nodes of 0.7 during a match for iPhones and Android. Run it with Tests/Scripts/upgrade.sh."""
+"""Upgrades three nodes of 0.8 during a match for iPhones and Android. Run it with Tests/Scripts/upgrade.sh."""
 
 import contextlib
 import http.client
@@ -16,7 +16,7 @@ from harness import wait_for
 from mock_apns import Record
 from mock_fcm import MockFCM
 from nodes import NAMES, Nodes
-from producer import Producer, Refused
+from producer import Producer
 from singles import Singles
 
 # Each range of numbers has its own tokens. The fans are enough for a split.
@@ -83,13 +83,9 @@ class Match:
         print(f"ok: goal {goals} reached {fans} fans", flush=True)
 
 
-def accepted_puts(match: Match) -> int:
-    accepted = 0
-    for _ in NAMES:
-        with contextlib.suppress(Refused):
-            match.score_by_put(retry_seconds=0)
-            accepted += 1
-    return accepted
+def is_reset(nodes: Nodes, new: Path) -> bool:
+    nodes.binary = new
+    return "Reset 1" in nodes.run(f"activity reset {phones.ACTIVITY} --yes", statuses=(0, 65, 69, 75))
 
 
 def served_reports(nodes: Nodes) -> bool:
@@ -116,15 +112,18 @@ def replace(nodes: Nodes, name: str, binary: Path) -> None:
 def upgrade(nodes: Nodes, match: Match, old: Path, new: Path) -> None:
     """The first node is rolled back once, with its data."""
     for name, binary in [("n1", new), ("n1", old), *((name, new) for name in NAMES)]:
-        check(accepted_puts(match) == 0, "put is refused while a node runs 0.7")
+        check(not is_reset(nodes, new), "a reset is refused while a node runs 0.8")
         replace(nodes, name, binary)
         print(f"{name} runs {binary}", flush=True)
         match.score()
         nodes.wait_until_healthy()
         check(served_reports(nodes), "phones' lists and checks are served")
         match.score_by_timeline()
+        match.score_by_put(retry_seconds=30)
+        print(nodes.run("app resume football --dry-run"), end="")
+    wait_for("a reset", lambda: is_reset(nodes, new), pause=1)
     match.score_by_put(retry_seconds=30)
-    print("ok: put works after the upgrade")
+    print("ok: a reset works after the upgrade")
 
 
 def main(old: Path, new: Path) -> None:
@@ -148,9 +147,9 @@ def main(old: Path, new: Path) -> None:
         check(set(started) == {1}, f"each of {len(started)} iPhones was started once")
 
         replace(nodes, "n3", old)
-        wait_for("0.7 to exit", lambda: "n3" not in nodes.pids)
+        wait_for("0.8 to exit", lambda: "n3" not in nodes.pids)
         match.score()
-        print("ok: 0.7 refuses to start on the upgraded node, and the cluster still delivers")
+        print("ok: 0.8 refuses to start on the upgraded node, and the cluster still delivers")
 
 
 if __name__ == "__main__":

@@ -56,6 +56,13 @@ class Put(Case):
         self.assertEqual(client.put(name, {"step": 0}, run=8).instance, 2)
 
     @each()
+    def test_an_end_can_allow_the_next_run_at_once(self, variant):
+        client, name = variant.connect(), f"reopen/{variant.name}"
+        client.put(name, {"step": 1})
+        client.end(name, None, allow_reopen=True)
+        self.assertEqual(client.put(name, {"step": 1}).result, "opened")
+
+    @each()
     def test_an_end_keeps_its_errors_without_the_new_options(self, variant):
         client, name = variant.connect(), f"ends/{variant.name}"
         client.update(name, {"step": 1})
