@@ -44,6 +44,14 @@ def pause_and_resume(cluster: PolledCluster, count: int) -> None:
     print(f"resume: {record.pushes - before:,} pushes in {time.monotonic() - began:.1f} s")
 
 
+def reset(cluster: PolledCluster, count: int) -> None:
+    before, began = cluster.apns.record.pushes, time.monotonic()
+    done = json.loads(cluster.nodes.run("activity reset --prefix bus- --yes -o json"))["reset"]
+    if (done, cluster.apns.record.pushes) != (count, before):
+        raise RuntimeError(f"{done:,} activities were reset, with {cluster.apns.record.pushes - before:,} pushes")
+    print(f"reset: {done:,} activities in {time.monotonic() - began:.1f} s")
+
+
 def end_beside_traffic(cluster: PolledCluster, count: int) -> None:
     """The other activities have no cards, so every push is an end."""
     record, latencies = cluster.apns.record, list[float]()
@@ -67,6 +75,7 @@ def main() -> None:
         cluster = PolledCluster(stack, Path(os.environ["CARILLON_BINARY"]), OTHERS_PER_SECOND)
         Activities(cluster, count, uses_put=True)
         pause_and_resume(cluster, count)
+        reset(cluster, count)
         end_beside_traffic(cluster, count)
 
 

@@ -26,7 +26,7 @@ from singles import KEY_INTERVAL_SECONDS
 
 ACTIVITIES = 10_000
 CONNECTIONS = 100
-WEB_RATIO_MAX = 0.7
+RATIOS_MAX = {"Changed put": 0.9, "Unchanged put": 0.75}
 THREADS = ("web", "core", "store", "apns")
 
 
@@ -56,9 +56,11 @@ class LoadedNode:
         ]
         return self._measure(requests, changes=True)
 
-    def put(self, changes: bool) -> Sample:
+    def put(self, changes: bool, names_user: bool) -> Sample:
         self._serial += changes
-        body = workload.encode({"state": workload.update(serial=self._serial)["aps"]["content-state"]}).decode()
+        audience = {"users": ["anna"], "attributes_type": "Order", "attributes": {"shop": 1}} if names_user else {}
+        state = workload.update(serial=self._serial)["aps"]["content-state"]
+        body = workload.encode({"state": state, **audience}).decode()
         requests = [put(f"activities/order-{n}", self._nodes.token, body) for n in range(ACTIVITIES)]
         return self._measure(requests, changes)
 
@@ -92,8 +94,8 @@ def add_rows(report: Report, kind: str, sample: Sample, reference: Sample | None
     report.add(f"{kind}: CPU of the node", round(total), None, "µs")
     report.add(f"{kind}: CPU of the web thread", round(threads["web"], 1), None, "µs")
     if reference:
-        ratio = threads["web"] / reference.microseconds["web"]
-        report.add(f"{kind}: the same, to the baseline's update", ratio, WEB_RATIO_MAX, "x")
+        ratio = total / sum(reference.microseconds.values())
+        report.add(f"{kind}: CPU of the node, to the baseline's", ratio, RATIOS_MAX.get(kind.split(",")[0]), "x")
     for name, used in threads.items():
         report.add(f"{kind}: share of {name}", round(100 * used / total), None, "%")
     report.add(f"{kind}: CPUs that a node can use", total / max(threads[name] for name in THREADS), None)
@@ -105,8 +107,11 @@ def measure_round(node: LoadedNode, baseline: LoadedNode | None) -> tuple[Report
     update = node.update()
     reference = baseline.update() if baseline else None
     add_rows(own, "Update", update, reference)
-    add_rows(own, "Changed put", node.put(changes=True), reference)
-    add_rows(own, "Unchanged put", node.put(changes=False), reference)
+    for names_user in (False, True):
+        for kind, changes in ("Changed put", True), ("Unchanged put", False):
+            sample = node.put(changes, names_user)
+            former = baseline.put(changes, names_user) if baseline else None
+            add_rows(own, kind + ", with a user" * names_user, sample, former)
     if reference:
         add_rows(other, "Update", reference)
     return own, other
@@ -116,7 +121,7 @@ def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="Deploy/bench.sh single-requests", description=__doc__)
     parser.add_argument(
         "--baseline", type=Path, metavar="BINARY",
-        help="also measure this build's updates, in turn; the targets are relative to 0.7, which has no `put`",
+        help="also measure this build, in turn; the targets are relative to 0.8",
     )
     parser.add_argument("--rounds", type=int, default=7, help="shows their medians (default: 7)")
     arguments = parser.parse_args()

@@ -34,6 +34,18 @@ import Wire
         #expect(found.sentence.plain.contains("\(count) of 274"))
     }
 
+    @Test(arguments: [0, 4] as [Int64]) func lockedOutActivitiesAreShownWithTheirRepair(count: Int64) {
+        let name: JSONValue = [
+            "app": "shop", "kind": "activity", "name": "order", "not_applied": Dispute(.revision, .reset).json,
+        ]
+        let waiting: JSONValue = ["refusing": [name], "refusing_count": .integer(count)]
+        let data = PageData(
+            own: "n1", nodes: nodes(), responses: [Question(.waiting, of: "n1"): .success(waiting)], earlier: [:],
+            now: 0)
+        let text = LockoutSection(data: data).body.plain
+        #expect(count == 0 ? text.isEmpty : text.contains("4 activities") && text.contains("activity reset"))
+    }
+
     @Test func oneLargeAudienceIsEnough() {
         let match: JSONValue = ["kind": "activity", "name": "z", "outcome": "expired", "on_channel": 5_000]
         let found: Headline = headline(["missed": [Self.badToken, match], "missed_count": 2])
