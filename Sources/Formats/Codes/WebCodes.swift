@@ -3,7 +3,8 @@ extension Code {
     public static let tokenMissing = Code(
         "CRL-W100", "token-missing", "The request has no token.",
         "Send `Authorization: Bearer TOKEN`: a producer's token to publish, or an admin's for the admin commands. "
-            + "Docs/Security.md says how to create them, also for containers.",
+            + "Create one with carillon keys new --role ROLE --http NAME. Containers take theirs from variables "
+            + "(Docs/Reference/Containers.md).",
         exit: .permission
     )
     /// No token file matches the token.

@@ -128,7 +128,7 @@ class Waiting(unittest.TestCase):
     def test_openapi_describes_the_header(self) -> None:
         for path, methods in self.nodes.call("GET /v1/openapi.json")["paths"].items():
             for method, operation in methods.items():
-                waits = method != "get" and path.endswith(("/events", "{activity}", "{activity}/end"))
+                waits = method != "get" and path.endswith(("/events", "/batch", "{activity}", "{activity}/end"))
                 self.assertEqual("Prefer" in [parameter["name"] for parameter in operation["parameters"]], waits, path)
 
 

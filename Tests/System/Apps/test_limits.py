@@ -60,7 +60,7 @@ class LimitTests(unittest.TestCase):
             ask(connect(self, access), "hello")
 
     def test_every_limit_warns_and_refusals_are_logged_once(self):
-        table = (ROOT / "Docs/Production.md").read_text().partition("| `limit` |")[2].partition("\n\n")[0]
+        table = (ROOT / "Docs/Reference/Limits.md").read_text().partition("| `limit` |")[2].partition("\n\n")[0]
         documented = {name for row in table.splitlines()[2:] for name in re.findall(r"`(\w+)`", row.split("|")[1])}
         bench = self.enterContext(Bench())
         for setting in [*SETTINGS, "LIMITS_DEVICE_TOKENS"]:

@@ -47,6 +47,22 @@ class Advice(Case):
         self.assertEqual(lasting - followed - NOT_MET - NEEDS_ANOTHER_APP, set())
 
     @each()
+    def test_puts_that_do_not_do_what_they_state(self, variant):
+        client, name = variant.connect(), f"stated/{variant.name}"
+        ack = client.put(f"{name}/nested", {"trip": {"at": 1}}, ignore_changes=["at"])
+        self.warned("ignored-key-nested", "top level", ack)
+
+        _, start = self.rider(client, name)
+        card = {"users": [name], "attributes_type": start["attributes_type"], "attributes": start["attributes"]}
+        client.register_token(f"{name}/token", nodes.add_phone(tokens="activity")[1], user=name)
+        self.warned("token-without-device", "`device`", client.put(f"{name}/token", {"step": 1}, **card))
+
+        for run in ("right", "wrong"):
+            client.put(name, {"step": 1}, run=run, **card)
+        self.advised("ended", "activity reset", client.put, name, {"step": 2}, run="right", **card)
+        self.warned("not-applied", "carillon why", client.end(name, None, run="right"))
+
+    @each()
     def test_a_timeline_for_cards_on_the_backends_channel(self, variant):
         client, name = variant.connect(), f"own/{variant.name}"
         phone, start = self.rider(client, name)
@@ -85,7 +101,9 @@ class Advice(Case):
             (client.register_token, [nodes.card(phone)["token"]], {"user": name, "device": "d"}),
             (client.update, [{"step": 11}], {}), (client.end_cards, [], {"user": name}), (client.end, [None], {}),
         ]:
-            error = self.advised("ended", "omit `instance`", call, name, *values, **options, instance=1)
+            # Without `instance`, a late token would join the next run.
+            advice = "set `instance`" if "device" in options else "omit `instance`"
+            error = self.advised("ended", advice, call, name, *values, **options, instance=1)
             self.assertEqual(advised_instance(error), ack.instance)
             call(name, *values, **options)
 
