@@ -123,6 +123,10 @@ class Release08(Release07):
     release: Path = RELEASES / "0.8"
 
 
+class Release09(Release08):
+    release: Path = RELEASES / "0.9"
+
+
 class Release01(unittest.TestCase):
     def test_deprecated_fields(self) -> None:
         cluster = self.enterContext(Cluster(BINARY, RELEASES / "0.2", 3))

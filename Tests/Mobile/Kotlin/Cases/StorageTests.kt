@@ -40,6 +40,8 @@ class StorageTests {
 
     fun aStateOfRelease08Opens() = expectOpens("0.8")
 
+    fun aStateOfRelease09Opens() = expectOpens("0.9")
+
     /** With CARILLON_WRITE_GOLDEN=1 this first records the file if it is missing. */
     private fun expectOpens(release: String) {
         val fixture = File("Tests/Fixtures/releases/$release/android-state.json")
