@@ -49,7 +49,7 @@ class Advice(Case):
     @each()
     def test_puts_that_do_not_do_what_they_state(self, variant):
         client, name = variant.connect(), f"stated/{variant.name}"
-        ack = client.put(f"{name}/nested", {"trip": {"at": 1}}, ignore_changes=["at"])
+        ack = client.put(f"{name}/nested", {"step": 1, "trip": {"at": 1}}, ignore_changes=["at"])
         self.warned("ignored-key-nested", "top level", ack)
 
         _, start = self.rider(client, name)
@@ -101,9 +101,7 @@ class Advice(Case):
             (client.register_token, [nodes.card(phone)["token"]], {"user": name, "device": "d"}),
             (client.update, [{"step": 11}], {}), (client.end_cards, [], {"user": name}), (client.end, [None], {}),
         ]:
-            # Without `instance`, a late token would join the next run.
-            advice = "set `instance`" if "device" in options else "omit `instance`"
-            error = self.advised("ended", advice, call, name, *values, **options, instance=1)
+            error = self.advised("ended", "set `instance`", call, name, *values, **options, instance=1)
             self.assertEqual(advised_instance(error), ack.instance)
             call(name, *values, **options)
 
