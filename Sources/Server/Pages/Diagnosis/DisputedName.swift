@@ -50,8 +50,8 @@ struct DisputedName {
         if dispute.cause.isDifference {
             return "\(command) would remove all its cards, and the next call would start only its own."
         }
-        if dispute.cause == .otherRun { return "If that other run should end too, run \(command)." }
+        let condition: String = dispute.cause == .otherRun ? "that other run should end too" : "the backend is right"
         let usual: String = dispute.isLate ? "That is usual for a late call. " : ""
-        return "\(usual)If the backend is right, run \(command)."
+        return "\(usual)If \(condition), run \(command)."
     }
 }

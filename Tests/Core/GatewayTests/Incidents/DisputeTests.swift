@@ -85,6 +85,21 @@ import Wire
         }
     }
 
+    @Test func anEndOfAnEarlierRunIsStatedWithoutAWarning() throws {
+        for run in 1...2 { try poller.put(run, #""run":\#(run)"#) }
+        #expect(try poller.end(#""run":1"#) == "unchanged" && poller.warnings == [])
+        #expect(try poller.dispute()?.cause == .otherRun && poller.dispute()?.isRoutine == true)
+    }
+
+    @Test func insistingOnARetryOfAnEndedRunWarnsWhileAnotherIsOpen() throws {
+        try poller.put(1, #""run":1,"id":"a""#)
+        try poller.end(#""run":1"#)
+        try poller.put(2, #""run":2"#)
+        try poller.put(1, #""run":1,"id":"a""#)
+        poller.wait(seconds: 61)
+        #expect(try poller.put(1, #""run":1,"id":"a""#) == "unchanged" && poller.warnings == ["not-applied"])
+    }
+
     @Test func aRefusalThatNeedsAResumeSaysSoAndHasNoRetryTime() throws {
         try poller.pause()
         for run in 1...2 {

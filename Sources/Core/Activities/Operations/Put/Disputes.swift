@@ -41,18 +41,23 @@ struct Disputes {
 
     /// Records a call that its `id` has made a retry. Returns the ack's warnings.
     func recordRetry(isShown: Bool) -> [Fault] {
-        guard !isShown else { return accept(differenceDispute(rules.memory)) }
+        // A restored state is not sent, so later cards lack it.
+        guard !isShown || rules.run == .open(isShown: false) else { return accept(differenceDispute(rules.memory)) }
         let insists: Bool = keyState.changeCalls { $0.insists(onID: EventID.mark(of: input.event.eventID), now: now) }
         let isOvertaken: Bool = isEnd || isNewestOwn && !insists
-        return accept(Dispute(.retry, repair(of: .retry), isLate: isLate(.retry) || isOvertaken))
+        let isStraggler: Bool = isLate(.retry) && !(insists && rules.run.isOpen)
+        return accept(Dispute(.retry, repair(of: .retry), isLate: isStraggler || isOvertaken))
     }
 
     /// Records a call whose plan has been carried out. Returns the ack's warnings.
     func record(_ plan: PutPlan) -> [Fault] {
         if isEnd, plan.result == .unchanged, rules.run.isOpen {
             // The end of an earlier run is usual, unless its calls were just being refused.
-            guard namesReplacedRun, [.runReplaced, .otherRun].contains(keyState.dispute?.cause) else { return [] }
-            return accept(Dispute(.otherRun, .end))
+            let earlier: Dispute? = keyState.dispute
+            let wasRefused: Bool =
+                namesReplacedRun && earlier?.isLate == false && [.runReplaced, .otherRun].contains(earlier?.cause)
+            guard wasRefused || earlier?.isRoutine != false else { return [] }
+            return accept(Dispute(.otherRun, .end, isLate: !wasRefused))
         }
         var others: [Fault] = []
         if call.ignoresNestedKey { others.append(Fault(.ignoredKeyNested, at: "ignore_changes")) }
