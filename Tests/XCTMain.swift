@@ -3,3 +3,5 @@
 import Testing
 
 if CommandLine.arguments.contains("swift-testing") { await Testing.__swiftPMEntryPoint() as Never }
+// `swift test --filter` first asks for the XCTest cases.
+if CommandLine.arguments.contains("--dump-tests-json") { print(#"{"name":"All tests","tests":[]}"#) }

@@ -85,7 +85,7 @@ class Match:
 
 def is_reset(nodes: Nodes, new: Path) -> bool:
     nodes.binary = new
-    return "Reset 1" in nodes.run(f"activity reset {phones.ACTIVITY} --yes", statuses=(0, 65, 69, 75))
+    return '"reset": 1' in nodes.run(f"activity reset {phones.ACTIVITY} --yes -o json", statuses=(0, 65, 69, 75))
 
 
 def served_reports(nodes: Nodes) -> bool:
@@ -120,7 +120,7 @@ def upgrade(nodes: Nodes, match: Match, old: Path, new: Path) -> None:
         check(served_reports(nodes), "phones' lists and checks are served")
         match.score_by_timeline()
         match.score_by_put(retry_seconds=30)
-        print(nodes.run("app resume football --dry-run"), end="")
+        nodes.run("app resume football --dry-run")
     wait_for("a reset", lambda: is_reset(nodes, new), pause=1)
     match.score_by_put(retry_seconds=30)
     print("ok: a reset works after the upgrade")

@@ -1,5 +1,5 @@
-import LiveActivity
 import CarillonPrimitives
+import LiveActivity
 
 /// Decides what a response or a failure means for its lane.
 extension LaneTable {
