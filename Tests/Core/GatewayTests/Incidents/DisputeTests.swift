@@ -92,8 +92,8 @@ import Wire
     }
 
     @Test func insistingOnARetryOfAnEndedRunWarnsWhileAnotherIsOpen() throws {
-        try poller.put(1, #""run":1,"id":"a""#)
         try poller.end(#""run":1"#)
+        try poller.put(1, #""run":2,"id":"a""#)
         try poller.put(2, #""run":2"#)
         try poller.put(1, #""run":1,"id":"a""#)
         poller.wait(seconds: 61)
