@@ -29,7 +29,7 @@ with_progress() { # CPU-MINUTES RESULT COMMAND...
 
 build_debug() { # ARGUMENT...: with the flags of the tests, so that quick and full runs share their modules
     # SwiftPM asks for a build file by file, and the compiler says for each module that Package.swift overrides that.
-    CARILLON_FAST_TESTS=1 swift_build -debug-info-format none --disable-index-store "$@" 2>&1 |
+    CARILLON_FAST_TESTS=1 swift_build -debug-info-format none "$@" 2>&1 |
         sed -uE "/^(remark: Incremental compilation has been disabled|warning: ignoring '-enable-batch-mode')/d"
 }
 
