@@ -268,7 +268,8 @@ func testFolder(_ layer: String, _ targets: Target...) -> [Target] {
 }
 
 func tests(_ name: String, _ dependencies: [String], copies: [String] = [], excludes: [String] = []) -> Target {
+    // Indexing both CLinux and Foundation's Glibc would find that their declarations differ.
     .testTarget(
         name: name + "Tests", dependencies: uses(dependencies + ["Randomness"]), exclude: excludes,
-        resources: copies.map(Resource.copy), swiftSettings: strict)
+        resources: copies.map(Resource.copy), swiftSettings: strict + [.unsafeFlags(["-index-ignore-system-modules"])])
 }
