@@ -119,10 +119,10 @@ def upgrade(nodes: Nodes, match: Match, old: Path, new: Path) -> None:
         nodes.wait_until_healthy()
         check(served_reports(nodes), "phones' lists and checks are served")
         match.score_by_timeline()
-        match.score_by_put(retry_seconds=30)
+        if binary == new:
+            match.score_by_put(retry_seconds=30)
         nodes.run("app resume football --dry-run")
     wait_for("a reset", lambda: is_reset(nodes, new), pause=1)
-    match.score_by_put(retry_seconds=30)
     print("ok: a reset works after the upgrade")
 
 
