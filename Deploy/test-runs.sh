@@ -35,7 +35,7 @@ finish_tests() { # waits for all groups, and exits if one has failed
         # A run that found no test fails too.
         if [ "$status" -ne 0 ] || [ "${count:-0}" -eq 0 ]; then failed+=("$log"); fi
         tests_passed=$((tests_passed + ${count:-0}))
-        grep -aE '^✘|error:|Fatal|Test run with|^(FAIL|ERROR): |^Ran ' "$log" | sed "s/^/$name: /" || true
+        grep -aE '^✘|error: |Fatal|Test run with|^(FAIL|ERROR): |^Ran ' "$log" | sed "s/^/$name: /" || true
     done
     trap - EXIT
     test_runs=()
