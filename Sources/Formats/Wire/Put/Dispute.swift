@@ -52,7 +52,8 @@ package struct Dispute: Hashable, Sendable {
         case .remove: "carillon activity reset --remove \(target)"
         case .end: "carillon activity end \(target)"
         case .resume: "carillon app resume \(ShellWord.argument(app))"
-        case .forget: "carillon activity end --remove \(target) && carillon activity forget \(target)"
+        // `forget` withdraws the pushes that have not left.
+        case .forget: "carillon activity end --remove \(target) && sleep 30 && carillon activity forget \(target)"
         }
     }
 }

@@ -19,7 +19,7 @@ package struct RunMemory: LineCoded, Hashable, Sendable {
         }
     }
 
-    /// The instance that all other fields, except `pastRuns`, are about.
+    /// The instance that all other fields, except `pastRuns` and `replacedRuns`, are about.
     package var instance: UInt32 = 1
     /// Whether the instance is served by `put`, so that a card started after its end waits for the next run.
     package var usesPut: Bool = false
@@ -27,6 +27,8 @@ package struct RunMemory: LineCoded, Hashable, Sendable {
     package var run: UInt64 = 0
     /// The runs that are over, oldest first.
     package var pastRuns: [UInt64] = []
+    /// The runs that another has followed before their backend ended them. Their calls are no stragglers.
+    package var replacedRuns: [UInt64] = []
     /// These three are of the previous call. Any event that is not from `put` or a timeline clears `content`.
     package var content: UInt64 = 0
     package var alert: UInt64 = 0
@@ -54,6 +56,7 @@ package struct RunMemory: LineCoded, Hashable, Sendable {
         coder.flag("put", &usesPut)
         coder.hash("run_hash", &run)
         coder.hashes("past_runs", &pastRuns, atMost: Self.pastRunsMax)
+        coder.hashes("replaced_runs", &replacedRuns, atMost: Self.pastRunsMax)
         coder.hash("content_hash", &content)
         coder.hash("alert_hash", &alert)
         coder.hash("audience_hash", &audience)

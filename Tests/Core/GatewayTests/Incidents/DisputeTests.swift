@@ -74,6 +74,29 @@ import Wire
         #expect(try poller.end(#""run":3"#) == "unchanged" && poller.warnings == ["not-applied"])
     }
 
+    @Test func aStragglerDoesNotHideAnEndThatLeftTheCardsRunning() throws {
+        for run in [3, 2, 3] { try poller.put(run, #""run":\#(run)"#) }
+        try poller.end(#""run":3"#)
+        try poller.put(3, #""run":3"#)
+        #expect(try poller.dispute()?.repair == .end && poller.dispute()?.isRoutine == false)
+    }
+
+    @Test(arguments: [false, true]) func aRunThatAnEventHasFollowedCounts(afterAdmin: Bool) throws {
+        try poller.put(1, #""run":1"#)
+        if afterAdmin { try poller.endAll() }
+        let start = #""event":"start","content-state":{},"attributes-type":"T","attributes":{},\#(Poller.alert("Go"))"#
+        let fields = #""publish","activity":"match","id":"e","user":"u1","replace":true"#
+        try poller.cluster.ask(fields, lines: [#"{"aps":{\#(start)}}"#])
+        #expect(try poller.put(2, #""run":1"#) == "refused: ended" && poller.dispute()?.cause == .runReplaced)
+    }
+
+    @Test func beforeTheUpgradeTheAdviceAndTheRowsAreThoseThatRelease08Knows() throws {
+        poller.node.core.owner.featureLevel = .release08
+        for run in [1, 2, 1] { try poller.put(run, #""run":\#(run)"#) }
+        #expect(poller.nack?.text.contains("carillon activity forget") == true)
+        #expect(poller.nack?.text.contains("replaced") == false)
+    }
+
     @Test func aRetryThatIsNoLongerShownWarnsOnceAMinuteIfTheBackendInsists() throws {
         try poller.put(1, #""id":"a""#)
         try poller.put(2)

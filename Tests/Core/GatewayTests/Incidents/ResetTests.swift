@@ -61,14 +61,32 @@ import Wire
         #expect(try poller.put(1, run) == "opened")
     }
 
-    @Test func aSelectionFreesAReplacedRunButNoEndedOne() throws {
-        try poller.put(1, #""run":8"#, Poller.anna)
+    @Test(arguments: [Poller.anna, #""priority":10"#], [1, 3])
+    func aRepeatedSelectionFreesReplacedRunsButNoEndedOne(fields: String, wrongRuns: Int) throws {
+        try poller.put(1, #""run":8"#, fields)
         try poller.end(#""run":8"#)
+        try poller.put(2, run, fields)
+        for wrong in 1...wrongRuns { try poller.put(3, #""run":"wrong\#(wrong)""#, fields) }
+        poller.cluster.moveAll()
+        #expect(try poller.put(4, run, fields) == "refused: ended" && poller.dispute()?.cause == .runReplaced)
+        for _ in 0..<2 { try poller.reset(skipsEnded: true) }
+        #expect(try poller.put(1, #""run":8"#, fields) == "refused: ended" && poller.dispute()?.isLate == true)
+        #expect(try poller.put(4, run, fields) == "opened")
+    }
+
+    @Test func aSelectionSparesAReplacedRunThatTheBackendHasEndedSince() throws {
+        try poller.put(1, #""run":8"#, Poller.anna)
         try poller.put(2, run, Poller.anna)
-        try poller.put(3, #""run":"wrong""#, Poller.anna)
+        try poller.end(#""run":8"#)
         try poller.reset(skipsEnded: true)
-        #expect(try poller.put(1, #""run":8"#, Poller.anna) == "refused: ended")
-        #expect(try poller.put(4, run, Poller.anna) == "opened")
+        #expect(try poller.put(1, #""run":8"#, Poller.anna) == "refused: ended" && poller.dispute()?.isLate == true)
+    }
+
+    @Test(arguments: [false, true]) func onlyARemovalSettlesARefusedEnd(removes: Bool) throws {
+        try poller.put(1, #""revision":1000"#)
+        #expect(try poller.end(#""revision":5"#) == "refused: superseded")
+        try poller.reset(removes: removes, skipsEnded: true)
+        #expect(try poller.dispute()?.repair == (removes ? nil : .end))
     }
 
     @Test func anEndAfterARemovalKeepsLateCallsOut() throws {

@@ -56,12 +56,21 @@ struct Incident {
         return fields
     }
 
+    /// Whether the history has an end that is not an admin's command.
+    var hasEnd: Bool {
+        history.contains {
+            switch $0.step {
+            case .end, .event("end", _): true
+            default: false
+            }
+        }
+    }
+
     private mutating func pick<Choice>(_ choices: [Choice]) -> Choice {
         choices[Int(random.below(Int64(choices.count)))]
     }
 
     private mutating func drawStep(_ number: Int) -> Step {
-        let target = "--yes --app shop \(Self.name)"
         let state = ["state": #"{"number":\#(100 + number)}"#]
         switch pick(Array(0..<20)) {
         case 0...3: return .call(call(pick([number, number, Self.state])))
@@ -75,7 +84,9 @@ struct Incident {
             ])
         case 12: return .command("carillon app \(pick(["pause", "pause", "resume"])) shop")
         case 13, 14:
-            return .command("carillon activity \(pick(["end", "end --remove", "reset", "reset --remove"])) \(target)")
+            let command = pick(["end", "end --remove", "reset", "reset --remove"])
+            let byPrefix = command.hasPrefix("reset") && pick([true, false])
+            return .command("carillon activity \(command) --yes --app shop \(byPrefix ? "--prefix " : "")\(Self.name)")
         case 15: return .swipe(phone: pick([0, 1]))
         case 16: return pick([.crash, .command("carillon card end --app shop --user anna \(Self.name)")])
         case 17: return .crash

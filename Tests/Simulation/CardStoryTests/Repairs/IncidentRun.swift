@@ -108,7 +108,11 @@ import Foundation
         let isAcknowledged = responses.allSatisfy { $0.status == 202 && !$0.text.contains("warnings") }
         let hasOldState = customers.contains { $0.isMember && $0.cards.contains { $0.number != Incident.state } }
         if isAcknowledged, hasOldState { return timeline.fail("no ack shows that \(flaw ?? "")") }
-        await follow(admin.why(Incident.name))
+        let advice = admin.why(Incident.name)
+        if responses.allSatisfy({ $0.status == 409 }), !incident.hasEnd, advice.contains("late call") {
+            return timeline.fail("why calls the refused calls late, although their backend has ended nothing")
+        }
+        await follow(advice)
         if !repairs.isEmpty { await callCorrectly() }
         let count = repairs.count
         for customer in customers where customer.isMember && customer.cards.isEmpty {

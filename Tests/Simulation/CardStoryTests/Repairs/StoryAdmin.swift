@@ -52,8 +52,8 @@ import Wire
         switch (words[1], words[2]) {
         case ("app", let verb): fields = #""command":"placement","action":"\#(verb)-app","app":"\#(words[3])""#
         case ("activity", let verb) where words.contains("--yes"):
-            fields =
-                #"\#(cards),"action":"\#(verb == "end" ? "end-all" : verb)","remove":\#(words.contains("--remove"))"#
+            let action = verb == "end" ? #""end-all""# : #""reset","skip_ended":\#(words.contains("--prefix"))"#
+            fields = #"\#(cards),"action":\#(action),"remove":\#(words.contains("--remove"))"#
         case ("card", let verb):
             let device = option("device").isEmpty ? "" : #","device":"\#(option("device"))""#
             fields = #"\#(cards),"action":"\#(verb)","user":"\#(option("user"))"\#(device)"#

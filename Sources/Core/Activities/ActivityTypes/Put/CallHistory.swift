@@ -18,8 +18,6 @@ package struct CallHistory {
     private static let gapMax: Int64 = 20 * minute
 
     package private(set) var dispute: Dispute?
-    /// A run that another has replaced before its backend ended it; 0 if none is known.
-    package var replacedRun: UInt64 = 0
     /// The sequence of the event that opened the run, if that has kept the cards of an earlier one.
     package var runBeganAt: UInt64 = 0
     /// The last comparison of a call with the cards, and a hash of what it depended on.
@@ -30,12 +28,16 @@ package struct CallHistory {
 
     package init() {}
 
+    /// An `end` that has left the cards running. Its backend may never call again, so only an end settles it.
+    package var unappliedEnd: Dispute? { dispute.flatMap { $0.repair == .end && !$0.isRoutine ? $0 : nil } }
+
     /// Records a call. Nil means that it was carried out as stated.
     package mutating func record(_ latest: Dispute?, now: Int64) {
         let earlier: Int = dispute.flatMap { $0.cause == latest?.cause ? $0.count : nil } ?? 0
         if latest?.cause != .retry { retry = nil }
         // A straggler must not hide that the backend's current calls are refused.
-        if latest?.isLate == true, let streak, now - streak.lastAt <= Self.gapMax { return }
+        let isRefusing: Bool = streak.map { now - $0.lastAt <= Self.gapMax } ?? false
+        if latest?.isLate == true, isRefusing || unappliedEnd != nil { return }
         dispute = latest
         dispute?.count = earlier + 1
         dispute?.lastAt = now

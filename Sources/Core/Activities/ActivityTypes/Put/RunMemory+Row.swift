@@ -2,7 +2,8 @@ package import Wire
 
 /// The stored form of a `RunMemory`.
 extension RunMemory {
-    package static let layoutVersion: UInt8 = 1
+    /// Only a memory with `replacedRuns` has this version. Others have version 1, which release 0.8 reads.
+    package static let layoutVersion: UInt8 = 2
 
     /// Decodes the value of a row; nil if it is malformed.
     package init?(stored value: ArraySlice<UInt8>) {
@@ -17,7 +18,8 @@ extension RunMemory {
     }
 
     private mutating func code(row coder: inout Coder) {
-        coder.version(Self.layoutVersion)
+        let version: UInt8 = coder.coded(replacedRuns.isEmpty ? 1 : Self.layoutVersion)
+        coder.require((1...Self.layoutVersion).contains(version))
         coder.field(&instance)
         coder.require(instance > 0)
         coder.field(&usesPut)
@@ -37,5 +39,8 @@ extension RunMemory {
             $1.time(&$0.at)
         }
         coder.list(&alertIDs, limit: Self.alertIDsMax, smallest: 8, prefix: .oneByte, blank: 0) { $1.field(&$0) }
+        guard version == Self.layoutVersion else { return }
+        coder.list(&replacedRuns, limit: Self.pastRunsMax, smallest: 8, prefix: .oneByte, blank: 0) { $1.field(&$0) }
+        coder.require(!replacedRuns.isEmpty)
     }
 }

@@ -15,7 +15,7 @@ extension RunMemory {
     /// The memory with which another run begins in `instance`.
     package func forNextRun(in instance: UInt32) -> RunMemory {
         var next = RunMemory(instance: instance)
-        next.pastRuns = pastRuns
+        (next.pastRuns, next.replacedRuns) = (pastRuns, replacedRuns)
         next.addPastRun(run)
         return next
     }
@@ -24,7 +24,8 @@ extension RunMemory {
     /// have had its alerts.
     package func forResumedRun(in instance: UInt32) -> RunMemory {
         var next = RunMemory(instance: instance)
-        (next.run, next.pastRuns, next.revision) = (run, pastRuns, revision)
+        (next.run, next.revision) = (run, revision)
+        (next.pastRuns, next.replacedRuns) = (pastRuns, replacedRuns)
         (next.alert, next.recentAlerts, next.alertIDs) = (alert, recentAlerts, alertIDs)
         return next
     }
@@ -32,9 +33,20 @@ extension RunMemory {
     /// Lets a call without `run` follow the end at once. Two minutes allow for the clock of the next owner.
     package mutating func allowReopening(now: Int64) { endedAt = now - 2 * PutRules.lateCallMilliseconds }
 
-    /// Forgets what refuses calls. An open run keeps its name, its audience and its alerts.
-    package mutating func reset(hasEnded: Bool, now: Int64) {
-        (revision, pastRuns) = (nil, [])
+    /// Records that another run follows this one, although its backend has not ended it.
+    package mutating func markReplaced() {
+        guard run != 0, !replacedRuns.contains(run) else { return }
+        replacedRuns = (replacedRuns.filter(pastRuns.contains) + [run]).suffix(Self.pastRunsMax)
+    }
+
+    /// Records the backend's own `end` of a run, after which its calls are stragglers.
+    package mutating func markEndedByBackend(_ run: UInt64) { replacedRuns.removeAll { $0 == run } }
+
+    /// Forgets what refuses calls. An open run keeps its name, its audience and its alerts. With `keepsEndedRuns`,
+    /// the earlier runs that their backend has ended stay refused.
+    package mutating func reset(hasEnded: Bool, keepsEndedRuns: Bool, now: Int64) {
+        pastRuns = keepsEndedRuns ? pastRuns.filter { !replacedRuns.contains($0) } : []
+        (revision, replacedRuns) = (nil, [])
         guard hasEnded else { return }
         run = 0
         allowReopening(now: now)

@@ -84,7 +84,9 @@ extension KeyState {
     package func forgetCalls() {
         clearRevision()
         recent.forgetIDs()
+        let unappliedEnd: Dispute? = calls?.unappliedEnd
         (calls, silencedEventID) = (nil, nil)
+        if let unappliedEnd { changeCalls { $0.record(unappliedEnd, now: unappliedEnd.lastAt) } }
     }
 
     package func raiseClockRevision(to revision: Int64) { runs?.clockRevision = revision }

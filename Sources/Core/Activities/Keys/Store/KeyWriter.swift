@@ -69,6 +69,9 @@ package final class KeyWriter {
 
     /// Stores the key's `RunMemory`; nil deletes it.
     package func write(runs memory: RunMemory?, of keyState: KeyState) {
+        var memory: RunMemory? = memory
+        // Release 0.8 cannot read a row that has these.
+        if !context.featureLevel.supports(.putRepairs) { memory?.replacedRuns = [] }
         if let row = keyState.setRunMemory(memory) { context.buffer.write(keyState.shard, row) }
     }
 

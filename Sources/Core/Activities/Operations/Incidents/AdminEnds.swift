@@ -30,15 +30,13 @@ package struct AdminEnds {
         respond(to: input) { keyState throws(Fault) in
             guard keyState.newest != nil else { throw Fault(.unknownKey) }
             if skipsEnded, isEndedByBackend(keyState) { throw Fault(.ended) }
-            let keptRuns: [UInt64] = skipsEnded ? runsEndedByBackend(keyState) : []
             if input.removesCards {
                 do throws(Fault) { try end(keyState, input) } catch { guard error.code == .ended else { throw error } }
             }
             var memory: RunMemory = keyState.runMemory
             let run: PutRules.Run = keyState.latestRun(memory, now: context.now)
-            memory.reset(
-                hasEnded: input.removesCards || !run.isOpen && run != .lapsed, now: context.now.wallMilliseconds)
-            memory.pastRuns = keptRuns
+            let hasEnded: Bool = input.removesCards || !run.isOpen && run != .lapsed
+            memory.reset(hasEnded: hasEnded, keepsEndedRuns: skipsEnded, now: context.now.wallMilliseconds)
             keyState.forgetCalls()
             keys.writer.touchRecord(keyState)
             keys.writer.write(runs: memory, of: keyState)
@@ -70,13 +68,6 @@ package struct AdminEnds {
             keys.writer.write(runs: memory, of: keyState)
         }
         _ = publisher.accept(end, keyState, instance: instance)
-    }
-
-    /// The earlier runs, without those that are known to have been replaced.
-    private func runsEndedByBackend(_ keyState: KeyState) -> [UInt64] {
-        keyState.runMemory.pastRuns.dropLast(keyState.hasReplacedEarlierRuns ? 1 : 0).filter {
-            $0 != keyState.calls?.replacedRun
-        }
     }
 
     private func isEndedByBackend(_ keyState: KeyState) -> Bool {

@@ -77,6 +77,7 @@ package final class Publisher {
             }
             if keyState.hasRunMemory, event.event != .end { forgetLastPut(of: keyState) }
             let isNext: Bool = instance != keyState.instance
+            if isNext, keyState.isCutShort { markRunReplaced(keyState) }
             acknowledge(event, of: keyState, with: accept(event, keyState, instance: instance), isNext: isNext)
         }
     }
@@ -85,8 +86,15 @@ package final class Publisher {
     /// must be refused then. The end remains, and the producer's retry begins the next instance.
     func endInstance(replacedBy event: PublishInput, _ keyState: KeyState, next instance: UInt32) -> Fault? {
         guard keyState.needsEnd(now: now) else { return nil }
+        if !keyState.hasEnded { markRunReplaced(keyState) }
         _ = accept(keyState.makeEnd(replacedBy: event, now: now), keyState, instance: keyState.instance)
         return checks.reasonToWait(event, keyState, instance: instance)
+    }
+
+    private func markRunReplaced(_ keyState: KeyState) {
+        guard keyState.hasRunMemory, case var memory = keyState.runMemory, memory.run != 0 else { return }
+        memory.markReplaced()
+        events.writer.write(runs: memory, of: keyState)
     }
 
     /// Makes the next `put` count as a change, because another event is about to replace the state of the last one.

@@ -87,12 +87,7 @@ struct Disputes {
 
     // MARK: Causes
 
-    /// After a failover, only the record still says that the previous run was replaced.
-    private var namesReplacedRun: Bool {
-        guard call.run != 0 else { return false }
-        return call.run == keyState.calls?.replacedRun
-            || keyState.hasReplacedEarlierRuns && call.run == rules.memory.pastRuns.last
-    }
+    private var namesReplacedRun: Bool { rules.memory.replacedRuns.contains(call.run) }
 
     private var isNewestOwn: Bool {
         keyState.newest.map { !$0.isAdminEnd && $0.record.producer == input.event.producer } ?? true

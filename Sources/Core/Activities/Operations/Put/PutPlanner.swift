@@ -81,6 +81,8 @@ struct PutPlanner {
     // MARK: Put
 
     private func planOpening(_ succession: PutRules.Succession, after former: RunMemory) throws(PutRefusal) -> PutPlan {
+        var former: RunMemory = former
+        if succession != .resumes, rules.run.isOpen || keyState?.isCutShort == true { former.markReplaced() }
         // `Putter` sets the instance once the event has been checked.
         let memory: RunMemory =
             succession == .resumes ? former.forResumedRun(in: former.instance) : former.forNextRun(in: former.instance)
@@ -232,6 +234,7 @@ struct PutPlanner {
         switch decision {
         case .refuse(let refusal): throw refusal
         case .skip:
+            plan.memory.markEndedByBackend(call.run)
             guard case .ended(let time, _) = rules.run, !rules.namesOtherRun else { return plan }
             // The backend agrees with an admin's end, so a reset by prefix must leave the run alone.
             if keyState?.isCutShort == true { plan.memory.endedAt = time }

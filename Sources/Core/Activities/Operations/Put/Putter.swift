@@ -137,11 +137,6 @@ package final class Putter {
         else { return context.outbox.refuseAtKeyLimit(origin) }
         var stored: Acknowledgement? = newestEvent(of: keyState)
         if let event = plan.event {
-            if plan.result == .opened, planner.rules.memory.run != 0, planner.rules.memory.run != plan.memory.run,
-                planner.rules.run.isOpen || keyState.isCutShort
-            {
-                keyState.changeCalls { $0.replacedRun = planner.rules.memory.run }
-            }
             if event.replaces, let fault = publisher.endInstance(replacedBy: event, keyState, next: instance) {
                 throw fault
             }
