@@ -28,7 +28,7 @@ extension NodeCore {
     /// a change of leader.
     package var possibleVoters: [(index: UInt64, voters: [NodeID])] {
         guard let consensus else { return [] }
-        let first = consensus.configurations.lastIndex { $0.index <= consensus.committed } ?? 0
+        let first = consensus.configurations.lastIndex { $0.index <= consensus.commitIndex } ?? 0
         return consensus.configurations[first...].map { ($0.index, $0.set.voters) }
     }
 

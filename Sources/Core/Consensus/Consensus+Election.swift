@@ -22,7 +22,7 @@ extension Consensus {
     /// Whether this node may ask for votes. A node dropped by an uncommitted voter set still may, without counting its
     /// own vote: if it alone has that entry, no other node may be able to win (Ongaro, 4.2.2).
     private var isEligible: Bool {
-        canCampaign && !isDamaged && ballot.term < Self.termMax && mayVote(me)
+        canCampaign && !isDamaged && hardState.term < Self.termMax && mayVote(me)
     }
 
     /// Starts an election, or with `isPreVote` a pre-vote, which asks whether this node would win without raising the
@@ -30,23 +30,23 @@ extension Consensus {
     func campaign(isPreVote: Bool, isTransfer: Bool, _ now: Int64) {
         electionDeadline = now + randomElectionTimeout()
         // Start no new pre-vote while this node's vote is still being saved: that election has not failed yet.
-        guard isEligible, !(isPreVote && isBallotUnsaved && ballot.vote != nil) else { return }
+        guard isEligible, !(isPreVote && isHardStateUnsaved && hardState.vote != nil) else { return }
         role = .candidate
         leader = nil
         self.isPreVote = isPreVote
         preVotes = []
         if !isPreVote {
             votes = []
-            ballotPace.wait(now: now)
+            savePace.wait(now: now)
             counters.elections += 1
-            enter(term: ballot.term + 1)
-            ballot.vote = me
-            saveBallot()
-            voteMark = ballotMark
+            enter(term: hardState.term + 1)
+            hardState.vote = me
+            saveHardState()
+            voteMark = hardStateMark
         }
         flush()
         let request = ConsensusMessage.voteRequest(
-            term: isPreVote ? ballot.term + 1 : ballot.term, lastIndex: log.lastIndex, lastTerm: log.lastTerm,
+            term: isPreVote ? hardState.term + 1 : hardState.term, lastIndex: log.lastIndex, lastTerm: log.lastTerm,
             isTrial: isPreVote, isTransfer: isTransfer)
         // A real request waits for the disk, or a restart could reuse the term. A pre-vote promises nothing.
         for voter in configuration.voters where voter != me {
@@ -58,8 +58,8 @@ extension Consensus {
     /// Extends the election time-out once this node's term and vote are durable, because the vote or vote request is
     /// only sent then.
     func beginToWaitForVotes(_ now: Int64) {
-        let extraDelay = ballotPace.saved(now: now)
-        guard leader == nil, ballot.vote != nil, configuration.voters != [me] else { return }
+        let extraDelay = savePace.saved(now: now)
+        guard leader == nil, hardState.vote != nil, configuration.voters != [me] else { return }
         electionDeadline = max(electionDeadline, now + settings.electionMilliseconds.lowerBound) + extraDelay
     }
 
@@ -80,19 +80,21 @@ extension Consensus {
         }
         if vote.isPreVote, vote.isGranted {
             // It carries the term that this node asked about, which nobody has entered, so it deposes no one.
-            guard role == .candidate, isPreVote, vote.term == ballot.term + 1 else { return outdated() }
+            guard role == .candidate, isPreVote, vote.term == hardState.term + 1 else { return outdated() }
             return count(voteOf: from, isPreVote: true, now)
         }
-        if vote.term > ballot.term { return becomeFollower(term: vote.term, leader: nil, now) }
+        if vote.term > hardState.term { return becomeFollower(term: vote.term, leader: nil, now) }
         guard vote.isGranted else { return }
         // `votes` is cleared when an election is won or lost, and by a restart, so a node cannot win one term twice.
-        guard role == .candidate, !isPreVote || votes.contains(me), vote.term == ballot.term else { return outdated() }
+        guard role == .candidate, !isPreVote || votes.contains(me), vote.term == hardState.term else {
+            return outdated()
+        }
         count(voteOf: from, isPreVote: false, now)
     }
 
     /// Starts an election at once, because the leader is transferring leadership to this node.
     func handleTimeoutNow(term: UInt64, _ from: NodeID, _ now: Int64) {
-        guard term == ballot.term, role == .follower, leader == from else { return outdated() }
+        guard term == hardState.term, role == .follower, leader == from else { return outdated() }
         campaign(isPreVote: false, isTransfer: true, now)
     }
 
@@ -114,7 +116,7 @@ extension Consensus {
     private func canVote(for candidate: NodeID) -> Bool {
         if settings.mutant == .doubleVote { return true }
         // Two majorities share a voter, so one vote for each term means at most one leader (paper, 5.2).
-        return ballot.vote == candidate || (ballot.vote == nil && leader == nil)
+        return hardState.vote == candidate || (hardState.vote == nil && leader == nil)
     }
 
     func respond(_ request: VoteRequest, _ from: NodeID, _ now: Int64) {
@@ -123,19 +125,19 @@ extension Consensus {
             return
         }
         // The term stays too, so that a removed or partitioned node cannot depose a working leader (Ongaro, 4.2.3).
-        if request.term >= ballot.term, isInLeaderLease(now), !request.isTransfer {
+        if request.term >= hardState.term, isInLeaderLease(now), !request.isTransfer {
             counters.votesIgnored += 1
             guard request.isPreVote else { return }
-            return sendInTerm(.vote(term: ballot.term, isGranted: false, isTrial: true), to: from)
+            return sendInTerm(.vote(term: hardState.term, isGranted: false, isTrial: true), to: from)
         }
         if request.isPreVote { return respondToPreVote(request, from) }
-        if request.term > ballot.term { becomeFollower(term: request.term, leader: nil, now) }
+        if request.term > hardState.term { becomeFollower(term: request.term, leader: nil, now) }
         // A damaged log may have lost committed entries, so comparing with it would approve a candidate without them.
-        let isGranted = request.term == ballot.term && !isDamaged && canVote(for: from) && isUpToDate(request)
-        if isGranted, ballot.vote != from {
-            ballot.vote = from
-            saveBallot()
-            ballotPace.wait(now: now)
+        let isGranted = request.term == hardState.term && !isDamaged && canVote(for: from) && isUpToDate(request)
+        if isGranted, hardState.vote != from {
+            hardState.vote = from
+            saveHardState()
+            savePace.wait(now: now)
             counters.votesGiven += 1
         }
         if isGranted {
@@ -144,14 +146,14 @@ extension Consensus {
         }
         flush()
         // A vote that a crash forgets could be given a second time.
-        sendSaved(.vote(term: ballot.term, isGranted: isGranted, isTrial: false), to: from)
+        sendSaved(.vote(term: hardState.term, isGranted: isGranted, isTrial: false), to: from)
     }
 
     /// Responds to a pre-vote request, without changing this node's term or vote.
     private func respondToPreVote(_ request: VoteRequest, _ from: NodeID) {
-        let isFree = request.term > ballot.term || (request.term == ballot.term && canVote(for: from))
+        let isFree = request.term > hardState.term || (request.term == hardState.term && canVote(for: from))
         let isGranted = isFree && !isDamaged && isUpToDate(request)
-        let term = isGranted ? request.term : ballot.term
+        let term = isGranted ? request.term : hardState.term
         sendInTerm(.vote(term: term, isGranted: isGranted, isTrial: true), to: from)
     }
 
@@ -159,7 +161,7 @@ extension Consensus {
 
     /// Becomes a follower in `term`. `leader` is nil when it is unknown.
     func becomeFollower(term: UInt64, leader: NodeID?, _ now: Int64) {
-        if term > ballot.term { enter(term: term) }
+        if term > hardState.term { enter(term: term) }
         if role != .follower || leader != nil { electionDeadline = now + randomElectionTimeout() }
         role = .follower
         self.leader = leader
@@ -167,7 +169,7 @@ extension Consensus {
         peers = [:]
         votes = []
         leadershipTransfer = nil
-        if let incoming, incoming.term != ballot.term { self.incoming = nil }
+        if let incoming, incoming.term != hardState.term { self.incoming = nil }
     }
 
     func outdated() { counters.outdated += 1 }

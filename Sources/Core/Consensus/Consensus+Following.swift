@@ -8,7 +8,7 @@ extension Consensus {
         var previousIndex: UInt64
         var previousTerm: UInt64
         var entries: [LogEntry]
-        var committed: UInt64
+        var leaderCommit: UInt64
         var round: UInt64
     }
 
@@ -26,7 +26,7 @@ extension Consensus {
         // Log matching: if the previous entry is the leader's, so are all before it (paper, 5.3).
         guard matchesLog(append) else { return reject(append, from) }
         let verified = append.previousIndex + UInt64(append.entries.count)
-        guard verified - min(verified, append.committed) <= 2 * UInt64(settings.logEntriesMax) else {
+        guard verified - min(verified, append.leaderCommit) <= 2 * UInt64(settings.logEntriesMax) else {
             counters.entriesOverflown += UInt64(append.entries.count)
             return
         }
@@ -40,15 +40,15 @@ extension Consensus {
     /// Accepts `from` as the leader of `term` if possible, and returns whether it did. A leader of an earlier term is
     /// told the current one.
     func acceptLeader(term: UInt64, _ from: NodeID, round: UInt64, _ now: Int64) -> Bool {
-        guard term >= ballot.term else {
+        guard term >= hardState.term else {
             counters.outdated += 1
             let response = ConsensusMessage.appended(
-                term: ballot.term, matched: 0, isRejected: true, hint: 0, round: round)
+                term: hardState.term, matched: 0, isRejected: true, hint: 0, round: round)
             sendInTerm(response, to: from)
             return false
         }
         // A term has one leader. Following a second one would mix two logs under the same term.
-        guard term > ballot.term || (role != .leader && (leader == nil || leader == from)) else {
+        guard term > hardState.term || (role != .leader && (leader == nil || leader == from)) else {
             counters.illegal += 1
             return false
         }
@@ -58,14 +58,14 @@ extension Consensus {
 
     /// Whether this log has the entry that precedes the new ones. Committed entries always match the leader's.
     private func matchesLog(_ append: AppendEntries) -> Bool {
-        append.previousIndex <= committed || log.term(at: append.previousIndex) == append.previousTerm
+        append.previousIndex <= commitIndex || log.term(at: append.previousIndex) == append.previousTerm
     }
 
     /// Whether the append conflicts with an entry that is committed here, or with one of the same index and term. The
     /// latter can happen when two histories diverged from the same backup and reused the same numbers.
     private func contradicts(_ append: AppendEntries) -> Bool {
         func differs(_ index: UInt64, _ term: UInt64) -> Bool {
-            index <= committed && log.term(at: index).map { $0 != term } ?? (term > log.baseTerm)
+            index <= commitIndex && log.term(at: index).map { $0 != term } ?? (term > log.baseTerm)
         }
         return differs(append.previousIndex, append.previousTerm)
             || append.entries.contains { entry in
@@ -79,9 +79,9 @@ extension Consensus {
         counters.appendsRejected += 1
         let hint =
             append.previousIndex > log.lastIndex
-            ? log.lastIndex : log.firstIndex(ofTermAt: append.previousIndex, floor: committed + 1) - 1
+            ? log.lastIndex : log.firstIndex(ofTermAt: append.previousIndex, floor: commitIndex + 1) - 1
         let response = ConsensusMessage.appended(
-            term: ballot.term, matched: 0, isRejected: true, hint: hint, round: append.round)
+            term: hardState.term, matched: 0, isRejected: true, hint: hint, round: append.round)
         sendInTerm(response, to: from)
     }
 
@@ -93,7 +93,7 @@ extension Consensus {
                 // Truncate only at a conflict. A delayed append must not remove entries that were acknowledged since.
                 if term == entry.term { continue }
                 truncate(from: entry.index)
-            } else if entry.index <= committed {
+            } else if entry.index <= commitIndex {
                 continue
             }
             guard entry.term >= log.lastTerm else { return false }
@@ -106,12 +106,13 @@ extension Consensus {
     /// once they are durable. A heartbeat is acknowledged at once, but only up to the durable index.
     private func acknowledge(_ append: AppendEntries, _ verified: UInt64, _ from: NodeID) {
         // Entries beyond `verified` may be a former leader's, so they are neither acknowledged nor committed.
-        let matched = settings.mutant == .staleTailAcknowledged ? max(verified, log.lastIndex) : verified
-        commit(to: min(append.committed, matched))
+        let matchIndex = settings.mutant == .staleTailAcknowledged ? max(verified, log.lastIndex) : verified
+        commit(to: min(append.leaderCommit, matchIndex))
         flush()
         let isHeartbeat = append.entries.isEmpty && settings.mutant != .ackBeforeSave
         let response = ConsensusMessage.appended(
-            term: ballot.term, matched: isHeartbeat ? min(matched, durable) : matched, isRejected: false, hint: 0,
+            term: hardState.term, matched: isHeartbeat ? min(matchIndex, durable) : matchIndex, isRejected: false,
+            hint: 0,
             round: append.round)
         if isHeartbeat {
             sendInTerm(response, to: from)
@@ -126,7 +127,7 @@ extension Consensus {
     /// Whether the entries are well-formed and consecutive, with terms that never decrease or exceed the leader's.
     private static func isLegal(_ append: AppendEntries) -> Bool {
         guard append.previousIndex <= indexMax, append.previousTerm <= append.term else { return false }
-        guard append.committed <= indexMax, (append.previousIndex == 0) == (append.previousTerm == 0) else {
+        guard append.leaderCommit <= indexMax, (append.previousIndex == 0) == (append.previousTerm == 0) else {
             return false
         }
         var index = append.previousIndex

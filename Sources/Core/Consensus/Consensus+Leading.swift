@@ -5,7 +5,7 @@ package import Wire
 extension Consensus {
     struct AppendResponse {
         var term: UInt64
-        var matched: UInt64
+        var matchIndex: UInt64
         var isRejected: Bool
         var hint: UInt64
         var round: UInt64
@@ -32,7 +32,7 @@ extension Consensus {
         advanceCommit(now)
     }
 
-    private func stepDown(_ now: Int64) { becomeFollower(term: ballot.term, leader: nil, now) }
+    private func stepDown(_ now: Int64) { becomeFollower(term: hardState.term, leader: nil, now) }
 
     func tickLeader(_ now: Int64) {
         let oldest = now - settings.electionMilliseconds.upperBound
@@ -61,10 +61,10 @@ extension Consensus {
     /// Appends a command and returns its index. Nil when this node is not the leader or is transferring leadership,
     /// when the payload exceeds `LogEntry.bytesMax`, or when too much is uncommitted.
     package func propose(_ payload: [UInt8], now: Int64) -> UInt64? {
-        let waiting = log.lastIndex - committed
+        let waiting = log.lastIndex - commitIndex
         guard role == .leader, leadershipTransfer == nil, payload.count <= LogEntry.bytesMax,
             waiting < UInt64(settings.logEntriesMax),
-            waiting == 0 || log.bytes(above: committed) + payload.count <= settings.logBytesMax
+            waiting == 0 || log.bytes(above: commitIndex) + payload.count <= settings.logBytesMax
         else {
             counters.proposalsRefused += 1
             return nil
@@ -80,7 +80,7 @@ extension Consensus {
 
     @discardableResult
     func appendEntry(_ kind: LogEntry.Kind, _ payload: [UInt8]) -> UInt64 {
-        let entry = LogEntry(term: ballot.term, index: log.lastIndex + 1, kind: kind, payload: payload)
+        let entry = LogEntry(term: hardState.term, index: log.lastIndex + 1, kind: kind, payload: payload)
         store(entry)
         return entry.index
     }
@@ -92,7 +92,7 @@ extension Consensus {
         others = (configuration.voters + configuration.learners).sorted().filter { $0 != me }
         let former = peers
         peers = [:]
-        for member in others { peers[member] = former[member] ?? ConsensusPeer(next: log.lastIndex + 1) }
+        for member in others { peers[member] = former[member] ?? ConsensusPeer(nextIndex: log.lastIndex + 1) }
     }
 
     func heartbeat(_ now: Int64) {
@@ -106,21 +106,21 @@ extension Consensus {
     /// Sends a member a heartbeat: an empty append at its next index, so that lost entries are detected.
     private func sendHeartbeat(_ member: NodeID, _ now: Int64) {
         guard var peer = peers[member] else { return }
-        if peer.mode != .snapshot, log.term(at: peer.next - 1) == nil {
+        if peer.mode != .snapshot, log.term(at: peer.nextIndex - 1) == nil {
             return beginSnapshot(to: member, now)
         }
         // A member that is receiving a snapshot gets a heartbeat at index 0, which always matches.
-        let previous = peer.mode == .snapshot ? 0 : peer.next - 1
+        let previous = peer.mode == .snapshot ? 0 : peer.nextIndex - 1
         let known = (previous, previous == 0 ? 0 : log.term(at: previous) ?? 0)
-        peer.committedSent = committed
+        peer.commitIndexSent = commitIndex
         peers[member] = peer
         effects.append(.send(append(known, [], now), to: member, isAfterSave: false))
     }
 
     private func append(_ previous: (UInt64, UInt64), _ entries: [LogEntry], _ now: Int64) -> ConsensusMessage {
         .append(
-            term: ballot.term, previousIndex: previous.0, previousTerm: previous.1, entries: entries,
-            committed: committed, round: UInt64(max(0, now)))
+            term: hardState.term, previousIndex: previous.0, previousTerm: previous.1, entries: entries,
+            committed: commitIndex, round: UInt64(max(0, now)))
     }
 
     func replicate(_ now: Int64) {
@@ -129,16 +129,16 @@ extension Consensus {
 
     /// Sends the entries that the member lacks, up to the in-flight limit.
     func replicate(to member: NodeID, _ now: Int64) {
-        while let peer = peers[member], peer.mode != .snapshot, peer.next <= log.lastIndex {
+        while let peer = peers[member], peer.mode != .snapshot, peer.nextIndex <= log.lastIndex {
             guard peer.inflight.count < settings.inflightMessagesMax, !(peer.mode == .probing && peer.isProbed) else {
                 return
             }
-            let previous = peer.next - 1
+            let previous = peer.nextIndex - 1
             guard let previousTerm = log.term(at: previous) else {
                 return beginSnapshot(to: member, now)
             }
             let entries = log.slice(
-                from: peer.next, countMax: settings.entriesPerMessage, bytesMax: settings.entryBytesMax)
+                from: peer.nextIndex, countMax: settings.entriesPerMessage, bytesMax: settings.entryBytesMax)
             noteSent(entries, to: member)
             // This need not wait for the leader's disk, because `advanceCommit` counts only what is durable there.
             effects.append(.send(append((previous, previousTerm), entries, now), to: member, isAfterSave: false))
@@ -148,12 +148,12 @@ extension Consensus {
 
     private func noteSent(_ entries: [LogEntry], to member: NodeID) {
         guard var peer = peers[member] else { return }
-        peer.committedSent = committed
+        peer.commitIndexSent = commitIndex
         if peer.mode == .probing {
             peer.isProbed = true
         } else {
-            peer.next += UInt64(entries.count)
-            peer.inflight.append(peer.next - 1)
+            peer.nextIndex += UInt64(entries.count)
+            peer.inflight.append(peer.nextIndex - 1)
         }
         peers[member] = peer
     }
@@ -162,7 +162,7 @@ extension Consensus {
     /// index with their next entries.
     private func sendCommitIndex(_ member: NodeID, _ now: Int64) {
         guard let peer = peers[member], peer.mode == .streaming, peer.inflight.isEmpty else { return }
-        if peer.committedSent < committed { sendHeartbeat(member, now) }
+        if peer.commitIndexSent < commitIndex { sendHeartbeat(member, now) }
     }
 
     // MARK: Responses
@@ -172,10 +172,11 @@ extension Consensus {
             counters.fromStrangers += 1
             return
         }
-        if response.term > ballot.term { return becomeFollower(term: response.term, leader: nil, now) }
+        if response.term > hardState.term { return becomeFollower(term: response.term, leader: nil, now) }
         // A response of an earlier term is about entries that may have been replaced since.
-        guard role == .leader, response.term == ballot.term else { return outdated() }
-        guard response.round <= UInt64(max(0, now)), response.matched <= log.lastIndex, response.hint <= Self.indexMax
+        guard role == .leader, response.term == hardState.term else { return outdated() }
+        guard response.round <= UInt64(max(0, now)), response.matchIndex <= log.lastIndex,
+            response.hint <= Self.indexMax
         else {
             counters.illegal += 1
             return
@@ -185,7 +186,7 @@ extension Consensus {
         if response.isRejected {
             peer.rejected(hint: response.hint, round: Int64(response.round))
         } else {
-            peer.agreed(upTo: response.matched)
+            peer.agreed(upTo: response.matchIndex)
         }
         peers[from] = peer
         if !response.isRejected { advanceCommit(now) }
@@ -196,12 +197,12 @@ extension Consensus {
 
     /// Commits up to the highest index that is durable on a majority of voters, if that entry is of this term.
     func advanceCommit(_ now: Int64) {
-        let matched = configuration.voters.map { $0 == me ? durable : peers[$0]?.matched ?? 0 }.sorted(by: >)
-        guard !matched.isEmpty else { return }
-        let index = matched[majority - 1]
-        guard index > committed else { return }
+        let matchIndex = configuration.voters.map { $0 == me ? durable : peers[$0]?.matchIndex ?? 0 }.sorted(by: >)
+        guard !matchIndex.isEmpty else { return }
+        let index = matchIndex[majority - 1]
+        guard index > commitIndex else { return }
         // A later leader can still overwrite an entry of an earlier term that a majority holds (paper, figure 8).
-        guard log.term(at: index) == ballot.term || settings.mutant == .commitEarlierTermWithoutNoOp else { return }
+        guard log.term(at: index) == hardState.term || settings.mutant == .commitEarlierTermWithoutNoOp else { return }
         commit(to: index)
         for member in others { sendCommitIndex(member, now) }
         // A leader dropped from the voters stays until that change is committed, then announces the commit and resigns.
@@ -219,7 +220,7 @@ extension Consensus {
     package func transfer(to target: NodeID?, now: Int64) {
         let candidates = configuration.voters.filter { $0 != me && (target == nil || $0 == target) }
         guard role == .leader, leadershipTransfer == nil,
-            let best = candidates.max(by: { (peers[$0]?.matched ?? 0) < (peers[$1]?.matched ?? 0) })
+            let best = candidates.max(by: { (peers[$0]?.matchIndex ?? 0) < (peers[$1]?.matchIndex ?? 0) })
         else { return }
         leadershipTransfer = LeadershipTransfer(target: best, deadline: now + settings.electionMilliseconds.upperBound)
         replicate(to: best, now)
@@ -230,9 +231,9 @@ extension Consensus {
         // A target that lacks entries could lose the election for which this leader gives up its lease.
         guard let target = leadershipTransfer?.target, leadershipTransfer?.hasSentTimeoutNow == false,
             let peer = peers[target],
-            peer.matched == log.lastIndex
+            peer.matchIndex == log.lastIndex
         else { return }
         leadershipTransfer?.hasSentTimeoutNow = true
-        effects.append(.send(.transfer(term: ballot.term), to: target, isAfterSave: false))
+        effects.append(.send(.transfer(term: hardState.term), to: target, isAfterSave: false))
     }
 }

@@ -20,24 +20,24 @@ extension Consensus {
     /// Sends a message that depends only on the term, so it waits for the disk only if the term or vote is unsaved.
     func sendInTerm(_ message: ConsensusMessage, to target: NodeID) {
         flush()
-        effects.append(.send(message, to: target, isAfterSave: isBallotUnsaved))
+        effects.append(.send(message, to: target, isAfterSave: isHardStateUnsaved))
     }
 
-    var isBallotUnsaved: Bool { ballotMark > savedMark }
+    var isHardStateUnsaved: Bool { hardStateMark > savedMark }
 
-    func saveBallot() {
-        var kept = ballot
+    func saveHardState() {
+        var kept = hardState
         if settings.mutant == .voteNotPersisted { kept.vote = nil }
         writes.append(ConsensusRows.write(kept))
-        ballotMark = lastMark + 1
+        hardStateMark = lastMark + 1
     }
 
     /// Begins a term in which this node has not voted.
     func enter(term: UInt64) {
-        precondition(term > ballot.term, "term \(term) does not follow \(ballot.term)")
-        ballot.term = term
-        ballot.vote = nil
-        saveBallot()
+        precondition(term > hardState.term, "term \(term) does not follow \(hardState.term)")
+        hardState.term = term
+        hardState.vote = nil
+        saveHardState()
     }
 
     /// How many terms a node skips after a restore from backup: a generous estimate of the terms that pass between two
@@ -46,8 +46,8 @@ extension Consensus {
 
     /// Skips terms after a restore from backup, since this node may have voted in them. Call it before `start`.
     package func beginAgain() {
-        guard ballot.term + Self.forgottenTerms < Self.termMax else { return }
-        enter(term: ballot.term + Self.forgottenTerms)
+        guard hardState.term + Self.forgottenTerms < Self.termMax else { return }
+        enter(term: hardState.term + Self.forgottenTerms)
     }
 
     /// Appends an entry to the log and queues its write.
@@ -70,7 +70,7 @@ extension Consensus {
 
     /// Removes the log entries from `index` on, because they conflict with the current leader's.
     func truncate(from index: UInt64) {
-        precondition(index > committed, "committed entry \(index) would be truncated")
+        precondition(index > commitIndex, "committed entry \(index) would be truncated")
         counters.truncated += log.lastIndex - index + 1
         // Otherwise a restart would find the old entries behind their replacements.
         if settings.mutant != .truncateNotSaved {
@@ -90,25 +90,27 @@ extension Consensus {
 
     /// Commits up to `index` and emits `apply` for each newly committed entry.
     func commit(to index: UInt64) {
-        guard index > committed else { return }
+        guard index > commitIndex else { return }
         flush()
-        for position in (committed + 1)...index {
+        for position in (commitIndex + 1)...index {
             guard let entry = log.entry(at: position) else {
                 preconditionFailure("entry \(position) is committed and missing")
             }
             effects.append(.apply(entry))
         }
-        counters.committed += index - committed
-        committed = index
+        counters.committed += index - commitIndex
+        commitIndex = index
         clearDamage(with: log.term(at: index) ?? 0)
     }
 
     /// Lets a node with a damaged log vote again if `term`, that of a newly committed entry, is above
-    /// `ballot.damagedTerm`. Every committed entry that this node had acknowledged precedes that entry.
+    /// `hardState.damagedTerm`. Every committed entry that this node had acknowledged precedes that entry.
     func clearDamage(with term: UInt64) {
-        guard ballot.damagedTerm != 0, ballot.damagedTerm != Ballot.lost, term > ballot.damagedTerm else { return }
-        ballot.damagedTerm = 0
-        saveBallot()
+        guard hardState.damagedTerm != 0, hardState.damagedTerm != HardState.lost, term > hardState.damagedTerm else {
+            return
+        }
+        hardState.damagedTerm = 0
+        saveHardState()
     }
 
     /// Appends the voter sets of the log entries above `index` to `configurations`.

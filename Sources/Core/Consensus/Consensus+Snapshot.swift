@@ -18,7 +18,7 @@ extension Consensus {
     package func compact(upTo index: UInt64, state: [UInt8]) {
         let former = snapshot?.index ?? 0
         guard index > former, let term = log.term(at: index) else { return }
-        precondition(index <= committed, "\(index) is not yet applied, only \(committed)")
+        precondition(index <= commitIndex, "\(index) is not yet applied, only \(commitIndex)")
         precondition(state.count <= settings.snapshotBytesMax, "a snapshot of \(state.count) bytes exceeds the limit")
         let made = ConsensusSnapshot(index: index, term: term, voters: configuration(at: index), state: state)
         snapshot = made
@@ -66,7 +66,7 @@ extension Consensus {
         let end = min(snapshot.state.count, peer.snapshotOffset + settings.snapshotChunkBytes)
         peers[member]?.chunkSentAt = now
         let chunk = ConsensusMessage.snapshot(
-            term: ballot.term, index: snapshot.index, lastTerm: snapshot.term, voters: snapshot.voters,
+            term: hardState.term, index: snapshot.index, lastTerm: snapshot.term, voters: snapshot.voters,
             offset: UInt32(peer.snapshotOffset), bytes: Array(snapshot.state[peer.snapshotOffset..<end]),
             isLast: end == snapshot.state.count)
         effects.append(.send(chunk, to: member, isAfterSave: false))
@@ -82,8 +82,8 @@ extension Consensus {
             counters.fromStrangers += 1
             return
         }
-        if term > ballot.term { return becomeFollower(term: term, leader: nil, now) }
-        guard role == .leader, term == ballot.term, let snapshot = peer.snapshot, snapshot.index == index else {
+        if term > hardState.term { return becomeFollower(term: term, leader: nil, now) }
+        guard role == .leader, term == hardState.term, let snapshot = peer.snapshot, snapshot.index == index else {
             return outdated()
         }
         guard offset <= snapshot.state.count else {
@@ -107,7 +107,7 @@ extension Consensus {
         }
         guard acceptLeader(term: chunk.term, from, round: 0, now) else { return }
         // Installing an older snapshot would undo entries that have been applied.
-        guard chunk.index > committed else {
+        guard chunk.index > commitIndex else {
             incoming = nil
             return acknowledgeSnapshot(chunk, from)
         }
@@ -139,7 +139,7 @@ extension Consensus {
         if follows { state.bytes += chunk.bytes }
         incoming = state
         let taken = ConsensusMessage.snapshotTaken(
-            term: ballot.term, index: chunk.index, offset: UInt32(state.bytes.count))
+            term: hardState.term, index: chunk.index, offset: UInt32(state.bytes.count))
         sendInTerm(taken, to: from)
         return follows
     }
@@ -147,7 +147,7 @@ extension Consensus {
     private func acknowledgeSnapshot(_ chunk: SnapshotChunk, _ from: NodeID) {
         flush()
         let response = ConsensusMessage.appended(
-            term: ballot.term, matched: chunk.index, isRejected: false, hint: 0, round: 0)
+            term: hardState.term, matched: chunk.index, isRejected: false, hint: 0, round: 0)
         sendSaved(response, to: from)
     }
 
@@ -176,7 +176,7 @@ extension Consensus {
         limitDurable(to: keepsTail ? log.lastIndex : 0)
         saving.append((lastMark + 1, keepsTail ? max(durable, snapshot.index) : snapshot.index))
         flush()
-        committed = snapshot.index
+        commitIndex = snapshot.index
         effects.append(.install(state: snapshot.state, index: snapshot.index))
         clearDamage(with: snapshot.term)
     }

@@ -42,7 +42,7 @@ extension Consensus {
     /// Whether a node is a voter in the newest committed configuration or a later one. Any of these may be in force
     /// after a change of leader.
     package func mayVote(_ node: NodeID) -> Bool {
-        let certain = configurations.lastIndex { $0.index <= committed } ?? 0
+        let certain = configurations.lastIndex { $0.index <= commitIndex } ?? 0
         return configurations[certain...].contains { $0.set.voters.contains(node) }
     }
 

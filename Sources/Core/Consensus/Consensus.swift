@@ -14,10 +14,10 @@ package import Wire
 ///
 /// Invariants:
 /// - The term never decreases. A node votes for at most one candidate in a term, and saves the vote before sending it.
-/// - `log.baseIndex <= committed <= log.lastIndex`. `committed` never decreases while the process runs, and a committed
-///   entry is never truncated. It is not saved, so after a restart it begins at the snapshot's index.
+/// - `log.baseIndex <= commitIndex <= log.lastIndex`. `commitIndex` never decreases while the process runs, and a
+///   committed entry is never truncated. It is not saved, so after a restart it begins at the snapshot's index.
 /// - A follower acknowledges entries only once they are durable. `durable` never exceeds `log.lastIndex`, but may be
-///   below `committed`, because a majority need not include this node.
+///   below `commitIndex`, because a majority need not include this node.
 /// - `configurations` is never empty and is sorted by index. Its last set is in force, even before it is committed.
 /// - A node whose log is damaged neither votes nor campaigns.
 package final class Consensus {
@@ -29,7 +29,7 @@ package final class Consensus {
     let settings: ConsensusSettings
     package let me: NodeID
 
-    var ballot: Ballot
+    var hardState: HardState
     package internal(set) var log: ConsensusLog
     var snapshot: ConsensusSnapshot?
     /// The voter sets with the index at which each takes effect: the snapshot's set, then those of later entries.
@@ -40,7 +40,7 @@ package final class Consensus {
     /// The leader of this term, as far as this node knows.
     package internal(set) var leader: NodeID?
     /// Index up to which this node knows the log to be committed.
-    package internal(set) var committed: UInt64
+    package internal(set) var commitIndex: UInt64
     /// Event counts since the process started.
     package internal(set) var counters = ConsensusCounters()
     /// Whether a leader has sent an entry that conflicts with one committed here. That cannot happen unless a majority
@@ -56,7 +56,7 @@ package final class Consensus {
     /// The mark (sequence number) of the latest save that is durable.
     var savedMark: UInt64 = 0
     /// The mark (sequence number) of the save that contains the current term and vote.
-    var ballotMark: UInt64 = 0
+    var hardStateMark: UInt64 = 0
     /// The index up to which the current log is durable.
     var durable: UInt64
     /// For each pending save, the log index that it makes durable.
@@ -77,7 +77,7 @@ package final class Consensus {
     /// term.
     var votes: Set<NodeID> = []
     var voteMark: UInt64 = 0
-    var ballotPace = BallotPace()
+    var savePace = SavePace()
 
     // Leading.
     var peers: [NodeID: ConsensusPeer] = [:]
@@ -122,18 +122,22 @@ package final class Consensus {
         self.settings = settings
         self.me = me
         self.random = SplitMix64(seed: random)
-        ballot = found.ballot
+        hardState = found.hardState
         log = found.log
         snapshot = found.snapshot
         fault = found.fault
         configurations = [(found.snapshot?.index ?? 0, found.snapshot?.voters ?? voters)]
-        committed = found.snapshot?.index ?? 0
+        commitIndex = found.snapshot?.index ?? 0
         durable = found.log.lastIndex
         electionDeadline = now
         leaderHeardAt = now
-        if found.fault != nil { writes = found.dropped + [ConsensusRows.write(ballot)] } else { writes = found.dropped }
-        if !writes.isEmpty { ballotMark = lastMark + 1 }
-        findConfigurations(above: committed)
+        if found.fault != nil {
+            writes = found.dropped + [ConsensusRows.write(hardState)]
+        } else {
+            writes = found.dropped
+        }
+        if !writes.isEmpty { hardStateMark = lastMark + 1 }
+        findConfigurations(above: commitIndex)
         if configuration.voters != [me] { electionDeadline = now + randomElectionTimeout() }
     }
 
@@ -178,7 +182,7 @@ package final class Consensus {
     package func saved(mark: UInt64, now: Int64) {
         precondition(mark <= lastMark, "save \(mark) was never asked for; the last one is \(lastMark)")
         let before = roleState
-        if isBallotUnsaved, ballotMark <= mark { beginToWaitForVotes(now) }
+        if isHardStateUnsaved, hardStateMark <= mark { beginToWaitForVotes(now) }
         savedMark = max(savedMark, mark)
         while let first = saving.first, first.mark <= savedMark {
             durable = max(durable, first.index)
@@ -198,14 +202,14 @@ package final class Consensus {
             respond(request, from, now)
         case .vote(let term, let isGranted, let isPreVote):
             handleVote(Vote(term: term, isGranted: isGranted, isPreVote: isPreVote), from, now)
-        case .append(let term, let previousIndex, let previousTerm, let entries, let committed, let round):
+        case .append(let term, let previousIndex, let previousTerm, let entries, let commitIndex, let round):
             let append = AppendEntries(
                 term: term, previousIndex: previousIndex, previousTerm: previousTerm, entries: entries,
-                committed: committed, round: round)
+                leaderCommit: commitIndex, round: round)
             handleAppend(append, from, now)
-        case .appended(let term, let matched, let isRejected, let hint, let round):
+        case .appended(let term, let matchIndex, let isRejected, let hint, let round):
             let response = AppendResponse(
-                term: term, matched: matched, isRejected: isRejected, hint: hint, round: round)
+                term: term, matchIndex: matchIndex, isRejected: isRejected, hint: hint, round: round)
             handleAppendResponse(response, from, now)
         case .snapshot(let term, let index, let lastTerm, let voters, let offset, let bytes, let isLast):
             let chunk = SnapshotChunk(
@@ -221,21 +225,21 @@ package final class Consensus {
 
     // MARK: Queries
 
-    package var term: UInt64 { ballot.term }
-    /// The index of the last entry emitted in an `apply` or `install` effect. It always equals `committed`.
-    package var applied: UInt64 { committed }
+    package var term: UInt64 { hardState.term }
+    /// The index of the last entry emitted in an `apply` or `install` effect. It always equals `commitIndex`.
+    package var applied: UInt64 { commitIndex }
     /// Index of the last entry, committed or not.
     package var lastIndex: UInt64 { log.lastIndex }
     /// The voters and learners. The newest set takes effect as soon as it is in the log.
     package var voters: VoterSet { configuration }
     /// Whether the newest set of voters is committed.
-    package var votersAreCommitted: Bool { configurations[configurations.count - 1].index <= committed }
+    package var votersAreCommitted: Bool { configurations[configurations.count - 1].index <= commitIndex }
     /// Payload bytes of the entries that are not in the snapshot.
     package var logBytes: Int { log.bytes(above: snapshot?.index ?? 0) }
     /// Entries that are not in the snapshot.
     package var logEntries: Int { Int(log.lastIndex - (snapshot?.index ?? 0)) }
     /// Whether entries that this node had acknowledged may be missing. If so, it neither votes nor campaigns.
-    package var isDamaged: Bool { ballot.damagedTerm != 0 }
+    package var isDamaged: Bool { hardState.damagedTerm != 0 }
 
     /// When `tick` is due, in milliseconds since boot.
     package var nextDeadline: Int64 { role == .leader ? heartbeatAt : electionDeadline }
@@ -259,13 +263,13 @@ package final class Consensus {
 
     /// Whether this node leads and everything that was committed before its term has been applied here.
     package var isEstablished: Bool {
-        role == .leader && (committed >= termStart || settings.mutant == .commitEarlierTermWithoutNoOp)
+        role == .leader && (commitIndex >= termStart || settings.mutant == .commitEarlierTermWithoutNoOp)
     }
 
     /// Whether `node` has caught up enough to become a voter. Always false unless this node leads.
     package func isInSync(_ node: NodeID) -> Bool {
         guard role == .leader, let peer = peers[node], peer.mode == .streaming else { return false }
-        return peer.matched + settings.inSyncEntries >= log.lastIndex
+        return peer.matchIndex + settings.inSyncEntries >= log.lastIndex
     }
 
     // MARK: Turns
@@ -276,7 +280,7 @@ package final class Consensus {
         var leader: NodeID?
     }
 
-    var roleState: RoleState { RoleState(role: role, term: ballot.term, leader: leader) }
+    var roleState: RoleState { RoleState(role: role, term: hardState.term, leader: leader) }
 
     func finish(_ before: RoleState) {
         flush()

@@ -12,27 +12,27 @@ package enum ConsensusRows {
 
     // MARK: Term and vote
 
-    static func write(_ ballot: Ballot) -> StoreWrite {
-        var ballot = ballot
-        let value = Coder.encode(sealedWith: key) { code(&ballot, &$0) }
+    static func write(_ hardState: HardState) -> StoreWrite {
+        var hardState = hardState
+        let value = Coder.encode(sealedWith: key) { code(&hardState, &$0) }
         return StoreWrite(kind: .consensus, key: key, value: value)
     }
 
-    static func readBallot(key: [UInt8], value: [UInt8]) -> Ballot? {
+    static func readHardState(key: [UInt8], value: [UInt8]) -> HardState? {
         guard key == self.key else { return nil }
-        var ballot = Ballot()
-        return Coder.decode(value, sealedWith: key) { code(&ballot, &$0) } ? ballot : nil
+        var hardState = HardState()
+        return Coder.decode(value, sealedWith: key) { code(&hardState, &$0) } ? hardState : nil
     }
 
-    private static func code(_ ballot: inout Ballot, _ coder: inout Coder) {
+    private static func code(_ hardState: inout HardState, _ coder: inout Coder) {
         coder.version(layoutVersion)
-        coder.field(&ballot.term)
-        coder.require(ballot.term <= Consensus.termMax)
-        var (hasVote, vote) = (ballot.vote != nil, ballot.vote ?? NodeID.none)
+        coder.field(&hardState.term)
+        coder.require(hardState.term <= Consensus.termMax)
+        var (hasVote, vote) = (hardState.vote != nil, hardState.vote ?? NodeID.none)
         coder.field(&hasVote)
         vote.code(&coder)
-        ballot.vote = hasVote ? vote : nil
-        coder.field(&ballot.damagedTerm)
+        hardState.vote = hasVote ? vote : nil
+        coder.field(&hardState.damagedTerm)
     }
 
     // MARK: Entries
@@ -101,7 +101,7 @@ package enum ConsensusRows {
 }
 
 /// The term and vote, which must survive a restart.
-struct Ballot: Hashable, Sendable {
+struct HardState: Hashable, Sendable {
     /// The value of `damagedTerm` on a node whose stored term and vote were lost. That node ID never votes again.
     static let lost = UInt64.max
 

@@ -7,11 +7,11 @@ package import Wire
 /// Unreadable rows or a gap make the log *damaged*. Entries after the damage are dropped, and the node does not vote
 /// until a leader of a later term has sent it everything that it may have acknowledged.
 package struct StoredLog: Hashable, Sendable {
-    private var ballot: Ballot?
+    private var hardState: HardState?
     private var entries: [UInt64: LogEntry] = [:]
     private var snapshot: ConsensusSnapshot?
     private var unreadableEntries: Set<UInt64> = []
-    private var ballotIsUnreadable = false
+    private var isHardStateUnreadable = false
     private var isUnreadableOtherwise = false
 
     /// Creates an empty log.
@@ -21,9 +21,9 @@ package struct StoredLog: Hashable, Sendable {
     package mutating func restore(kind: StoredKind, key: [UInt8], value: [UInt8]) -> Bool {
         switch kind {
         case .consensus:
-            ballot = ConsensusRows.readBallot(key: key, value: value)
-            ballotIsUnreadable = ballot == nil
-            return ballot != nil
+            hardState = ConsensusRows.readHardState(key: key, value: value)
+            isHardStateUnreadable = hardState == nil
+            return hardState != nil
         case .logEntry:
             if let entry = ConsensusRows.readEntry(key: key, value: value) {
                 entries[entry.index] = entry
@@ -46,7 +46,7 @@ package struct StoredLog: Hashable, Sendable {
 
     /// The usable state after all rows have been read.
     package struct Found {
-        var ballot: Ballot
+        var hardState: HardState
         package var snapshot: ConsensusSnapshot?
         package var log: ConsensusLog
         /// The writes that delete the stored entries which follow the damage or are covered by the snapshot.
@@ -64,13 +64,15 @@ package struct StoredLog: Hashable, Sendable {
         let isLeftOver = { (index: UInt64) in index <= log.baseIndex || index > last }
         let dropped = (Array(entries.keys) + Array(unreadableEntries)).filter(isLeftOver).sorted()
         var found = Found(
-            ballot: ballot ?? Ballot(), snapshot: snapshot, log: log, dropped: dropped.map(ConsensusRows.delete),
+            hardState: hardState ?? HardState(), snapshot: snapshot, log: log,
+            dropped: dropped.map(ConsensusRows.delete),
             fault: nil)
-        if ballotIsUnreadable || (ballot == nil && (last > 0 || !dropped.isEmpty)) {
-            found.ballot = Ballot(term: log.lastTerm, vote: nil, damagedTerm: Ballot.lost)
+        if isHardStateUnreadable || (hardState == nil && (last > 0 || !dropped.isEmpty)) {
+            found.hardState = HardState(term: log.lastTerm, vote: nil, damagedTerm: HardState.lost)
             found.fault = Fault(
                 .rowUnreadable, "this node cannot vote because its stored vote is corrupt; replace the node")
-        } else if isUnreadableOtherwise || dropped.contains(where: { $0 > last }) || found.ballot.term < log.lastTerm {
+        } else if isUnreadableOtherwise || dropped.contains(where: { $0 > last }) || found.hardState.term < log.lastTerm
+        {
             repair(&found)
             found.fault = Fault(
                 .rowUnreadable, "the Raft log is corrupt after entry \(last); this node cannot vote until it catches up"
@@ -82,9 +84,9 @@ package struct StoredLog: Hashable, Sendable {
     /// Marks the log as damaged and raises the term. That forces an election, since the current leader still believes
     /// that this node has the lost entries.
     private func repair(_ found: inout Found) {
-        let term = max(found.ballot.term, found.log.lastTerm)
-        guard found.ballot.damagedTerm != Ballot.lost, term < Consensus.termMax else { return }
-        found.ballot = Ballot(term: term + 1, vote: nil, damagedTerm: max(term, found.ballot.damagedTerm))
+        let term = max(found.hardState.term, found.log.lastTerm)
+        guard found.hardState.damagedTerm != HardState.lost, term < Consensus.termMax else { return }
+        found.hardState = HardState(term: term + 1, vote: nil, damagedTerm: max(term, found.hardState.damagedTerm))
     }
 
     private static func isReadable(_ entry: LogEntry) -> Bool {
@@ -117,10 +119,10 @@ extension StoredLog.Found {
     package func replacement(skippingTerms terms: UInt64, entries: UInt64, voters: VoterSet, state: [UInt8])
         -> [StoreWrite]
     {
-        let term = min(max(ballot.term, log.lastTerm) + terms, Consensus.termMax - 1)
+        let term = min(max(hardState.term, log.lastTerm) + terms, Consensus.termMax - 1)
         let snapshot = ConsensusSnapshot(index: log.lastIndex + entries, term: term, voters: voters, state: state)
         let old = log.baseIndex < log.lastIndex ? log.baseIndex + 1...log.lastIndex : nil
         return dropped + (old.map { $0.map(ConsensusRows.delete) } ?? [])
-            + [ConsensusRows.write(snapshot), ConsensusRows.write(Ballot(term: term))]
+            + [ConsensusRows.write(snapshot), ConsensusRows.write(HardState(term: term))]
     }
 }

@@ -49,7 +49,7 @@
     case node = 32
     /// The cluster's `BootstrapConfiguration`: its identity, shard seed and first voters.
     case charter = 33
-    /// This node's Raft term and vote (`Ballot`).
+    /// This node's Raft term and vote (`HardState`).
     case consensus = 34
     /// An entry of the coordinator's log. Row key: its index, big-endian.
     case logEntry = 35

@@ -12,10 +12,10 @@ package struct ShardCounters: Hashable, Sendable {
     package var sectionsRefused: UInt64 = 0
     /// Replication streams that were restarted because a message was lost or the peer stayed silent.
     package var streamsLost: UInt64 = 0
-    /// Pieces of row transfers that were sent to catch another node up.
-    package var piecesSent: UInt64 = 0
-    /// Received pieces of row transfers that were dropped: out of order, outdated, unusable or over `stagedBytesMax`.
-    package var piecesDropped: UInt64 = 0
+    /// Chunks of row transfers that were sent to catch another node up.
+    package var chunksSent: UInt64 = 0
+    /// Received chunks of row transfers that were dropped: out of order, outdated, unusable or over `stagedBytesMax`.
+    package var chunksDropped: UInt64 = 0
     /// Row transfers that sent a whole shard instead of only its newer rows.
     package var wholeTransfers: UInt64 = 0
     /// Times that this node began to serve a shard as its owner, after a failover or a change of a shard's replicas.

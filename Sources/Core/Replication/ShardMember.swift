@@ -40,8 +40,8 @@ final class ShardMember {
     var since: UInt64 = 0
     /// The serial of the member's newest `RowsJob`; older jobs are skipped.
     var job: UInt64 = 0
-    /// The version at which the member's last transfer of several pieces ended. See `RowsTransfer.hasLookalike`.
-    var piecedTo: ShardVersion?
+    /// The version at which the member's last transfer of several chunks ended. See `RowsTransfer.hasLookalike`.
+    var chunkedTo: ShardVersion?
     /// Whether the member was reported to the coordinator as in sync.
     var isReported = false
 

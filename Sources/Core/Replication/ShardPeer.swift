@@ -176,15 +176,15 @@ struct RowsArrival {
     var from: ShardVersion
     var to: ShardVersion
     var isWhole: Bool
-    var nextPiece: UInt32 = 0
+    var nextChunk: UInt32 = 0
     /// Compares a transfer of the whole shard with the local table, so that only the rows that differ are staged. Nil
     /// if the transfer is partial, or the table was emptied for it.
     var comparison: TableComparison?
-    /// Rows that are held back until the last piece arrives, so that a valid table stays valid meanwhile.
+    /// Rows that are held back until the last chunk arrives, so that a valid table stays valid meanwhile.
     var staged = FIFO<[ShardRow]>()
     var byteCount = 0
 
-    func includes(_ piece: RowsPiece, from sender: ShardPeer) -> Bool {
-        peer === sender && epoch == piece.epoch && from == piece.from && to == piece.to && isWhole == piece.isWhole
+    func includes(_ chunk: RowsPiece, from sender: ShardPeer) -> Bool {
+        peer === sender && epoch == chunk.epoch && from == chunk.from && to == chunk.to && isWhole == chunk.isWhole
     }
 }

@@ -4,106 +4,108 @@ import Wire
 
 /// Receives transfers of rows, as a member that is catching up or as a new owner that fetches what it lacks.
 extension ShardSet {
-    func rows(_ piece: RowsPiece, from peer: ShardPeer, now: Int64) {
-        guard piece.shard <= Shard.registry else { return counters.unknownShards += 1 }
-        let shard = shards[Int(piece.shard)]
+    func rows(_ chunk: RowsPiece, from peer: ShardPeer, now: Int64) {
+        guard chunk.shard <= Shard.registry else { return counters.unknownShards += 1 }
+        let shard = shards[Int(chunk.shard)]
         let isFetching = shard.stage == .fetching && shard.source === peer
-        guard piece.epoch == shard.promised,
-            isFetching || !shard.isLeading && shard.mayBeLed(by: peer, in: piece.epoch)
+        // Rows of an earlier epoch could undo what a later owner has committed on this replica's promise.
+        guard chunk.epoch == shard.promised,
+            isFetching || !shard.isLeading && shard.mayBeLed(by: peer, in: chunk.epoch)
         else {
-            counters.piecesDropped += 1
+            counters.chunksDropped += 1
             return
         }
-        guard !acknowledgeIfMerging(piece, from: peer) else { return }
-        finishMerge(of: piece.shard)
-        if isOutrun(piece, shard) {
-            counters.piecesDropped += 1
+        guard !acknowledgeIfMerging(chunk, from: peer) else { return }
+        finishMerge(of: chunk.shard)
+        if isOutrun(chunk, shard) {
+            counters.chunksDropped += 1
             return
         }
-        guard shard.checkKinds(of: piece.rows, from: peer) else {
-            counters.piecesDropped += 1
-            return dropArrival(piece.shard)
+        guard shard.checkKinds(of: chunk.rows, from: peer) else {
+            counters.chunksDropped += 1
+            return dropArrival(chunk.shard)
         }
-        guard !passesOver(piece, shard, peer) else { return counters.piecesDropped += 1 }
-        if piece.piece == 0 { beginArrival(piece, shard, peer) }
-        guard var arrival = arrivals.removeValue(forKey: piece.shard) else {
-            counters.piecesDropped += 1
+        guard !passesOver(chunk, shard, peer) else { return counters.chunksDropped += 1 }
+        if chunk.piece == 0 { beginArrival(chunk, shard, peer) }
+        guard var arrival = arrivals.removeValue(forKey: chunk.shard) else {
+            counters.chunksDropped += 1
             return
         }
-        guard arrival.includes(piece, from: peer), arrival.nextPiece == piece.piece else {
+        guard arrival.includes(chunk, from: peer), arrival.nextChunk == chunk.piece else {
             stagedBytes -= arrival.byteCount
-            counters.piecesDropped += 1
+            counters.chunksDropped += 1
             return
         }
         guard arrival.comparison?.holds(for: shard.table) ?? true else {
             // A delayed change has modified the table, so rows that were skipped as equal may be needed after all.
             stagedBytes -= arrival.byteCount
-            return refuse(piece, shard, peer)
+            return refuse(chunk, shard, peer)
         }
-        let rows = arrival.comparison?.differing(piece.rows, from: shard.table) ?? piece.rows
-        arrival.nextPiece += 1
+        let rows = arrival.comparison?.differing(chunk.rows, from: shard.table) ?? chunk.rows
+        arrival.nextChunk += 1
         if isFetching { shard.sourceSince = now }
-        if piece.shard == Shard.registry { noteRegistryCopy(piece, now: now) }
-        if piece.isLast {
+        if chunk.shard == Shard.registry { noteRegistryCopy(chunk, now: now) }
+        if chunk.isLast {
             stagedBytes -= arrival.byteCount
-            guard piece.isWhole || shard.table.watermark == piece.from else { return refuse(piece, shard, peer) }
+            // Changes fit only the version that they were cut from. On any other they would leave a gap unnoticed.
+            guard chunk.isWhole || shard.table.watermark == chunk.from else { return refuse(chunk, shard, peer) }
             arrival.staged.append(rows)
             let surplus: [ShardTable.Row] = arrival.comparison?.surplus(in: shard.table) ?? []
-            begin(RowsMerge(last: piece, from: peer, surplus: surplus, pieces: arrival.staged), now: now)
+            begin(RowsMerge(last: chunk, from: peer, surplus: surplus, chunks: arrival.staged), now: now)
         } else {
-            keep(piece, rows: rows, &arrival, shard, peer)
+            keep(chunk, rows: rows, &arrival, shard, peer)
         }
     }
 
-    /// Whether this is a piece of a long transfer that is repeated or follows a lost one. The sender resends until it
+    /// Whether this is a chunk of a long transfer that is repeated or follows a lost one. The sender resends until it
     /// has an acknowledgement, so what has arrived is kept.
-    private func passesOver(_ piece: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer) -> Bool {
-        guard piece.piece >= settings.longTransferPieces else { return false }
+    private func passesOver(_ chunk: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer) -> Bool {
+        guard chunk.piece >= settings.longTransferChunks else { return false }
         let taken: ReplicationMessage = .rowsTaken(
-            shard: piece.shard, epoch: piece.epoch, piece: piece.piece, to: piece.to)
-        guard let arrival = arrivals[piece.shard] else {
+            shard: chunk.shard, epoch: chunk.epoch, piece: chunk.piece, to: chunk.to)
+        guard let arrival = arrivals[chunk.shard] else {
             let wasCompleted: Bool = shard.completion == taken && shard.table.isValid
             if wasCompleted { effects.append(.sendAfterStored(taken, to: peer.node)) }
             return true
         }
-        guard arrival.includes(piece, from: peer) else { return true }
-        if piece.piece < arrival.nextPiece { effects.append(.send(taken, to: peer.node)) }
-        return piece.piece != arrival.nextPiece
+        guard arrival.includes(chunk, from: peer) else { return true }
+        if chunk.piece < arrival.nextChunk { effects.append(.send(taken, to: peer.node)) }
+        return chunk.piece != arrival.nextChunk
     }
 
-    private func refuse(_ piece: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer) {
-        counters.piecesDropped += 1
-        if !shard.isLeading { peer.refuse(shard.number, piece.to) }
+    private func refuse(_ chunk: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer) {
+        counters.chunksDropped += 1
+        if !shard.isLeading { peer.refuse(shard.number, chunk.to) }
     }
 
-    /// Whether the table already has later changes of the same epoch than this transfer. Such a piece was delayed on a
+    /// Whether the table already has later changes of the same epoch than this transfer. Such a chunk was delayed on a
     /// connection that has since been replaced, and applying it would roll the table back.
-    private func isOutrun(_ piece: RowsPiece, _ shard: HeldShard) -> Bool {
+    private func isOutrun(_ chunk: RowsPiece, _ shard: HeldShard) -> Bool {
         let table = shard.table
-        return table.isValid && table.watermark.epoch == piece.epoch && piece.to < table.watermark
+        return table.isValid && table.watermark.epoch == chunk.epoch && chunk.to < table.watermark
     }
 
-    private func beginArrival(_ piece: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer) {
-        dropArrival(piece.shard)
+    private func beginArrival(_ chunk: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer) {
+        dropArrival(chunk.shard)
         shard.completion = nil
         let table = shard.table
-        guard piece.isWhole || (table.isValid && table.watermark == piece.from) else {
+        guard chunk.isWhole || (table.isValid && table.watermark == chunk.from) else {
             // The transfer does not start at this table's watermark. The refusal makes the owner ask for the watermark
             // again; a fetch by this node times out and is retried.
-            if !shard.isLeading { peer.refuse(shard.number, piece.to) }
+            if !shard.isLeading { peer.refuse(shard.number, chunk.to) }
             return
         }
-        arrivals[piece.shard] = RowsArrival(
-            peer: peer, epoch: piece.epoch, from: piece.from, to: piece.to, isWhole: piece.isWhole)
-        guard piece.isWhole else { return }
+        arrivals[chunk.shard] = RowsArrival(
+            peer: peer, epoch: chunk.epoch, from: chunk.from, to: chunk.to, isWhole: chunk.isWhole)
+        guard chunk.isWhole else { return }
         // Clearing what a long transfer has left would take a long turn.
         let isLargeRemainder: Bool =
-            table.validity == .invalid && table.byteCount > settings.pieceBytes * settings.longTransferPieces
-        if table.isValid || piece.isLast || isLargeRemainder {
-            arrivals[piece.shard]?.comparison = TableComparison(table)
+            table.validity == .invalid && table.byteCount > settings.chunkBytes * settings.longTransferChunks
+        if table.isValid || chunk.isLast || isLargeRemainder {
+            arrivals[chunk.shard]?.comparison = TableComparison(table)
             return
         }
-        // An invalid table need not be preserved, so it is cleared and the pieces are applied without staging.
+        // An invalid table need not be preserved, so it is cleared and the chunks are applied without staging.
         var writes: [StoreWrite] = []
         discardReplica(shard, writes: &writes)
         if shard.table.validity != .distrusted { shard.table.validity = .invalid }
@@ -112,13 +114,13 @@ extension ShardSet {
     }
 
     private func keep(
-        _ piece: RowsPiece, rows: [ShardRow], _ arrival: inout RowsArrival, _ shard: HeldShard, _ peer: ShardPeer
+        _ chunk: RowsPiece, rows: [ShardRow], _ arrival: inout RowsArrival, _ shard: HeldShard, _ peer: ShardPeer
     ) {
         if shard.table.isValid {
             let byteCount = rows.reduce(0) { $0 + $1.content.storage.count + 32 }
             guard stagedBytes + byteCount <= settings.stagedBytesMax else {
                 stagedBytes -= arrival.byteCount
-                counters.piecesDropped += 1
+                counters.chunksDropped += 1
                 return
             }
             stagedBytes += byteCount
@@ -130,10 +132,10 @@ extension ShardSet {
             effects.append(.store(writes))
             emitRegistryRows(rows, shard)
         }
-        arrivals[piece.shard] = arrival
+        arrivals[chunk.shard] = arrival
         effects.append(
             .send(
-                .rowsTaken(shard: piece.shard, epoch: piece.epoch, piece: piece.piece, to: piece.to),
+                .rowsTaken(shard: chunk.shard, epoch: chunk.epoch, piece: chunk.piece, to: chunk.to),
                 to: peer.node))
     }
 

@@ -103,6 +103,7 @@ extension ShardSet {
             }
             let shard = shards[Int(response.shard)]
             guard shard.isLeading, let member = shard.member(peer) else { continue }
+            // A later owner may have committed already, so this one must not open the shard or write to it.
             if response.epoch > shard.epoch {
                 fence(shard)
                 continue

@@ -22,10 +22,10 @@ extension ShardSet {
         case .promised(let responses):
             peer.askDelay = settings.promiseRetryMilliseconds
             promised(responses, from: peer)
-        case .rows(let piece):
-            rows(piece, from: peer, now: now)
-        case .rowsTaken(let number, let epoch, let piece, let to):
-            rowsTaken(number, epoch: epoch, piece: piece, to: to, from: peer, now: now)
+        case .rows(let chunk):
+            rows(chunk, from: peer, now: now)
+        case .rowsTaken(let number, let epoch, let chunk, let to):
+            rowsTaken(number, epoch: epoch, chunk: chunk, to: to, from: peer, now: now)
         case .rowsWanted(let requests):
             rowsWanted(requests, from: peer)
         case .digests(let digests):

@@ -43,11 +43,11 @@ extension ShardSet {
         }
     }
 
-    /// Sends `peer` pieces of its running and queued row transfers, up to the limit on unacknowledged bytes.
+    /// Sends `peer` chunks of its running and queued row transfers, up to the limit on unacknowledged bytes.
     func pump(_ peer: ShardPeer, now: Int64) {
-        for transfer in peer.transfers { sendPieces(of: transfer, to: peer) }
+        for transfer in peer.transfers { sendChunks(of: transfer, to: peer) }
         while let job = peer.jobs.first, hasCredit(peer) {
-            let isLarge = shards[Int(job.shard)].table.byteCount > settings.pieceBytes
+            let isLarge = shards[Int(job.shard)].table.byteCount > settings.chunkBytes
             if isLarge {
                 let large = peer.transfers.reduce(0) { $0 + ($1.isSent ? 0 : 1) }
                 guard large < settings.shardsSyncingPerPeer else { return }
@@ -58,7 +58,7 @@ extension ShardSet {
     }
 
     private func hasCredit(_ peer: ShardPeer) -> Bool {
-        peer.rowBytesUnderWay < settings.pieceBytes * settings.piecesInFlightPerPeer
+        peer.rowBytesUnderWay < settings.chunkBytes * settings.chunksInFlightPerPeer
     }
 
     private func isWanted(_ job: RowsJob, _ peer: ShardPeer) -> Bool {
@@ -80,35 +80,35 @@ extension ShardSet {
         let transfer = RowsTransfer(job, of: shard, settings, now: now)
         peer.transfers.append(transfer)
         retryAt = min(retryAt, now + fetchMilliseconds)
-        sendPieces(of: transfer, to: peer)
+        sendChunks(of: transfer, to: peer)
         guard !job.isForOwner, let member = shard.member(peer) else { return }
-        transfer.hasLookalike = member.piecedTo == transfer.to
-        guard transfer.isSent, transfer.pieceCount == 1 else {
-            (member.piecedTo, member.backlog) = (transfer.to, ChangeBacklog())
+        transfer.hasLookalike = member.chunkedTo == transfer.to
+        guard transfer.isSent, transfer.chunkCount == 1 else {
+            (member.chunkedTo, member.backlog) = (transfer.to, ChangeBacklog())
             return
         }
-        // The transfer fits in one piece, which precedes any later changes, so streaming can begin now.
+        // The transfer fits in one chunk, which precedes any later changes, so streaming can begin now.
         member.needsWhole = false
         member.beginStreaming()
     }
 
-    private func sendPieces(of transfer: RowsTransfer, to peer: ShardPeer) {
+    private func sendChunks(of transfer: RowsTransfer, to peer: ShardPeer) {
         while !transfer.isSent, transfer.isLong ? transfer.hasRoom : hasCredit(peer) {
-            let (piece, credit): (RowsPiece, Int) = transfer.cut()
+            let (chunk, credit): (RowsPiece, Int) = transfer.cut()
             peer.rowBytesUnderWay += credit
-            counters.piecesSent += 1
-            effects.append(.send(.rows(piece), to: peer.node))
+            counters.chunksSent += 1
+            effects.append(.send(.rows(chunk), to: peer.node))
         }
     }
 
-    /// Handles a peer's acknowledgement of the pieces up to `piece`.
-    func rowsTaken(_ number: UInt16, epoch: UInt64, piece: UInt32, to: ShardVersion, from peer: ShardPeer, now: Int64) {
+    /// Handles a peer's acknowledgement of the chunks up to `chunk`.
+    func rowsTaken(_ number: UInt16, epoch: UInt64, chunk: UInt32, to: ShardVersion, from peer: ShardPeer, now: Int64) {
         let found = peer.transfers.firstIndex {
             $0.job.shard == number && $0.job.epoch == epoch && $0.to == to
         }
-        guard let found, piece < peer.transfers[found].pieceCount else { return }
+        guard let found, chunk < peer.transfers[found].chunkCount else { return }
         let transfer = peer.transfers[found]
-        peer.rowBytesUnderWay -= transfer.acknowledge(upTo: piece, now: now)
+        peer.rowBytesUnderWay -= transfer.acknowledge(upTo: chunk, now: now)
         guard transfer.isAcknowledged else { return }
         peer.transfers.remove(at: found)
         guard !transfer.job.isForOwner else { return }
@@ -142,8 +142,8 @@ extension ShardSet {
     /// Resumes or abandons the transfers to `peer` that have made no progress for `fetchMilliseconds`.
     func expireTransfers(_ peer: ShardPeer, now: Int64) {
         for transfer in peer.transfers where now - transfer.waitsSince >= fetchMilliseconds {
-            if isWanted(transfer.job, peer), let pieces = transfer.retry(peerRespondedAt: peer.respondedAt, now: now) {
-                effects += pieces.map { .send(.rows($0), to: peer.node) }
+            if isWanted(transfer.job, peer), let chunks = transfer.retry(peerRespondedAt: peer.respondedAt, now: now) {
+                effects += chunks.map { .send(.rows($0), to: peer.node) }
                 sendSections([], 0, peer, now: now)
                 continue
             }

@@ -90,7 +90,7 @@ extension ShardSet {
     private func expireFetches(now: Int64) {
         for shard in led where shard.stage == .fetching {
             // The source of a long transfer gets time to resend.
-            let isLong: Bool = arrivals[shard.number]?.nextPiece ?? 0 >= settings.longTransferPieces
+            let isLong: Bool = arrivals[shard.number]?.nextChunk ?? 0 >= settings.longTransferChunks
             let deadline: Int64 = shard.sourceSince + fetchMilliseconds * (isLong ? 3 : 1)
             guard now >= deadline else {
                 retryAt = min(retryAt, deadline)

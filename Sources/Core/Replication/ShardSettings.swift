@@ -12,17 +12,17 @@ package struct ShardSettings: Sendable {
     /// The most bytes of writes that may wait while a shard's owner switches to a new set of replicas or learners. They
     /// become one change, which has to fit into a message.
     package var renewalBytesMax = 1_048_576
-    /// The target size of one piece (message) of a row transfer, in bytes.
-    package var pieceBytes = 65_536
-    /// The limit on unacknowledged row transfers to one peer, as a multiple of `pieceBytes`.
-    package var piecesInFlightPerPeer = 4
-    /// After this many pieces, a transfer is worth resuming (`RowsTransfer.isLong`).
-    package var longTransferPieces: Int = 16
-    /// The most rows that are searched for the changes of one piece.
-    package var rowsScannedPerPiece: Int = 65_536
+    /// The target size of one chunk (message) of a row transfer, in bytes.
+    package var chunkBytes = 65_536
+    /// The limit on unacknowledged row transfers to one peer, as a multiple of `chunkBytes`.
+    package var chunksInFlightPerPeer = 4
+    /// After this many chunks, a transfer is worth resuming (`RowsTransfer.isLong`).
+    package var longTransferChunks: Int = 16
+    /// The most rows that are searched for the changes of one chunk.
+    package var rowsScannedPerChunk: Int = 65_536
     /// About how many rows of a transfer that has arrived are put into the table in one turn.
     package var rowsMergedPerTurn: Int = 2_000
-    /// Most transfers of more than one piece that are sent to one peer at a time.
+    /// Most transfers of more than one chunk that are sent to one peer at a time.
     package var shardsSyncingPerPeer = 4
     /// How long tombstones are kept for a member that is away, in milliseconds.
     package var tombstoneMilliseconds: Int64 = 600_000

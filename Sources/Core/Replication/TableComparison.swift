@@ -1,7 +1,7 @@
 import CarillonPrimitives
 import Wire
 
-/// Compares an incoming transfer of a whole shard with the local table, piece by piece. The last piece then has to
+/// Compares an incoming transfer of a whole shard with the local table, chunk by chunk. The last chunk then has to
 /// apply only the difference. Replacing a million rows in one turn would stall the node for seconds.
 struct TableComparison {
     private let watermark: ShardVersion
@@ -20,7 +20,7 @@ struct TableComparison {
             && (table.isValid ? table.rows.count == isNamed.count : table.rows.count >= isNamed.count)
     }
 
-    /// Returns the rows of a piece that have to be put into the table. If the table is not valid, that is all of them.
+    /// Returns the rows of a chunk that have to be put into the table. If the table is not valid, that is all of them.
     mutating func differing(_ rows: [ShardRow], from table: ShardTable) -> [ShardRow] {
         rows.filter { row in
             guard let position = table.position(named: row.content), position < isNamed.count else { return true }
@@ -32,7 +32,7 @@ struct TableComparison {
         }
     }
 
-    /// The rows of the table that were in no piece, and so must be removed.
+    /// The rows of the table that were in no chunk, and so must be removed.
     func surplus(in table: ShardTable) -> [ShardTable.Row] {
         isNamed.indices.filter { !isNamed[$0] }.map { table.rows[$0] }
     }

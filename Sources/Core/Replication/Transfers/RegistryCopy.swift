@@ -18,7 +18,7 @@ struct RegistryCopy {
 
     func isRunning(now: Int64) -> Bool { now < stalledAt || lastWrite != .durable }
 
-    mutating func count(rows arrived: Int, isFirstPiece: Bool) { rows = (isFirstPiece ? 0 : rows) + arrived }
+    mutating func count(rows arrived: Int, isFirstChunk: Bool) { rows = (isFirstChunk ? 0 : rows) + arrived }
 
     mutating func progressed(now: Int64) { stalledAt = now + Self.stalledMilliseconds }
 

@@ -7,18 +7,18 @@ final class RowsMerge {
     let last: RowsPiece
     let peer: ShardPeer
     fileprivate var surplus: ArraySlice<ShardTable.Row>
-    fileprivate var pieces: FIFO<[ShardRow]>
+    fileprivate var chunks: FIFO<[ShardRow]>
     /// They are stored together, so that a crash leaves the former table or the new one.
     fileprivate var writes: [StoreWrite] = []
 
-    init(last: RowsPiece, from peer: ShardPeer, surplus: [ShardTable.Row], pieces: FIFO<[ShardRow]>) {
-        (self.last, self.peer, self.surplus, self.pieces) = (last, peer, surplus[...], pieces)
-        writes.reserveCapacity(pieces.all.reduce(surplus.count + 1) { $0 + $1.count })
+    init(last: RowsPiece, from peer: ShardPeer, surplus: [ShardTable.Row], chunks: FIFO<[ShardRow]>) {
+        (self.last, self.peer, self.surplus, self.chunks) = (last, peer, surplus[...], chunks)
+        writes.reserveCapacity(chunks.all.reduce(surplus.count + 1) { $0 + $1.count })
     }
 }
 
 /// Applies a transfer over several turns. The table equals no version meanwhile, so whatever would change or report it
-/// calls `finishMerge` first. To other nodes, the last piece has then merely arrived late.
+/// calls `finishMerge` first. To other nodes, the last chunk has then merely arrived late.
 extension ShardSet {
     func begin(_ merge: RowsMerge, now: Int64) {
         merges.append(merge)
@@ -41,13 +41,13 @@ extension ShardSet {
         complete(merge)
     }
 
-    /// Responds to a repeated piece of the transfer that is being merged, so that its sender goes on waiting.
-    func acknowledgeIfMerging(_ piece: RowsPiece, from peer: ShardPeer) -> Bool {
-        guard let merge = merge(of: piece.shard), merge.peer === peer, piece.piece > 0, merge.last.piece > 0,
-            (piece.epoch, piece.to) == (merge.last.epoch, merge.last.to)
+    /// Responds to a repeated chunk of the transfer that is being merged, so that its sender goes on waiting.
+    func acknowledgeIfMerging(_ chunk: RowsPiece, from peer: ShardPeer) -> Bool {
+        guard let merge = merge(of: chunk.shard), merge.peer === peer, chunk.piece > 0, merge.last.piece > 0,
+            (chunk.epoch, chunk.to) == (merge.last.epoch, merge.last.to)
         else { return false }
         let taken: ReplicationMessage = .rowsTaken(
-            shard: piece.shard, epoch: piece.epoch, piece: merge.last.piece - 1, to: piece.to)
+            shard: chunk.shard, epoch: chunk.epoch, piece: merge.last.piece - 1, to: chunk.to)
         effects.append(.send(taken, to: peer.node))
         return true
     }
@@ -55,7 +55,7 @@ extension ShardSet {
     private func advance(_ merge: RowsMerge, now: Int64) {
         shards[Int(merge.last.shard)].sourceSince = now
         applyRows(of: merge, atMost: settings.rowsMergedPerTurn)
-        if merge.surplus.isEmpty, merge.pieces.isEmpty { complete(merge) }
+        if merge.surplus.isEmpty, merge.chunks.isEmpty { complete(merge) }
     }
 
     private func applyRows(of merge: RowsMerge, atMost most: Int) {
@@ -67,29 +67,29 @@ extension ShardSet {
         emitRegistryRows(
             removed.filter(\.content.hasValue).map { ShardRow($0.content.tombstone, version: $0.version) }, shard)
         var rows: [ShardRow] = []
-        while removed.count + rows.count < most, let piece = merge.pieces.removeFirst() { rows += piece }
+        while removed.count + rows.count < most, let chunk = merge.chunks.removeFirst() { rows += chunk }
         for row in rows { put(shard, row, version: row.version, rows: &merge.writes) }
         emitRegistryRows(rows, shard)
     }
 
     /// The table now equals the sender's at the start of the transfer.
     private func complete(_ merge: RowsMerge) {
-        let (shard, piece): (HeldShard, RowsPiece) = (shards[Int(merge.last.shard)], merge.last)
+        let (shard, chunk): (HeldShard, RowsPiece) = (shards[Int(merge.last.shard)], merge.last)
         merges.removeAll { $0 === merge }
         shard.table.dropStaleTombstones()
-        drop(shard, upTo: piece.purge, rows: &merge.writes)
-        shard.table.watermark = piece.to
-        shard.table.base = piece.base
+        drop(shard, upTo: chunk.purge, rows: &merge.writes)
+        shard.table.watermark = chunk.to
+        shard.table.base = chunk.base
         shard.table.validity = .valid
         shard.unknownRows = nil
-        merge.peer.makeUp(piece.shard, upTo: piece.to)
+        merge.peer.makeUp(chunk.shard, upTo: chunk.to)
         merge.writes.append(stateRow(shard))
         effects.append(.store(merge.writes))
         let taken: ReplicationMessage = .rowsTaken(
-            shard: piece.shard, epoch: piece.epoch, piece: piece.piece, to: piece.to)
+            shard: chunk.shard, epoch: chunk.epoch, piece: chunk.piece, to: chunk.to)
         effects.append(.sendAfterStored(taken, to: merge.peer.node))
         shard.completion = taken
-        if piece.shard == Shard.registry { registryCopy.merged() }
+        if chunk.shard == Shard.registry { registryCopy.merged() }
         evaluate(shard)
     }
 }

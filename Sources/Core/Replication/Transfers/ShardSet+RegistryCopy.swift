@@ -6,11 +6,11 @@ extension ShardSet {
     /// The number of rows that have arrived; nil unless this node is copying the registry.
     package func registryRowsCopied(now: Int64) -> Int? { registryCopy.isRunning(now: now) ? registryCopy.rows : nil }
 
-    func noteRegistryCopy(_ piece: RowsPiece, now: Int64) {
-        registryCopy.count(rows: piece.rows.count, isFirstPiece: piece.piece == 0)
-        guard !piece.isLast else { return }
+    func noteRegistryCopy(_ chunk: RowsPiece, now: Int64) {
+        registryCopy.count(rows: chunk.rows.count, isFirstChunk: chunk.piece == 0)
+        guard !chunk.isLast else { return }
         let isKnown: Bool = registryCopy.isRunning(now: now)
-        guard isKnown || piece.piece >= settings.longTransferPieces && !isOnlyCatchingUp
+        guard isKnown || chunk.piece >= settings.longTransferChunks && !isOnlyCatchingUp
         else { return }
         registryCopy.progressed(now: now)
         if !isKnown { reportRegistryCopy(now: now) }

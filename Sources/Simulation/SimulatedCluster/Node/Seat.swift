@@ -87,12 +87,12 @@ struct Seat: Sendable {
         settings.shards.mutant = mutant
         settings.shards.digestMilliseconds = 10_000
         if hasSmallPieces {
-            (settings.shards.pieceBytes, settings.shards.messageBytes) = (300, 200)
-            (settings.shards.longTransferPieces, settings.shards.rowsScannedPerPiece) = (2, 32)
+            (settings.shards.chunkBytes, settings.shards.messageBytes) = (300, 200)
+            (settings.shards.longTransferChunks, settings.shards.rowsScannedPerChunk) = (2, 32)
             settings.shards.rowsMergedPerTurn = 16
             settings.core.resendingKeysMax = 1
         }
-        if !isPatient { (settings.coordinator.lateLeasesMax, settings.shards.longTransferPieces) = (0, 1 << 20) }
+        if !isPatient { (settings.coordinator.lateLeasesMax, settings.shards.longTransferChunks) = (0, 1 << 20) }
         settings.logEntriesKept = 64
         settings.outline = SettingsOutline(["app.shop.bundle_id": isOutlier ? "wrong" : "right"])
         settings.adoptedRowsPerTurn = 8

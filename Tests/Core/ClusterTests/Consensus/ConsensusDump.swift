@@ -36,7 +36,7 @@ struct ConsensusDump: Hashable, Sendable {
 extension Consensus {
     func dump(now: Int64) -> ConsensusDump {
         ConsensusDump(
-            role: role, term: ballot.term, leader: leader, hasQuorum: hasQuorum(now: now), committed: committed,
+            role: role, term: hardState.term, leader: leader, hasQuorum: hasQuorum(now: now), committed: commitIndex,
             lastIndex: log.lastIndex, snapshotIndex: snapshot?.index ?? 0, logBytes: logBytes, voters: configuration,
             votersAreCommitted: votersAreCommitted, isDamaged: isDamaged,
             peers: peers.sorted { $0.key < $1.key }.map { Self.describe($0.key, $0.value, now) }, counters: counters)
@@ -44,7 +44,7 @@ extension Consensus {
 
     private static func describe(_ node: NodeID, _ peer: ConsensusPeer, _ now: Int64) -> ConsensusDump.Peer {
         ConsensusDump.Peer(
-            node: node, matched: peer.matched, next: peer.next, isStreaming: peer.mode == .streaming,
+            node: node, matched: peer.matchIndex, next: peer.nextIndex, isStreaming: peer.mode == .streaming,
             snapshot: peer.snapshot.map { .init(taken: peer.snapshotOffset, bytes: $0.state.count) },
             silentMilliseconds: peer.heardAt.map { now - $0 })
     }

@@ -138,14 +138,14 @@ extension ConsensusWorld {
         if !consensus.hasQuorum(now: nodes[leader].local(time)) { record("the leader has no quorum") }
         let members = consensus.voters.voters + consensus.voters.learners
         for node in nodes.indices where members.contains(nodes[node].name) {
-            if nodes[node].appliedIndex + 40 < consensus.committed {
-                record("node \(node) is at \(nodes[node].appliedIndex) and the leader at \(consensus.committed)")
+            if nodes[node].appliedIndex + 40 < consensus.commitIndex {
+                record("node \(node) is at \(nodes[node].appliedIndex) and the leader at \(consensus.commitIndex)")
             }
             if nodes[node].consensus?.isDamaged == true { record("node \(node) is still damaged") }
         }
         for (index, payload) in acknowledged where history[index]?.payload != payload {
             record("the acknowledged entry \(index) is lost")
         }
-        if let last = acknowledged.keys.max(), consensus.committed < last { record("entry \(last) is lost") }
+        if let last = acknowledged.keys.max(), consensus.commitIndex < last { record("entry \(last) is lost") }
     }
 }

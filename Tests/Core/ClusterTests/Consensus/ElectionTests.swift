@@ -9,7 +9,7 @@ import Wire
         #expect(node.consensus.role == .candidate)
         #expect(node.sent().map(\.to) == [])
         node.save()
-        #expect(node.consensus.role == .leader && node.consensus.committed == 1)
+        #expect(node.consensus.role == .leader && node.consensus.commitIndex == 1)
         #expect(node.consensus.hasQuorum(now: node.now) && node.consensus.isEstablished)
     }
 

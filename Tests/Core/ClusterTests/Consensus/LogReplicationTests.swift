@@ -25,9 +25,9 @@ import Wire
         node.win()
         node.save()
         node.hear(.appended(term: 2, matched: 1, isRejected: false, hint: 0, round: 0), from: 2)
-        #expect(node.consensus.committed == 0)
+        #expect(node.consensus.commitIndex == 0)
         node.agree(2)
-        #expect(node.consensus.committed == 2)
+        #expect(node.consensus.commitIndex == 2)
     }
 
     @Test func entriesAreAcknowledgedAfterTheyAreDurableAndHeartbeatsAtOnce() {
@@ -148,7 +148,7 @@ import Wire
         #expect(!node.consensus.isContradicted)
         entries[1].payload.append(7)
         node.append(term: 2, entries: entries, committed: 2)
-        #expect(node.consensus.isContradicted && node.consensus.committed == 1)
+        #expect(node.consensus.isContradicted && node.consensus.commitIndex == 1)
     }
 
     @Test func aLeaderBelievesNoImpossibleResponse() {
@@ -161,7 +161,7 @@ import Wire
         node.hear(.appended(term: 1, matched: 1, isRejected: false, hint: 0, round: 0), from: 5)
         node.append(term: 1)
         #expect(node.consensus.counters.illegal == 4 && node.consensus.counters.fromStrangers == 1)
-        #expect(node.consensus.committed == 0 && node.consensus.role == .leader)
+        #expect(node.consensus.commitIndex == 0 && node.consensus.role == .leader)
     }
 
     /// Messages that only the type system checks, against nodes in every role.
@@ -178,7 +178,7 @@ import Wire
                 }
                 if dice.chance(percent: 5) { node = node.restarted() }
             }
-            #expect(node.consensus.committed <= node.consensus.lastIndex)
+            #expect(node.consensus.commitIndex <= node.consensus.lastIndex)
         }
     }
 

@@ -34,7 +34,7 @@ import Wire
         let responses = node.sent()
         #expect(responses.last?.message == .appended(term: 2, matched: 5, isRejected: false, hint: 0, round: 0))
         #expect(responses.last?.isAfterSave == true)
-        #expect(node.consensus.voters == voters && node.consensus.committed == 5 && node.consensus.lastIndex == 5)
+        #expect(node.consensus.voters == voters && node.consensus.commitIndex == 5 && node.consensus.lastIndex == 5)
         node.save()
         #expect(node.restarted().effects.first == .install(state: [1, 2, 3, 4], index: 5))
     }
@@ -45,7 +45,7 @@ import Wire
         var node = ConsensusDriver(settings: settings)
         node.hear(piece(0, [1, 2]), from: 2)
         node.hear(piece(2, [3, 4], isLast: true), from: 2)
-        #expect(node.consensus.counters.snapshotsOverflown == 1 && node.consensus.committed == 0)
+        #expect(node.consensus.counters.snapshotsOverflown == 1 && node.consensus.commitIndex == 0)
     }
 
     @Test(arguments: [(UInt64(2), UInt64(7)), (1, 5)])

@@ -21,10 +21,10 @@ import Wire
     }
 
     @Test func rowsComeBackAsTheyWere() {
-        let ballots = [Ballot(), Ballot(term: 7, vote: voters.voters[1], damagedTerm: 3)]
-        for ballot in ballots {
-            let write = ConsensusRows.write(ballot)
-            #expect(ConsensusRows.readBallot(key: write.key, value: write.value!) == ballot)
+        let hardStates = [HardState(), HardState(term: 7, vote: voters.voters[1], damagedTerm: 3)]
+        for hardState in hardStates {
+            let write = ConsensusRows.write(hardState)
+            #expect(ConsensusRows.readHardState(key: write.key, value: write.value!) == hardState)
         }
         let entry = LogEntry(term: 3, index: 9, kind: .voters, payload: voters.encoded())
         let row = ConsensusRows.write(entry)
@@ -36,7 +36,7 @@ import Wire
 
     @Test func noSpoiltRowIsTaken() {
         let rows = [
-            ConsensusRows.write(Ballot(term: 7, vote: voters.voters[1])), ConsensusRows.write(.test(3, 9)),
+            ConsensusRows.write(HardState(term: 7, vote: voters.voters[1])), ConsensusRows.write(.test(3, 9)),
             ConsensusRows.write(ConsensusSnapshot(index: 4, term: 2, voters: voters, state: [1, 2, 3])),
         ]
         for row in rows {
@@ -66,7 +66,7 @@ import Wire
         node.save()
         node = node.restarted()
         #expect(node.effects == [.install(state: [42], index: 3)])
-        #expect(node.consensus.term == 2 && node.consensus.committed == 3 && node.consensus.lastIndex == 5)
+        #expect(node.consensus.term == 2 && node.consensus.commitIndex == 3 && node.consensus.lastIndex == 5)
         #expect(node.consensus.fault == nil && node.consensus.logEntries == 2)
     }
 
@@ -103,7 +103,7 @@ import Wire
         #expect(node.consensus.fault != nil)
         node.save()
         node.append(term: 9, after: 5, 2, entries: [.test(9, 6)], committed: 6)
-        #expect(node.consensus.isDamaged && node.consensus.committed == 6)
+        #expect(node.consensus.isDamaged && node.consensus.commitIndex == 6)
     }
 
     @Test func aSpoiltSnapshotIsAGap() {

@@ -77,7 +77,7 @@ enum StoredRows {
         let entry = LogEntry(term: 2, index: 8, kind: .command, payload: ClusterCommand.encode(commands))
         return [
             ("node", record.write), ("charter", StoreWrite(kind: .charter, key: [], value: bootstrapConfig.encoded())),
-            ("ballot", ConsensusRows.write(Ballot(term: 3, vote: me, damagedTerm: 1))),
+            ("ballot", ConsensusRows.write(HardState(term: 3, vote: me, damagedTerm: 1))),
             ("entry", ConsensusRows.write(entry)), ("snapshot", ConsensusRows.write(snapshot)),
         ]
     }

@@ -22,7 +22,7 @@ import Wire
 
     init() {
         var settings = ShardSetTests.timeless
-        (settings.pieceBytes, settings.rowsScannedPerPiece) = (256, 64)
+        (settings.chunkBytes, settings.rowsScannedPerChunk) = (256, 64)
         settings.rowsMergedPerTurn = 20
         sets = (0..<2).map { ShardSetTests().set($0, settings: settings) }
         _ = helper.placed(sets, helper.entry(1, [0]), of: Shard.registry)

@@ -42,7 +42,7 @@ import Wire
     func aPieceWithoutABeginningOrFromAnotherOwnerIsDropped(piece: RowsPiece, sender: UInt64) {
         let replica = ShardDriver().follow()
         #expect(replica.receive(.rows(piece), from: sender).effects.isEmpty)
-        #expect(replica.set.counters.piecesDropped == 1)
+        #expect(replica.set.counters.chunksDropped == 1)
     }
 
     @Test(arguments: [ShardDriver.piece(2), ShardDriver.piece(1, to: .at(1, 6)), ShardDriver.piece(1, from: .zero)])
@@ -50,24 +50,24 @@ import Wire
         let replica = ShardDriver().follow()
         replica.receive(rows(0))
         #expect(replica.receive(.rows(piece)).effects.isEmpty)
-        #expect(replica.set.counters.piecesDropped == 1 && replica.set.stagedBytes == 0)
+        #expect(replica.set.counters.chunksDropped == 1 && replica.set.stagedBytes == 0)
         #expect(replica.receive(rows(1, isLast: true)).effects.isEmpty)
     }
 
     @Test func aLongTransferOutlivesRepeatedAndStrayPieces() {
-        let replica = ShardDriver { $0.longTransferPieces = 1 }.follow()
+        let replica = ShardDriver { $0.longTransferChunks = 1 }.follow()
         replica.receive(rows(0))
         for _ in 0..<2 { #expect(replica.receive(rows(1)).messages() == [taken(1)]) }
         for stray in [rows(3), rows(2, to: .at(1, 6))] { #expect(replica.receive(stray).effects.isEmpty) }
         for _ in 0..<2 { #expect(replica.receive(rows(2, isLast: true)).messages() == [taken(2)]) }
-        #expect(replica.keys == [0, 1, 2] && replica.set.counters.piecesDropped == 4)
+        #expect(replica.keys == [0, 1, 2] && replica.set.counters.chunksDropped == 4)
     }
 
     @Test func aTransferThatNeedsTooMuchMemoryIsDropped() {
         let replica = ShardDriver { $0.stagedBytesMax = 50 }.follow()
         for _ in 0..<2 { #expect(replica.receive(rows(0)).messages() == [taken(0)]) }
         #expect(replica.receive(rows(1)).effects.isEmpty)
-        #expect(replica.set.counters.piecesDropped == 1 && replica.set.stagedBytes == 0)
+        #expect(replica.set.counters.chunksDropped == 1 && replica.set.stagedBytes == 0)
     }
 
     @Test func heldRowsAreFreedWhenTheirTransferCannotEnd() {

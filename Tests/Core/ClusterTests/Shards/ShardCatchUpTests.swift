@@ -9,8 +9,8 @@ import Wire
     private let shard = ShardDriver.shard
 
     /// Node 1 has acknowledged version 1.2 and refused 1.3. The owner's disk has neither.
-    private func refusedOwner(pieceBytes: Int = 1_000) -> ShardDriver {
-        let owner = ShardDriver { $0.pieceBytes = pieceBytes }.lead()
+    private func refusedOwner(chunkBytes: Int = 1_000) -> ShardDriver {
+        let owner = ShardDriver { $0.chunkBytes = chunkBytes }.lead()
         owner.write(1)
         owner.acknowledge()
         owner.write(2)
@@ -48,7 +48,7 @@ import Wire
     }
 
     @Test func changesDuringATransferFollowIt() {
-        let owner = refusedOwner(pieceBytes: 60)
+        let owner = refusedOwner(chunkBytes: 60)
         #expect(owner.report(.zero).pieces.count == 2)
         #expect(owner.write(3).messages().isEmpty)
         #expect(owner.receive(taken(0)).messages().isEmpty)
@@ -58,8 +58,8 @@ import Wire
         #expect(owner.committed == .at(1, 4))
     }
 
-    @Test(arguments: [60, 1_000]) func aDifferingDigestBringsTheWholeShardOnce(pieceBytes: Int) {
-        let owner = refusedOwner(pieceBytes: pieceBytes)
+    @Test(arguments: [60, 1_000]) func aDifferingDigestBringsTheWholeShardOnce(chunkBytes: Int) {
+        let owner = refusedOwner(chunkBytes: chunkBytes)
         owner.report(.at(1, 3))
         let turn = owner.receive(digests(.at(1, 3)))
         #expect(turn.pieces.first?.isWhole == true && turn.pieces.flatMap(\.rows).count == 2)

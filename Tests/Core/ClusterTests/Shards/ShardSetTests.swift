@@ -213,7 +213,7 @@ import Wire
 
     @Test func theResponseToAStagedPieceDoesNotCompleteALaterTransfer() {
         var settings = Self.timeless
-        settings.pieceBytes = 100
+        settings.chunkBytes = 100
         let sets = (0..<3).map { set($0, settings: settings) }
         let placed = sets.map { set in turn(set, batch: 1) { $0.place(shard, entry(1, [0, 1, 2]), batch: 1, now: 0) } }
         _ = settle(sets, placed.enumerated().map { ($0, $1) })
@@ -323,7 +323,7 @@ import Wire
         #expect(hear(.rows(whole(upTo: 2)), batch: 4).isEmpty)
         #expect(set.watermark(shard) == ShardVersion(epoch: 1, count: 7))
         #expect(set.rows(of: shard).map(\.value) == [[6], [7]])
-        #expect(set.counters.piecesDropped == 1)
+        #expect(set.counters.chunksDropped == 1)
     }
 
     @Test(arguments: [true, false]) func rowsOfAnUnknownKindAreNotAcknowledged(isStreamed: Bool) {

@@ -6,7 +6,7 @@ import Wire
 
 /// How a new owner asks, fetches and reports while the other replicas are slow.
 @Suite struct ShardTakeoverTests {
-    private let owner = ShardDriver { $0.longTransferPieces = 2 }
+    private let owner = ShardDriver { $0.longTransferChunks = 2 }
     private let shard = ShardDriver.shard
     private let placed = Progress.ShardEpoch(shard: ShardDriver.shard, epoch: 2)
 

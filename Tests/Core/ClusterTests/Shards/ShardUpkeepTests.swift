@@ -302,20 +302,20 @@ extension ShardSetTests {
         _ = hand(0, [ShardRow(kind: 1, key: [0], version: old, value: [7])])
         _ = wrote(sets, [write(0, [8])], batch: 11)
         _ = hand(1, [])
-        #expect(sets[0].digest(shard) == sets[1].digest(shard) && sets[1].counters.piecesDropped == 1)
+        #expect(sets[0].digest(shard) == sets[1].digest(shard) && sets[1].counters.chunksDropped == 1)
     }
 
     @Test func aLargeShardTravelsInPieces() {
         var settings = ShardSettings()
-        settings.pieceBytes = 256
+        settings.chunkBytes = 256
         let sets = [set(0, settings: settings), set(1)]
         _ = placed(sets, entry(1, [0]))
         let writes = (0..<100 as Range<UInt8>).map { write($0, [UInt8](repeating: $0, count: 20)) }
         _ = wrote(sets, writes, batch: 10)
-        let before = sets[0].counters.piecesSent
+        let before = sets[0].counters.chunksSent
         let next = ShardEntry(epoch: 2, replicas: [Self.ids[0]], learners: [Self.ids[1]])
         let effects = placed(sets, next, batch: 11)
-        #expect(sets[0].counters.piecesSent - before >= 20)
+        #expect(sets[0].counters.chunksSent - before >= 20)
         let isInSync = sets[0].isInSync(shard, Self.ids[1])
         #expect(isInSync)
         #expect(sets[0].digest(shard) == sets[1].digest(shard))
@@ -330,7 +330,7 @@ extension ShardSetTests {
 
     @Test(arguments: [1, 3, 20]) func aTransferOutlivesALostPiece(lost: Int) {
         var settings = Self.timeless
-        settings.pieceBytes = 256
+        settings.chunkBytes = 256
         let sets = [set(0, settings: settings), set(1)]
         _ = placed(sets, entry(1, [0]))
         _ = wrote(sets, (0..<100 as Range<UInt8>).map { write($0, [UInt8](repeating: $0, count: 20)) }, batch: 10)

@@ -16,7 +16,7 @@ extension Consensus {
     /// `termLeapMax` above the current one.
     package func isPlausible(term: UInt64, wallMilliseconds: Int64) -> Bool {
         let counted = UInt64(max(0, wallMilliseconds)) / Self.electionMillisecondsMin
-        return term <= max(counted, ballot.term + Self.termLeapMax)
+        return term <= max(counted, hardState.term + Self.termLeapMax)
     }
 
     /// Whether the message's term and log indexes are plausible, assuming at most one entry per millisecond since 1970.
@@ -24,7 +24,7 @@ extension Consensus {
         guard isPlausible(term: message.term, wallMilliseconds: wallMilliseconds) else { return false }
         let highest = max(UInt64(max(0, wallMilliseconds)), log.lastIndex + Self.indexLeapMax)
         switch message {
-        case .append(_, let previousIndex, _, _, let committed, _): return max(previousIndex, committed) <= highest
+        case .append(_, let previousIndex, _, _, let commitIndex, _): return max(previousIndex, commitIndex) <= highest
         case .snapshot(_, let index, _, _, _, _, _): return index <= highest
         case .voteRequest, .vote, .appended, .snapshotTaken, .transfer: return true
         }

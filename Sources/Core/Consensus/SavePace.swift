@@ -1,11 +1,11 @@
-/// Measures how long this node's disk takes to save its Raft term and vote (the `Ballot`). A vote counts only once both
-/// candidate and voter have saved it, so without extra time every election on slow disks would time out.
-struct BallotPace: Hashable, Sendable {
+/// Measures how long this node's disk takes to save its Raft term and vote (the `HardState`). A vote counts only once
+/// both candidate and voter have saved it, so without extra time every election on slow disks would time out.
+struct SavePace: Hashable, Sendable {
     /// A save that takes no longer than this fits into the usual election time-out.
     private static let fastMilliseconds: Int64 = 200
     private static let extraDelayMax: Int64 = 10_000
 
-    /// When the pending save of the ballot began, in milliseconds since boot.
+    /// When the pending save of the hard state began, in milliseconds since boot.
     private var waitsSince: Int64?
     private var lastMilliseconds: Int64 = 0
 
