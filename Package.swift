@@ -215,7 +215,7 @@ if Context.environment["CARILLON_BENCHMARKS"] != nil {
     ]
 }
 
-let package: Package = Package(
+let package = Package(
     name: "carillon",
     platforms: [.iOS(.v15), .macOS(.v12), .tvOS(.v15), .watchOS(.v8)],
     products: [

@@ -193,7 +193,7 @@ package final class CSVDeviceReader {
         }
         guard let token = record.device.fcmToken else { return true }
         // A long header, such as registration_token, has the form of an FCM token.
-        let text: String = String(decoding: token.bytes, as: UTF8.self).lowercased()
+        let text = String(decoding: token.bytes, as: UTF8.self).lowercased()
         return CSVColumns(header: [], mapping).hasToken
             && !["token", "installation", "registration"].contains { text.contains($0) }
     }

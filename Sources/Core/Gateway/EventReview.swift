@@ -20,7 +20,7 @@ struct EventReview {
     private let timeline: TimelineReview?
 
     /// A placeholder with the length of an APNs channel ID, used to check that a start still fits once it has one.
-    private static let sampleChannelID: [UInt8] = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
+    private static let sampleChannelID = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
     /// More than a timestamp, a channel ID and the names of their fields and the alert's take together.
     private static let addedBytesMax: Int = 128
 

@@ -62,7 +62,7 @@ public struct SavedText: Sendable {
             (line, column) = scalar == "\n" ? (line + 1, 0) : (line, column + 1)
             guard line == wanted ?? line, let (name, ascii) = Self.substitute(for: scalar) else { continue }
             let hex = String(scalar.value, radix: 16, uppercase: true)
-            let number: String = String(repeating: "0", count: 4 - hex.count) + hex
+            let number = String(repeating: "0", count: 4 - hex.count) + hex
             let fix: String = ascii.isEmpty ? "remove it" : "replace it with \(ascii == " " ? "a normal space" : ascii)"
             return Lookalike(line: line, column: column, advice: "has \(name) (U+\(number)); \(fix)")
         }
@@ -89,7 +89,7 @@ public struct SavedText: Sendable {
         let little: Bool = bytes.starts(with: [0xFF, 0xFE]) || zeros == [false, true, false, true]
         guard little || bytes.starts(with: [0xFE, 0xFF]) || zeros == [true, false, true, false] else { return nil }
         let units: [UInt16] = stride(from: 0, to: bytes.count, by: 2).map { index in
-            let unit: UInt16 = UInt16(bytes[index]) << 8 | UInt16(bytes[index + 1])
+            let unit = UInt16(bytes[index]) << 8 | UInt16(bytes[index + 1])
             return little ? unit.byteSwapped : unit
         }
         return String(validating: units, as: UTF16.self).map { Array($0.utf8) }

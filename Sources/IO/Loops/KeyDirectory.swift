@@ -25,7 +25,7 @@ public enum KeyDirectory {
     /// file exists.
     package static func names(in directory: String) throws(Fault) -> [String]? {
         let parent: String = directory.lastIndex(of: "/").map { String(directory[...$0]) } ?? ""
-        let prefix: String = String(directory.dropFirst(parent.count)) + "."
+        let prefix = String(directory.dropFirst(parent.count)) + "."
         let nested: [String]? = try entries(of: directory)
         // If the role's directory is readable but its parent cannot be listed, skip the parent instead of failing.
         let siblings: [String]? = nested != nil && access(parent + ".", R_OK) != 0 ? nil : try entries(of: parent + ".")

@@ -264,7 +264,7 @@ extension WebSettings.Place {
     func listen() throws(Fault) -> [Listener] {
         guard host == "*" else {
             let addresses: [String] = try LocalAddresses.of(host)
-            let first: Listener = try Listener(host: addresses[0], port: port)
+            let first = try Listener(host: addresses[0], port: port)
             return [first] + addresses.dropFirst().compactMap { try? Listener(host: $0, port: first.port) }
         }
         // Prefer a dual-stack socket, and fall back to IPv4.

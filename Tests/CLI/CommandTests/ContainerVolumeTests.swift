@@ -60,7 +60,7 @@ import Testing
         for path in paths { chmod(path, 0o666) }
         try prepare()
         for path in paths {
-            var status: stat = stat()
+            var status = stat()
             let isPrivate: Bool = stat(path, &status) == 0 && status.st_mode & 0o777 == 0o600
             #expect(isPrivate, "\(path)")
         }

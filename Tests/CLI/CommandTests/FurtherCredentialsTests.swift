@@ -18,7 +18,7 @@ struct FurtherCredentialsTests {
         let settings: Settings = try Settings.parse(
             Array(NewCluster().configuration.utf8), file: place.configuration, environment: variables
         ).get().settings
-        let further: FurtherCredentials = try FurtherCredentials(settings, ContainerVariables(variables))
+        let further = try FurtherCredentials(settings, ContainerVariables(variables))
         try further.revokeFormer(in: place)
         _ = try VolumeCredentials(place, settings.keys).update(given: further.given, secret: nil, hasNewKeys: false)
     }

@@ -14,7 +14,7 @@ import Testing
     }
 
     private func status() throws -> stat {
-        var status: stat = stat()
+        var status = stat()
         try #require(stat(file.path, &status) == 0)
         return status
     }

@@ -42,7 +42,7 @@ enum LedgerStep {
 
 extension CarillonCard {
     init(id: String, instance: Int = 1, channel: Bool = false) {
-        let generation: Int = Int(id.dropFirst()) ?? 0
+        let generation = Int(id.dropFirst()) ?? 0
         self.init(activity: String(id.prefix(1)), instance: instance, generation: generation, channel: channel)
     }
 }

@@ -63,7 +63,7 @@ import Testing
     private let benchmark: JSON
 
     init() throws {
-        let tests: URL = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
+        let tests = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
             .deletingLastPathComponent()
         let file: URL = tests.appendingPathComponent("Benchmarks/MatchDay/kit_requests.json")
         benchmark = try JSON(parsing: Data(contentsOf: file))

@@ -13,7 +13,7 @@ import Wire
 
     @Test func theDescriptionHasTheFieldsOfAndroid() throws {
         let bytes: [UInt8] = Description.document
-        let document: JSONValue = try JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20))
+        let document = try JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20))
         let schemas: JSONValue? = document["components"]?["schemas"]
         #expect(schemas?["Device"]?["properties"]?["platform"] != nil)
         #expect(schemas?["Funnel"]?["properties"]?["on_android"] != nil)
@@ -23,12 +23,12 @@ import Wire
     /// A new FCM token replaces the device's last one, so it needs none of the daily allowance for update tokens.
     @Test func aPhoneRegistersItsFCMTokenWithinItsRequestLimit() throws {
         let claims: PhoneClaims = try PhoneToken(jwt).claims(for: "a", nowMilliseconds: 0)
-        let call: PhoneRequest = try PhoneRequest(HTTPRequest(method: "POST", target: "/v1/apps/a/devices", body: []))
+        let call = try PhoneRequest(HTTPRequest(method: "POST", target: "/v1/apps/a/devices", body: []))
         let body: [UInt8] = Array(#"{"fcm_token":"dQw4w9WgXcQ:APA91b-x"}"#.utf8)
         guard case .devices(let request) = try PhoneChain(call, body: body).message(claims, sequence: 1),
             case .update(let lines) = request.action
         else { throw Fault(.internalTrouble) }
-        let line: DeviceLine = try DeviceLine(try #require(lines[0]))
+        let line = try DeviceLine(try #require(lines[0]))
         #expect(line.isAndroid && line.user == Array("u".utf8) && line.device == Array("d".utf8))
         #expect(throws: APIRequest.Refused.self) {
             try PhoneChain(call, body: Array(#"{"fcm_token":"short"}"#.utf8)).message(claims, sequence: 2)

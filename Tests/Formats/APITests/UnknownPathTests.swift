@@ -13,7 +13,7 @@ import Testing
         return try refusals.map { refusal in
             let response: HTTPResponse = try #require(refusal).response
             let body: [UInt8] = response.body
-            let problem: JSONValue = try JSONValue(parsing: body.span)
+            let problem = try JSONValue(parsing: body.span)
             #expect(response.status == 404 && problem["code"]?.string == "CRL-W103")
             return problem["detail"]?.string ?? ""
         }

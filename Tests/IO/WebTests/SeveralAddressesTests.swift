@@ -14,7 +14,7 @@ struct SeveralAddressesTests {
             asked: Mailbox(capacity: 1), limitReached: { _, _, _ in nil }, batchRefused: { _ in },
             workRefused: { _ in }, linter: { _, _ in .failure(Fault(.notAllowed)) }, metrics: { _ in "" },
             refused: { _, _ in }, warn: { _ in })
-        let loop: WebLoop = try WebLoop(WebSettings(), node, listener: listener)
+        let loop = try WebLoop(WebSettings(), node, listener: listener)
         loop.start()
         defer {
             loop.responses.close()
@@ -22,7 +22,7 @@ struct SeveralAddressesTests {
             loop.thread.join()
         }
         for socket in sockets {
-            let client: RawHTTP = try RawHTTP(port: socket.port)
+            let client = try RawHTTP(port: socket.port)
             client.request("GET", "/v1/errors/overloaded")
             #expect(try client.response().status == 200)
         }

@@ -141,7 +141,7 @@ import Testing
         let authority: [UInt8] = try TestFile.contents(credentials.authorityPath)
         unlink(credentials.serviceAccountPath)
         try credentials.prepare(serverNames: ["localhost"])
-        var status: stat = stat()
+        var status = stat()
         #expect(stat(credentials.serviceAccountPath, &status) == 0 && status.st_mode & 0o777 == 0o600)
         #expect(try TestFile.contents(credentials.authorityPath) == authority)
     }

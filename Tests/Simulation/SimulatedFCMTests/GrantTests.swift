@@ -21,7 +21,7 @@ import Testing
     }
 
     @Test(arguments: ["firebase.messaging", "cloud-platform"]) func aTokenWorksForItsLifetime(scope: String) throws {
-        let project: Project = try Project()
+        let project = try Project()
         project.fcm.rules.accessTokenSeconds = 5
         let response: FCMResponse = exchange(Self.jwt.replacing("firebase.messaging", with: scope), in: project)
         project.accessToken = try #require(response.json["access_token"]?.string)

@@ -31,7 +31,7 @@ import Testing
     }
 
     @Test(arguments: [("k", 200), ("kk", 400)]) func keysAndValuesShare4096Bytes(key: String, status: Int) {
-        let value: String = String(repeating: "é", count: 2_047) + #"\""#
+        let value = String(repeating: "é", count: 2_047) + #"\""#
         #expect(project.post(#"{"message":{"token":"TOKEN","data":{"\#(key)":"\#(value)"}}}"#).status == status)
     }
 
@@ -109,7 +109,7 @@ import Testing
 
     @Test func reorderingFollowsTheSeed() throws {
         let orders: [[Int]] = try [1, 1, 2].map { (seed: UInt64) in
-            let project: Project = try Project(seed: seed)
+            let project = try Project(seed: seed)
             project.fcm.rules.reorderMilliseconds = 500
             for number in 0..<20 { project.send(number) }
             project.fcm.advance(to: project.now + 500)

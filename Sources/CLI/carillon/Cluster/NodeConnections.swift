@@ -59,7 +59,7 @@ final class NodeConnections: Sendable {
     /// A container's admin key is valid only on its own node, which therefore relays.
     private convenience init(_ program: Program, _ invocation: Invocation, relayingTo name: String) throws(Fault) {
         let settings: Settings = try program.settingsToAsk()
-        let client: CarillonProducer = try CarillonProducer(
+        let client = try CarillonProducer(
             program.connection(settings, NodeReach(invocation), settings.nodes))
         try RemoteCluster.requireMember(name, client)
         self.init(links: [(name, .success(client.relaying(to: name)))], discovers: false)

@@ -23,7 +23,7 @@ extension Invocation {
     }
 
     func lifecycle() throws(Fault) -> LifecycleOptions {
-        var options: LifecycleOptions = try LifecycleOptions(
+        var options = try LifecycleOptions(
             staleAfterSeconds: wholeSeconds("stale-after", LifecycleOptions.durations),
             dismissAfterSeconds: dismissAfterSeconds(),
             endAfterIdleSeconds: wholeSeconds("end-after-idle", LifecycleOptions.durations),

@@ -126,7 +126,7 @@ enum KeysExportCommand {
                 .certificateMissing, "\(name) has no key; a new one must be copied to every node", at: files.publicPath)
         }
         let text: String = ClusterSecret.curveKey(from: (0..<40).map { _ in UInt8.random(in: 0...255) })
-        let key: Certificate = try Certificate(name: name, role: .producer, secretText: text, from: files.secretPath)
+        let key = try Certificate(name: name, role: .producer, secretText: text, from: files.secretPath)
         try KeysCommands.makeDirectory(settings.keys.directory(of: .producer))
         try key.write(directory: settings.keys.directory(of: .producer))
         try awaitAcceptance(of: name, program, settings)

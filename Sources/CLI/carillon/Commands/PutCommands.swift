@@ -73,7 +73,7 @@ enum PutCommands {
         try invocation.checkAudience()
         try checkStandardInput(invocation, options: ["alert", "attributes", "timeline"])
         let (state, alert): ([UInt8]?, JSONValue?) = (try state(program, invocation), try alert(invocation))
-        var request: PutRequest = try PutRequest(
+        var request = try PutRequest(
             activity: program.activity(invocation), state: state ?? [], alert: alert,
             alertID: invocation.text("alert-id"), run: invocation.text("run"), audience: invocation.audience(),
             attributesType: invocation.text("attributes-type"),

@@ -20,7 +20,7 @@ final class Demo {
     init(_ plan: DemoPlan, _ cluster: DemoCluster, _ output: DemoOutput) {
         (self.plan, self.cluster, self.output) = (plan, cluster, output)
         let balls: [Ball] = Ball.final()
-        let killShare: Double = Double(DemoPlan.turn(of: balls) - 1) / Double(balls.count)
+        let killShare = Double(DemoPlan.turn(of: balls) - 1) / Double(balls.count)
         opening = DemoScene(
             nodes: cluster.nodes,
             phoneCount: plan.channelDevices + plan.tokenDevices + (cluster.sendsToAndroid ? plan.androidDevices : 0),
@@ -111,7 +111,7 @@ final class Demo {
         var next = 0
         while next < balls.count {
             let elapsed = Clock.bootMilliseconds() - began
-            let share: Double = Double(elapsed) / Double(span)
+            let share = Double(elapsed) / Double(span)
             let isOnBreak: Bool = try holdsForLateFollowers(at: share, crowd, view)
             try crowd.change(at: share)
             if isOnBreak { began += DrinksBreak.overrun(elapsed: Clock.bootMilliseconds() - began, span: span) }

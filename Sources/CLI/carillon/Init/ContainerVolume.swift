@@ -154,7 +154,7 @@ struct ContainerVolume {
 
     /// Some platforms widen the modes of all files whenever they mount a volume.
     private func makePrivate(_ path: String) throws(Fault) {
-        var status: stat = stat()
+        var status = stat()
         func isOpen() -> Bool {
             stat(path, &status) == 0
                 && !SecretFile.isPrivate(mode: status.st_mode, owner: status.st_uid, group: status.st_gid)

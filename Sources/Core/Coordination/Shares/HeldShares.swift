@@ -20,7 +20,7 @@ package struct Ceiling: Hashable, Sendable {
 package struct HeldShares {
     /// If a share shrinks by more than this (5 % of the rate limit), the node confirms that with an immediate lease
     /// request, because another node is waiting for the freed part.
-    private static let noticeableParts: Int = Int(BudgetShare.whole) / 20
+    private static let noticeableParts = Int(BudgetShare.whole) / 20
 
     /// The configured cluster-wide rate limits.
     package var ceilings: [Ceiling] = [] { didSet { update() } }

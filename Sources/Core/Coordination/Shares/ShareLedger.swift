@@ -7,7 +7,7 @@ import Wire
 struct ShareLedger {
     /// The 95 % of a cluster-wide rate limit that is divided by demand, in parts of `BudgetShare.whole`. Every member
     /// may use an equal part of the other 5 % without a grant.
-    static let pool: Int = Int(BudgetShare.whole) / 100 * 95
+    static let pool = Int(BudgetShare.whole) / 100 * 95
     /// The most unconfirmed grants that are tracked separately for a node. Further ones are merged into the last.
     private static let grantsMax: Int = 16
 

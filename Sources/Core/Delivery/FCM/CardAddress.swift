@@ -32,13 +32,13 @@ package struct CardAddress: Hashable, Sendable {
     }
 
     package func subscriber(of device: Destination) -> Destination {
-        let value: UInt128 = UInt128(start) << 32 | UInt128(generation) << 16 | UInt128(floor)
+        let value = UInt128(start) << 32 | UInt128(generation) << 16 | UInt128(floor)
         var address: [UInt8] = []
         address.reserveCapacity(device.addressRange.count + 1 + Self.digitCount)
         device.withAddress { address += $0 }
         address.append(UInt8(ascii: "/"))
         for nibble in (0..<Self.digitCount).reversed() {
-            let digit: UInt8 = UInt8(truncatingIfNeeded: value >> (4 * nibble)) & 0xF
+            let digit = UInt8(truncatingIfNeeded: value >> (4 * nibble)) & 0xF
             address.append(digit + (digit < 10 ? 0x30 : 0x57))
         }
         return Destination(kind: .token, app: device.app, address: address)

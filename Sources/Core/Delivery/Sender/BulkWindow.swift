@@ -55,7 +55,7 @@ struct BulkWindow {
         round.responses += 1
         round.milliseconds += now - departedAt
         guard round.responses >= max(floor, round.peak) else { return }
-        let latency: Double = Double(round.milliseconds) / Double(round.responses)
+        let latency = Double(round.milliseconds) / Double(round.responses)
         delay.noteLoaded(meanMilliseconds: latency)
         if delay.asksToYield(now: now) { resize(latency: latency) }
         round = Round(since: now)

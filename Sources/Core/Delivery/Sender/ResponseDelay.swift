@@ -39,7 +39,7 @@ final class ResponseDelay {
 
     func noteResponse(departedAt: Int64, isSmall: Bool, now: Int64) {
         if isSmall { (hasBeenLate, smallAt) = (asksToYield(now: now), now) }
-        let excess: Double = Double(now - departedAt) - usualMilliseconds
+        let excess = Double(now - departedAt) - usualMilliseconds
         if departedAt > loadedAt {
             samples = min(samples + 1, Self.samplesMax)
             usualMilliseconds += excess / samples

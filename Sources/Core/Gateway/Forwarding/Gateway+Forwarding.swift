@@ -161,7 +161,7 @@ extension Gateway {
         let peer = PeerCall(
             node: header.sender, generation: header.generation, request: forward.request, session: forward.session)
         let hops = forward.hops == Call.detour ? Call.detour : forward.hops &+ 1
-        let age: Int64 = Int64(forward.heldMilliseconds) + core.age(ofMessage: header, now: now)
+        let age = Int64(forward.heldMilliseconds) + core.age(ofMessage: header, now: now)
         var call = Call(caller: .peer(peer), user: forward.user, hops: hops, since: now.bootMilliseconds - age)
         let mayBeOutdated: Bool = age > Self.waitMillisecondsMax
         switch forward.content {

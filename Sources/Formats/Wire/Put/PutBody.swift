@@ -114,7 +114,7 @@ package struct PutBody {
             do throws(WireFault) {
                 try fields.refuseMembers(outside: Self.entryFields)
                 let (content, isEnd): (PutContent, Bool) = (try PutContent(&fields), try fields.flag("end"))
-                var entry: TimelineEntry = try TimelineEntry(&fields)
+                var entry = try TimelineEntry(&fields)
                 entry.payload = content.payload(of: isEnd ? .end : .update, alert: content.alert)
                 if content.blankAlert != nil { entry.alertID = "" }
                 hash.add(entry.atMilliseconds)

@@ -35,7 +35,7 @@ package struct ExportCursor: Hashable, Sendable {
     package private(set) var shard: UInt16 = Shard.registry
     package var position = Position()
     /// A bitmap with one bit for each shard, which is set once that shard has been exported.
-    private var finished: [UInt8] = [UInt8](repeating: 0, count: Int(Shard.count) / 8)
+    private var finished = [UInt8](repeating: 0, count: Int(Shard.count) / 8)
 
     package init() {}
 

@@ -10,7 +10,7 @@ protocol LineCoded {
 /// Reads or writes the JSON fields of an export record. Writing omits empty and false values. Reading remembers only
 /// the first error.
 struct LineCoder {
-    static let blankKey: Key = Key(app: "app", kind: .activity, name: "name")!
+    static let blankKey = Key(app: "app", kind: .activity, name: "name")!
     /// The range of valid times, in milliseconds since 1970: up to the end of the year 9999.
     static let times: ClosedRange<Int64> = 0...253_402_300_799_999
     private static let entriesMax: Int = 10_000

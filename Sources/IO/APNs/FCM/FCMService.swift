@@ -56,7 +56,7 @@ package final class FCMService: Sendable {
         _ settings: APNsSettings, fence: SendFence, resolver: Resolver,
         onNotice: @escaping @Sendable (ProviderNotice) -> Void
     ) throws(Fault) {
-        let keys: Keys = try Keys(settings.android)
+        let keys = try Keys(settings.android)
         (self.settings, self.fence, self.resolver, state) = (settings, fence, resolver, Lock(State(keys: keys)))
         budget = LockedSendBudget(perApp: APNsSettings(apps: []).appBudget, provider: .fcm)
         reporter = Reporter { notice in

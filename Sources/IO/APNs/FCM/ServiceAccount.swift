@@ -78,7 +78,7 @@ final class ServiceAccount: @unchecked Sendable {  // OpenSSL never changes a ke
             "iat": .integer(nowSeconds), "exp": .integer(nowSeconds + 3_600),
         ]
         let signed: String = [header, claims].map { Base64.encodeURLSafe(Array($0.line.utf8)) }.joined(separator: ".")
-        var signature: [UInt8] = [UInt8](repeating: 0, count: Int(EVP_PKEY_get_size(key)))
+        var signature = [UInt8](repeating: 0, count: Int(EVP_PKEY_get_size(key)))
         var length: Int = signature.count
         let context: OpaquePointer? = EVP_MD_CTX_new()
         defer { EVP_MD_CTX_free(context) }

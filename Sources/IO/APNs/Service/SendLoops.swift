@@ -7,7 +7,7 @@ extension [SendLoop] {
     /// Posts each offer to the loop for its destination, and returns those that a full or closed mailbox refused.
     func offer(_ batch: [LaneOffer]) -> [LaneOffer] {
         if count == 1 { return self[0].offers.post(batch) ? [] : batch }
-        var shares: [[LaneOffer]] = [[LaneOffer]](repeating: [], count: count)
+        var shares = [[LaneOffer]](repeating: [], count: count)
         for offer in batch { shares[loop(of: offer.destination.deviceToken ?? offer.destination)].append(offer) }
         var rest: [LaneOffer] = []
         for (index, share) in shares.enumerated() where !self[index].offers.post(share) { rest += share }

@@ -36,8 +36,8 @@ package struct SharedKeyProbe: Sendable {
     private func breaksOffHandshake(at endpoint: TCPEndpoint, serverKey: PublicKey) throws(Fault) -> Bool {
         var options = SocketOptions()
         options.security = .client(certificate: certificate, serverKey: serverKey)
-        let socket: Socket = try Socket(.dealer, context: context, options: options)
-        let monitor: SocketMonitor = try SocketMonitor(socket, context: context)
+        let socket = try Socket(.dealer, context: context, options: options)
+        let monitor = try SocketMonitor(socket, context: context)
         defer {
             monitor.stop()
             socket.abandon()
@@ -65,7 +65,7 @@ package struct SharedKeyProbe: Sendable {
             defer { close(connection) }
             let pointer: UnsafePointer<sockaddr>? = raw.baseAddress?.assumingMemoryBound(to: sockaddr.self)
             _ = connect(connection, __CONST_SOCKADDR_ARG(__sockaddr__: pointer), socklen_t(raw.count))
-            var watched: pollfd = pollfd(fd: connection, events: Int16(POLLIN), revents: 0)
+            var watched = pollfd(fd: connection, events: Int16(POLLIN), revents: 0)
             var first: UInt8 = 0
             return poll(&watched, 1, Int32(timeoutMilliseconds)) == 1 && read(connection, &first, 1) == 1
                 && first == 0xFF

@@ -9,7 +9,7 @@ package enum PackedFrames {
     package static func pack(_ frames: [[UInt8]]) -> [[UInt8]] {
         let size: Int = frames.reduce(4) { $0 + 2 + $1.count }
         guard size <= bytesMax else { return frames }
-        let packed: [UInt8] = [UInt8](unsafeUninitializedCapacity: size) { buffer, count in
+        let packed = [UInt8](unsafeUninitializedCapacity: size) { buffer, count in
             let memory = UnsafeMutableRawBufferPointer(buffer)
             memory.storeBytes(of: tag.bigEndian, as: UInt32.self)
             count = 4

@@ -218,7 +218,7 @@ struct SettingsReader {
     /// Records an error at the place where the setting or section named `key` got its value.
     mutating func report(_ code: Code, _ detail: String, at key: String) {
         let origin = origins[key] ?? (file, SourcePosition())
-        let fault: Fault = Fault(code, detail, at: origin.place).naming(strays[key])
+        let fault = Fault(code, detail, at: origin.place).naming(strays[key])
         problems.append(Problem(position: origin.position, fault: fault.namingStrayText(in: environment)))
     }
 

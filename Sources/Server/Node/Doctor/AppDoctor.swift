@@ -7,7 +7,7 @@ internal import Wire
 /// Checks the path from this machine to APNs for one app. It needs no running node and changes nothing at APNs.
 package struct AppDoctor {
     /// A well-formed device token that no phone has.
-    private static let unusedToken: [UInt8] = [UInt8](repeating: UInt8(ascii: "0"), count: 64)
+    private static let unusedToken = [UInt8](repeating: UInt8(ascii: "0"), count: 64)
     private static let startSimulator: String =
         "Start the simulator with carillon apns-simulator, or start the node that runs it."
 

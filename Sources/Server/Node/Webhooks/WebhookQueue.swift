@@ -104,7 +104,7 @@ struct WebhookQueue<Message> {
         pausedUntil = max(pausedUntil, now + Int64(min(max(retryAfterSeconds, 0), retryAfterSecondsMax)) * 1_000)
         var retry: Entry = entry
         retry.failures = min(entry.failures + 1, pauses.count - 1)
-        let jitter: Int = Int(random) % jitters.count
+        let jitter = Int(random) % jitters.count
         retry.dueAt = now + pauses[retry.failures] * (100 + jitters[jitter]) / 100
         levels[retry.failures * jitters.count + jitter].append(retry)
         return false

@@ -147,7 +147,7 @@ extension DiagnosisFinding {
         if ["expired", "ended", "unregistered"].contains(reason) {
             return DiagnosisFinding(fact: "The start of \(key.link) was withdrawn before it was sent (\(reason)).")
         }
-        let platform: Platform = Platform(ofReason: reason) ?? key.platform
+        let platform = Platform(ofReason: reason) ?? key.platform
         guard let found = Words.tokenFault(reason).flatMap({ rejection($0, of: key.seen(on: platform)) }) else {
             return DiagnosisFinding(
                 fact: "\(platform.service) rejected the start of \(key.link)\(reason.isEmpty ? "" : " (\(reason))").",

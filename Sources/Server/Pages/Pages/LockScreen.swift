@@ -29,7 +29,7 @@ struct LockScreen {
     init(_ payload: JSONValue, declared: [KeyPageReport.StateField]? = nil, now: Int64) {
         let aps = payload["aps"]
         let state: JSONValue? = aps?["content-state"]
-        let present: Double = Double(now / 1_000) - Self.secondsFrom1970To2001
+        let present = Double(now / 1_000) - Self.secondsFrom1970To2001
         let near: ClosedRange<Double> = (present - Self.nearSeconds)...(present + Self.nearSeconds)
         let typed: [Member]? = declared?.flatMap { member -> [Member] in
             let dates: ClosedRange<Double>? = member.isDate ? -Self.secondsFrom1970To2001...1e11 : nil

@@ -44,7 +44,7 @@ enum AndroidCommand {
         case "fcm-revoke": self = .revoke
         case "fcm-counters": self = .counters
         default:
-            guard let action: Action = Action(rawValue: name) else { return nil }
+            guard let action = Action(rawValue: name) else { return nil }
             self = .phone(action, token: try members.string("token"))
         }
     }

@@ -102,7 +102,7 @@ struct AppPhones {
             let advice: String = "set `fcm_key_file`, without `fcm_to_google`, and restart the node and the simulator"
             throw Fault(.simulatorCommand, "\(app.name) has no simulated Android; \(advice)", at: "platform")
         }
-        let link: NodeLink = try NodeLink(app, url: order.url, token: order.token)
+        let link = try NodeLink(app, url: order.url, token: order.token)
         let kit: AppPhone.Kit
         if order.isAndroid {
             try change.checkForAndroid()

@@ -110,7 +110,7 @@ struct NodeLink: Sendable {
         ]
         let text: String = [header, claims].map { Base64.encodeURLSafe(Array($0.line.utf8)) }.joined(separator: ".")
         let bytes: [UInt8] = Array(text.utf8)
-        var signature: [UInt8] = [UInt8](repeating: 0, count: 32)
+        var signature = [UInt8](repeating: 0, count: 32)
         // If this fails, the node refuses the signature and the phone reports that.
         _ = EVP_Q_mac(nil, "HMAC", nil, "SHA256", nil, secret, secret.count, bytes, bytes.count, &signature, 32, nil)
         return text + "." + Base64.encodeURLSafe(signature)

@@ -88,9 +88,9 @@ enum ControlCommand {
         case "reset-counters": self = .resetCounters
         case "stop": self = .stop
         case let other:
-            if let command: AndroidCommand = try AndroidCommand(other, members) {
+            if let command = try AndroidCommand(other, members) {
                 self = .android(command)
-            } else if let command: AppCommand = try AppCommand(other, members) {
+            } else if let command = try AppCommand(other, members) {
                 self = .app(command)
             } else {
                 self = .phone(try PhoneCommand(other, members))

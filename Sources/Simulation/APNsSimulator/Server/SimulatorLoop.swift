@@ -58,7 +58,7 @@ actor SimulatorLoop {
         try credentials.prepare(serverNames: settings.serverNames)
         self.credentials = credentials
         certificates = try CertificateVerifier(authorityPEM: readFile(credentials.authorityPath))
-        let account: SimulatedServiceAccount = try SimulatedServiceAccount(
+        let account = try SimulatedServiceAccount(
             file: credentials.serviceAccountPath, secondKeyFile: credentials.secondAccountKeyPath)
         fcm = SimulatedFCM(account: account.identity, seed: settings.seed)
         serviceAccount = account

@@ -83,7 +83,7 @@ struct LifecycleChecks {
 
     private func problem(withIdleEnd push: StoryPush, _ number: Int, of activity: StoryActivity) -> String? {
         let idle: Int64 = story.now - activity.events[number].sentAt
-        let limit: Int64 = Int64(Story.lifecycle.endAfterIdleSeconds ?? 0) * 1_000
+        let limit = Int64(Story.lifecycle.endAfterIdleSeconds ?? 0) * 1_000
         guard activity.course == .isAbandoned, idle + story.clockError >= limit else {
             return "ends after \(idle) idle ms"
         }

@@ -26,7 +26,7 @@ package struct AndroidPhone: Hashable, Sendable {
     /// Applies a data message. Returns false if it is not a well-formed message from Carillon.
     @discardableResult
     package mutating func receive(_ data: [String: String], at now: Int64) -> Bool {
-        guard let message: CardMessage = CardMessage(data) else { return false }
+        guard let message = CardMessage(data) else { return false }
         guard isSignedIn else { return true }
         guard message.kind != .remove || now >= checksNewCardsUntil else {
             doubt(message, at: now)

@@ -27,7 +27,7 @@ struct SendRequest {
     let validatesOnly: Bool
 
     init(_ body: [UInt8]) throws(SendError) {
-        guard let root: JSONValue = try? JSONValue(parsing: body.span, limits: JSONLimits(keysPerObjectMax: 4_096))
+        guard let root = try? JSONValue(parsing: body.span, limits: JSONLimits(keysPerObjectMax: 4_096))
         else { throw .invalid("", "The body is not valid JSON.") }
         try Self.checkFields(of: root, Self.rootFields, at: "")
         guard let dryRun: Bool = (root["validate_only"] ?? root["validateOnly"] ?? .bool(false)).bool else {
@@ -110,7 +110,7 @@ struct SendRequest {
     private static func ttl(_ android: JSONValue) throws(SendError) -> Int64 {
         guard let value: JSONValue = android["ttl"] else { return Int64(ttlSecondsMax * 1_000) }
         guard let text: String = value.string, text.hasSuffix("s"),
-            text.dropLast().allSatisfy({ $0.isNumber || $0 == "." }), let seconds: Double = Double(text.dropLast()),
+            text.dropLast().allSatisfy({ $0.isNumber || $0 == "." }), let seconds = Double(text.dropLast()),
             seconds <= ttlSecondsMax
         else { throw .invalid("message.android.ttl", "The ttl must be a duration from 0s to 2419200s.") }
         return Int64(seconds * 1_000)

@@ -88,7 +88,7 @@ struct TokenGrant {
                 value.append(byte)
                 continue
             }
-            guard let escaped: UInt8 = UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16) else {
+            guard let escaped = UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16) else {
                 return []
             }
             value.append(escaped)

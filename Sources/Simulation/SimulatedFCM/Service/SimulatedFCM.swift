@@ -52,7 +52,7 @@ package struct SimulatedFCM {
         var response: FCMResponse
         do throws(GrantError) {
             if let error: GrantError = fault?.grantError { throw error }
-            let grant: TokenGrant = try TokenGrant(form: form)
+            let grant = try TokenGrant(form: form)
             guard verify(grant.signedBytes, grant.signature) else {
                 throw GrantError(code: "invalid_grant", description: "The signature is not the account's.")
             }

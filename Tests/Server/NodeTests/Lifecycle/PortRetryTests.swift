@@ -15,7 +15,7 @@ import Testing
     }
 
     @Test func itFailsWithItsOwnCodeInTheEnd() throws {
-        let holder: Listener = try Listener(host: "127.0.0.1", port: 0)
+        let holder = try Listener(host: "127.0.0.1", port: 0)
         let retry = PortRetry(patienceMilliseconds: 150) { _ in }
         let fault: Fault? = #expect(throws: Fault.self) {
             try retry.open { () throws(Fault) in try Listener(host: "127.0.0.1", port: holder.port) }

@@ -88,13 +88,13 @@ import Wire
     }
 
     @Test(.timeLimit(.minutes(1))) func aSingleNodeSaysSoInItsStatus() async throws {
-        let world: InProcessNode = try InProcessNode()
+        let world = try InProcessNode()
         defer { world.end() }
         _ = try await recovery(of: try world.start())
         let client: CarillonProducer = try world.client()
         let bytes: [UInt8] = try await client.nodeStatus()
         await client.close()
-        let status: JSONValue = try JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20))
+        let status = try JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20))
         #expect(status["cluster"]?["is_single"]?.bool == true)
         #expect(status["cluster"]?["coordinator"]?.string == "n1")
         #expect(status["cluster"]?["voters"]?.array?.map(\.string) == ["n1"])
@@ -102,7 +102,7 @@ import Wire
 
     /// Deleted rows stay in the database's free pages until a fresh copy replaces the file.
     @Test(.timeLimit(.minutes(1))) func anErasureReplacesTheDatabaseFile() async throws {
-        let world: InProcessNode = try InProcessNode(["CARILLON_STORAGE_ERASE_INTERVAL_MS": "1000"])
+        let world = try InProcessNode(["CARILLON_STORAGE_ERASE_INTERVAL_MS": "1000"])
         defer { world.end() }
         let node: CarillonNode = try world.start()
         _ = try await recovery(of: node)
@@ -118,7 +118,7 @@ import Wire
     }
 
     private func inode(of path: String) -> ino_t? {
-        var facts: stat = stat()
+        var facts = stat()
         return stat(path, &facts) == 0 ? facts.st_ino : nil
     }
 

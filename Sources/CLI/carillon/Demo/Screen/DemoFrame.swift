@@ -47,7 +47,7 @@ struct DemoFrame {
         let isInterrupted: Bool = scene.outage.map { $0.gapMilliseconds == nil } ?? false
         let isLate: Bool = missed > 0 && (isInterrupted || fans.behindMilliseconds >= Self.lateMilliseconds)
         let count: Int = isLate ? 0 : fans.withCard
-        let share: Double = Double(count) / Double(max(fans.online, 1))
+        let share = Double(count) / Double(max(fans.online, 1))
         let phones: String = "\(Humanised.count(count)) of \(Humanised.count(fans.online)) keep up (iOS 18, online)"
         let delay: String =
             missed > 0

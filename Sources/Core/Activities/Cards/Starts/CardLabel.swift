@@ -8,7 +8,7 @@ struct CardLabel {
     /// The alert of a silent start, because ActivityKit requires an alert in every start.
     private static let emptyAlert: [UInt8] = Array(#"{"title":"","body":""}"#.utf8)
     /// A placeholder with the length of a real APNs channel ID, for checking the size of a start.
-    private static let sampleChannel: [UInt8] = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
+    private static let sampleChannel = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
     /// An upper bound on the bytes that Carillon adds to a start: the label without its activity and attribute names,
     /// an empty alert, the channel or token field, and the timestamp.
     private static let additionsMax: Int = 450

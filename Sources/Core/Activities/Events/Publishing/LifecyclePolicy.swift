@@ -7,7 +7,7 @@ package import Wire
 /// Applies an app's lifecycle settings, and an event's overrides of them, to an event that is being accepted.
 package struct LifecyclePolicy {
     /// A placeholder with the length of a real APNs channel ID, for checking the size of a start.
-    private static let sampleChannelID: [UInt8] = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
+    private static let sampleChannelID = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
 
     let defaults: LifecycleOptions
     /// When the event is accepted, in milliseconds since 1970.

@@ -291,7 +291,7 @@ package final class TokenRejections {
     /// Emits `tokenDead` or `tokenQuarantined` feedback for a refused token, unless it was already refused with the
     /// same fault.
     private func emitFeedback(on destination: Destination, _ status: UInt16, _ reason: String, since: Int64?) {
-        let fault: TokenFault = TokenFault(status: status, reason: reason) ?? .dead
+        let fault = TokenFault(status: status, reason: reason) ?? .dead
         let entry: TokenEntry? = destination.kind == .token ? tokens.active[destination] : nil
         let earlier: TokenFault? = entry == nil ? registry.table.token(destination)?.fault : entry?.rejection?.fault
         guard earlier != fault else { return }
