@@ -83,8 +83,16 @@ class StrayTextTests(unittest.TestCase):
         subprocess.run(command, env=variables, cwd=key.parent, capture_output=True, timeout=60, check=False)
         self.assertIn('environment = "production"', (key.parent / "cluster.toml").read_text())
 
+    def test_mistakes_that_change_no_value_get_a_warning(self):
+        for changes, words in [
+            ({"SECRET_NEXT": None, "SECRET_NEXT_FILE": "./mistyped"}, "SECRET_NEXT_FILE: names no file"),
+            ({"PEERS": "n1=127.0.0.1,n2=127.0.0.2:7701,n3=127.0.0.3"}, "n2 has port 7701"),
+        ]:
+            self.assertIn(words, self.set_up(changes)[0])
+
     def test_arguments(self):
-        for mistake, words in ("quotes", "quotes"), ("escaped line breaks", "escaped"), ("CRLF", "CRLF"):
+        named = {"quotes": "quotes", "escaped line breaks": "escaped", "CRLF": "CRLF", "byte order mark": "byte order"}
+        for mistake, words in named.items():
             command = [BINARY, "errors", MISTAKES[mistake]("ended")]
             result = subprocess.run(command, env={}, capture_output=True, text=True, check=False)
             self.assertRegex(result.stderr, f"argument 2.*{words}")

@@ -43,8 +43,8 @@ class AdministrationTests(unittest.TestCase):
         }
         cls.members = cls.enterClassContext(three_members(**variables))
 
-    def laptop(self, line, admin="oncall", node=0, status=0):
-        variables = {"CARILLON_URL": f"http://127.0.0.1:{self.members[node].ports['HTTP']}", "CARILLON_APP": "cricket"}
+    def laptop(self, line, admin="oncall", node=0, status=0, app="cricket"):
+        variables = {"CARILLON_URL": f"http://127.0.0.1:{self.members[node].ports['HTTP']}", "CARILLON_APP": app}
         command = [BINARY, *line.split(), "--token-file", self.files / admin]
         result = subprocess.run(command, env=variables, capture_output=True, text=True, timeout=120, check=False)
         self.assertEqual(result.returncode, status, f"{line}: {result.stdout}{result.stderr}")
@@ -62,8 +62,17 @@ class AdministrationTests(unittest.TestCase):
     def test_an_admin_goes_with_its_section(self):
         for text, status in (EXTRA.partition("[admin.shop]")[0], 77), (EXTRA, 0):
             (self.files / "extra").write_text(text)
-            self.laptop("reload")
+            self.assertNotIn("require a restart", self.laptop("reload").stderr)
             self.laptop("members", "shop", status=status)
+
+    def test_a_reload_says_that_a_deleted_file_revokes_nothing(self):
+        (self.files / "token").rename(self.files / "away")
+        self.addCleanup((self.files / "away").rename, self.files / "token")
+        self.assertEqual(self.laptop("reload").stderr.count("its value stays valid"), 1)
+
+    def test_a_missing_token_names_how_to_get_an_admin(self):
+        (self.files / "none").write_text("")
+        self.assertIn("[admin.NAME]", self.laptop("members", "none", status=77).stderr)
 
     def test_no_command_hides_an_app(self):
         self.laptop('put order {"n":1} --app shop')
@@ -72,6 +81,9 @@ class AdministrationTests(unittest.TestCase):
             self.assertNotIn("leaves out", self.laptop(f"{line} --app cricket").stderr)
             json.loads(self.laptop(f"{line} --all-apps -o json").stdout)
         self.assertIn("order", self.laptop("activity list --all-apps").stdout)
+        self.assertIn('"n":1', self.laptop("get order --app shop").stdout)
+        self.assertIn("leaves out shop", self.laptop("activity end --prefix order --yes").stderr)
+        self.assertIn("leaves out cricket", self.laptop("log", "shop", app="shop").stderr)
 
     def test_tokens_change_by_reloads_and_outlast_a_disk(self):
         old, new = (self.files / "token").read_text().strip(), secrets.token_hex(32)

@@ -74,11 +74,13 @@ class DescriptionTests(unittest.TestCase):
         self.assertEqual(sum("trip-" in line for line in n1.run("export").splitlines()), 30)
 
         (folder / "extra.toml").write_text(EXTRA.replace('[""]', '["trip-"]').replace("[reader.wall]", ""))
-        (folder / "token").write_text(secrets.token_hex(32))
+        successor = secrets.token_hex(32)
+        (folder / "token").write_text(successor)
         report = n1.run("reload")
-        for waiting in ("CARILLON_READER_WALL_TOKEN", "CARILLON_PRODUCER_RIDES_TOKEN_FILE"):
-            self.assertIn(waiting, report)
-        self.assertEqual(post(n2, "ride/activities/other/events", token, EVENT), 403)
+        for variable in ("CARILLON_READER_WALL_TOKEN", "CARILLON_PRODUCER_RIDES_TOKEN_FILE"):
+            self.assertIn(variable, report)
+        self.assertEqual(post(n2, "ride/activities/other/events", token, EVENT), 401)
+        self.assertEqual(post(n2, "ride/activities/other/events", successor, EVENT), 403)
         n2.halt()
         n2.boot()
         n2.wait_until_ready()

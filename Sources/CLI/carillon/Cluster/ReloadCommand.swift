@@ -43,6 +43,7 @@ enum ReloadCommand {
         let faults = ReloadText.faults(responses)
         for fault in faults { _ = program.console.fail(fault) }
         if !faults.isEmpty { return .config }
+        for warning in ReloadText.warnings(responses) { program.console.warn(warning) }
         for advice in ReloadText.advice(responses) { program.console.say(advice) }
         return responses.allSatisfy { $0.document != nil } ? .success : .unavailable
     }
@@ -94,12 +95,14 @@ enum ReloadText {
         return advice
     }
 
-    /// The errors without duplicates, since most nodes read the same file.
-    static func faults(_ responses: [NodeResponse]) -> [Fault] {
+    static func faults(_ responses: [NodeResponse]) -> [Fault] { distinct(reloads(responses).flatMap(\.errors)) }
+
+    static func warnings(_ responses: [NodeResponse]) -> [Fault] { distinct(reloads(responses).flatMap(\.warnings)) }
+
+    /// Most nodes read the same file, and so report the same.
+    private static func distinct(_ reported: [ReportedFault]) -> [Fault] {
         var faults: [Fault] = []
-        for fault in reloads(responses).flatMap(\.errors).map(\.fault) where !faults.contains(fault) {
-            faults.append(fault)
-        }
+        for fault in reported.map(\.fault) where !faults.contains(fault) { faults.append(fault) }
         return faults
     }
 

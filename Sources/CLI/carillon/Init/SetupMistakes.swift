@@ -17,7 +17,14 @@ struct SetupMistakes {
 
     var warnings: [Fault] {
         variables.names(withPrefix: "CARILLON_").compactMap(warning(about:)) + portWarnings
-            + Self.overriddenFiles(variables)
+            + Self.overriddenFiles(variables) + missingNextSecret
+    }
+
+    /// A mistyped path would let the first roll of a rotation pass, and cut off the first node of the second.
+    private var missingNextSecret: [Fault] {
+        let name: String = ClusterSecret.nextVariable + "_FILE"
+        guard let path = variables[name], !VolumeFile(path).exists else { return [] }
+        return [Fault(variable: name, "names no file, so the node has no second secret")]
     }
 
     /// Overwriting such a file would revoke nothing.

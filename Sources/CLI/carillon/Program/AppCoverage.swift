@@ -40,8 +40,10 @@ struct AppCoverage {
     /// Empty if they cannot be read. The command then reports the failure itself.
     private var knownApps: [String] {
         let isRemote: Bool = invocation.command != "doctor" && (try? RemoteCluster(program, invocation)) != nil
-        return (isRemote ? try? program.appNames(invocation) : try? program.load().get().settings.apps.map(\.name))
-            ?? []
+        guard isRemote else { return (try? program.load().get().settings.apps.map(\.name)) ?? [] }
+        // An admin of some apps may still read the log of all.
+        let isLog: Bool = invocation.command == "log"
+        return (isLog ? try? program.appNamesOfCluster(invocation) : try? program.appNames(invocation)) ?? []
     }
 
     /// Prints each app's usual output: under a heading, or in JSON as a field of `apps`.

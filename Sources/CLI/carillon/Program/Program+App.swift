@@ -55,6 +55,10 @@ extension Program {
         }
     }
 
+    func appNamesOfCluster(_ invocation: Invocation) throws(Fault) -> [String] {
+        try ask(invocation) { client throws(Refusal) in Self.apps(in: try await client.nodeStatus()) }
+    }
+
     private static func apps(in document: [UInt8]) -> [String] {
         guard let json = try? JSONValue(parsing: document.span, limits: .nodeReport) else { return [] }
         return Set(StatusReport(json: json).apps.map(\.name)).sorted()

@@ -21,8 +21,8 @@ struct RemoteCluster: Sendable {
 
     private static let missingTokenAdvice: String =
         "set \(tokenVariable) or pass --token-file. Containers get an admin from [admin.NAME] in "
-        + "CARILLON_EXTRA_CONFIG with CARILLON_ADMIN_NAME_TOKEN, and other nodes from carillon keys new --role admin "
-        + "--http NAME"
+        + "CARILLON_EXTRA_CONFIG with CARILLON_ADMIN_NAME_TOKEN. Other nodes each need that section in cluster.toml, "
+        + "and a copy of the file from carillon keys new --role admin --http NAME"
     private static let retryMilliseconds: Int64 = 200
     /// The URL that has responded last, so that a command waits for a silent node only once.
     private static let preferred = Lock<String>("")

@@ -79,8 +79,10 @@ public struct SettingsChange: Sendable, Hashable {
         keys += differences("limits", old.limits, new.limits)
         keys += differences("storage", old.storage, new.storage)
         keys += differences("log", old.log, new.log)
-        // A container stores and revokes these only when it starts.
-        keys += Set(old.furtherSecrets).symmetricDifference(new.furtherSecrets).map(\.variable).sorted()
+        // A container stores and revokes these only when it starts. Only an admin's token goes with its section.
+        let added: Set<FurtherSecret> = Set(new.furtherSecrets).subtracting(old.furtherSecrets)
+        let removed: Set<FurtherSecret> = Set(old.furtherSecrets).subtracting(new.furtherSecrets)
+        keys += added.union(removed.filter { $0.kind != .adminToken }).map(\.variable).sorted()
         return keys
     }
 

@@ -17,12 +17,19 @@ import Wire
         let others = [
             #""get","activity":"a""#, #""activity","activity":"a""#, #""forget","activity":"a""#,
             #""cards","action":"end-all","activity":"a""#, #""cards","action":"reset","activity":"a""#,
+            #""register","activity":"a","token":"aabb""#, #""unregister","activity":"a","token":"aabb""#,
+            #""status","activity":"a","id":"e""#, #""cards","action":"restart","activity":"a","user":"anna""#,
             #""channel","action":"list""#, #""channel","action":"reconcile""#,
             #""channel","action":"create","channel":"c""#, #""channel","action":"delete","channel":"c""#,
         ]
         let cluster = try SplitCluster()
         let devices = [DeviceRequest.Action.erase, .remove(ends: true), .list(topic: "", cursor: 0, limit: 1)]
-        return try placements.map { .placement($0) } + others.map { try cluster.request($0) }
+        let ofCluster: [ProducerMessage] = [
+            .reload(Reload()), .remove(MemberRemoval(node: "n1")), .recover(ShardRecovery(shard: nil)),
+            .nodeStatus(DocumentQuery(sequence: 1)),
+        ]
+        let named: [ProducerMessage] = try placements.map { .placement($0) } + others.map { try cluster.request($0) }
+        return ofCluster + named
             + devices.map {
                 .devices(DeviceRequest(app: "shop", $0, user: "anna", device: $0 == devices[1] ? "d" : ""))
             }
