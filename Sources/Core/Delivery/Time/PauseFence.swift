@@ -18,7 +18,7 @@ package struct PauseFence: Sendable {
     /// Call it with every reading of the lease.
     package mutating func observe(_ lease: SendingLease, now: Int64) {
         defer { allowedUntil = min(lease.untilBootMilliseconds, now + Self.graceMilliseconds) }
-        guard !pausedApps.isEmpty || !lease.pausedApps.isEmpty else { return }
+        guard !deadlines.isEmpty || lease.pausedApps != pausedApps else { return }
         for app in lease.pausedApps.subtracting(pausedApps) { deadlines[app] = allowedUntil }
         pausedApps = lease.pausedApps
         deadlines = deadlines.filter { lease.pausedApps.contains($0.key) }

@@ -57,6 +57,7 @@ extension World {
             write(node, request)
         case .android(let request):
             checkPause(before: request, node)
+            checkLease(node)
             deliver(toAndroid: request, from: node)
         case .connect(let id):
             let isOpen = appleWeather.isReached(by: node.index, at: time)
