@@ -11,7 +11,8 @@ import Testing
             .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
             .deletingLastPathComponent()
         let page = root.appendingPathComponent("Docs/Reference/CommandLine.md")
-        let reference = Grammar.carillon.reference(connectionOptions: Program.askingOptions)
+        let reference = Grammar.carillon.reference(
+            connectionOptions: Program.askingOptions, appOption: Program.appOption)
         if ProcessInfo.processInfo.environment["CARILLON_UPDATE_DOCS"] != nil {
             try reference.write(to: page, atomically: true, encoding: .utf8)
         }

@@ -2,8 +2,8 @@ extension Grammar {
     /// Docs/Reference/CommandLine.md: every command with its examples and options.
     public func reference() -> String { reference(connectionOptions: []) }
 
-    /// Prints `connectionOptions` once, instead of under each command that has them all.
-    package func reference(connectionOptions: [CommandOption]) -> String {
+    /// Prints `connectionOptions` and `appOption` once, instead of under each command that has them.
+    package func reference(connectionOptions: [CommandOption], appOption: CommandOption? = nil) -> String {
         var page = """
             # Command line
 
@@ -20,11 +20,12 @@ extension Grammar {
             \(optionTable(globals))
             """
         if !connectionOptions.isEmpty { page += "\n## Connection options\n\n" + optionTable(connectionOptions) }
-        for command in commands { page += "\n" + section(command, shared: connectionOptions) }
+        if let appOption { page += "\n## Choosing an app\n\n" + optionTable([appOption]) }
+        for command in commands { page += "\n" + section(command, shared: connectionOptions, appOption: appOption) }
         return page
     }
 
-    private func section(_ command: Command, shared: [CommandOption]) -> String {
+    private func section(_ command: Command, shared: [CommandOption], appOption: CommandOption?) -> String {
         var text = "## \(program) \(command.name)\n\n\(command.summary)\n\n```\n"
         text += command.examples.map { "\($0.line)    # \($0.does)\n" }.joined() + "```\n\n"
         text += "`\(usage(command))`\n"
@@ -34,20 +35,26 @@ extension Grammar {
             text += command.arguments.map { "| `\($0.name)` | \($0.help) |\n" }.joined()
         }
         let connects: Bool = !shared.isEmpty && Set(shared.map(\.name)).isSubset(of: command.options.map(\.name))
-        let own: [CommandOption] = command.options.filter { !connects || !shared.contains($0) }
+        let own: [CommandOption] = command.options.filter { $0 != appOption && !(connects && shared.contains($0)) }
         if !own.isEmpty { text += "\n" + optionTable(own) }
-        if connects { text += "\nTakes the [connection options](#connection-options).\n" }
+        var common: [String] = command.options.contains { $0 == appOption } ? ["[`--app`](#choosing-an-app)"] : []
+        if connects { common.append("the [connection options](#connection-options)") }
+        if !common.isEmpty { text += "\nTakes \(common.joined(separator: " and ")).\n" }
         return text
     }
 
+    /// Leaves out the columns in which no option has anything.
     private func optionTable(_ options: [CommandOption]) -> String {
-        "| option | meaning | default | variable |\n|---|---|---|---|\n"
-            + options.map { option in
-                let letter = option.short.map { "-\($0), " } ?? ""
-                let value = option.placeholder.isEmpty ? "" : " " + option.placeholder.replacing("|", with: "\\|")
-                let fallback = option.isRequired ? "required" : option.fallback.map { "`\($0)`" } ?? ""
-                let variable = option.variable.map { "`\($0)`" } ?? ""
-                return "| `\(letter)--\(option.name)\(value)` | \(option.help) | \(fallback) | \(variable) |\n"
-            }.joined()
+        let header: [String] = ["option", "meaning", "default", "variable"]
+        let rows: [[String]] = options.map { option in
+            let letter = option.short.map { "-\($0), " } ?? ""
+            let value = option.placeholder.isEmpty ? "" : " " + option.placeholder.replacing("|", with: "\\|")
+            let fallback = option.isRequired ? "required" : option.fallback.map { "`\($0)`" } ?? ""
+            let variable = option.variable.map { "`\($0)`" } ?? ""
+            return ["`\(letter)--\(option.name)\(value)`", option.help, fallback, variable]
+        }
+        let columns: [Int] = header.indices.filter { column in rows.contains { !$0[column].isEmpty } }
+        func line(_ cells: [String]) -> String { "| " + columns.map { cells[$0] }.joined(separator: " | ") + " |\n" }
+        return line(header) + String(repeating: "|---", count: columns.count) + "|\n" + rows.map(line).joined()
     }
 }
