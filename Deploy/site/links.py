@@ -68,7 +68,7 @@ def _links(tokens: list[Token]) -> Iterator[tuple[int, str]]:
                 line += 1
             elif token.type in ("html_block", "html_inline"):
                 yield from ((line, link) for link in re.findall(r'\b(?:href|src)="([^"]*)"', token.content))
-            elif link := token.attrGet("href") or token.attrGet("src"):
+            elif (link := token.attrs.get("href", token.attrs.get("src"))) is not None:
                 yield line, str(link)
 
 
@@ -82,7 +82,9 @@ def broken_links(pages: list[Path], files: list[Path]) -> Iterator[tuple[Path, i
             if not (target := resolve(link, page)):
                 continue
             path, anchor = target
-            if path not in paths:
+            if not link:
+                yield page, line, "a link has no target"
+            elif path not in paths:
                 yield page, line, f"{link}: no such file"
             elif anchor and path in known_anchors and anchor not in known_anchors[path]:
                 yield page, line, f"{link}: no such heading"

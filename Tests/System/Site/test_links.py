@@ -31,6 +31,11 @@ class Links(unittest.TestCase):
             with self.subTest(text):
                 self.assertEqual(self.problems(text), [(1, "C: no such file")])
 
+    def test_an_empty_target_is_found(self) -> None:
+        for text in ("[a]()", "![a]()", '<a href="">a</a>'):
+            with self.subTest(text):
+                self.assertEqual(self.problems(text), [(1, "a link has no target")])
+
     def test_a_missing_heading_is_found(self) -> None:
         for link in ("#again", "B.md#again-2", "B.md#comment"):
             with self.subTest(link):
