@@ -24,7 +24,7 @@ import Testing
         }
     }
 
-    /// Generated stories that failed with many activities or sessions at once.
+    /// Generated stories that failed on a phone with no room for another card.
     @Test(
         .enabled(if: given == nil),
         arguments: [
@@ -33,18 +33,16 @@ import Testing
         ] as [UInt64])
     func aCrowdedPhoneIsRight(seed: UInt64) async {
         var story = StoryWriter.story(seed: seed)
-        var (activities, signIns) = (Set<String>(), 0)
         // Locked phones and new builds would change these stories.
         story.traits.remove(.lockedPhones)
         for (index, step) in story.steps.enumerated() {
             if case .phone(let phone, .updateApp) = step.action {
                 story.steps[index].action = .phone(phone, .terminate)
             }
-            if case .backend(let name, .start) = step.action { activities.insert(name) }
-            if case .phone(_, .signIn) = step.action { signIns += 1 }
         }
-        #expect(activities.count > 5 || signIns > story.phones.count)
-        #expect(await StoryRun.play(story).failure == nil)
+        let outcome = await StoryRun.play(story)
+        #expect(outcome.hadFullPhone)
+        #expect(outcome.failure == nil)
     }
 
     @Test(

@@ -51,7 +51,9 @@ import Foundation
     private(set) var startToken = ""
     private(set) var ordinaryToken = ""
     /// Those on the screen, running or ended.
-    private(set) var cards: [Card] = []
+    private(set) var cards: [Card] = [] { didSet { wasFull = wasFull || isFull } }
+    /// Whether it has ever had no room for another card.
+    private(set) var wasFull = false
     private var issued: Set<String> = []
     private var startTimes: [Int64] = []
     private var lastCard = 0

@@ -10,6 +10,7 @@ import CarillonPrimitives
         var stepCount = 0
         /// The size of the shards' rows whenever nothing happened.
         var storedBytes: [Int] = []
+        var hadFullPhone = false
 
         /// The failure without its numbers and time.
         var failureKind: String? { failure.map { $0.split(separator: ", at ")[0].filter { !$0.isNumber } } }
@@ -19,6 +20,7 @@ import CarillonPrimitives
     private let node: StoryNode
     private let backend: StoryBackend
     private let holders: [any PhoneHolder]
+    private let handsets: [Handset]
 
     static func play(_ story: Story, isTraced: Bool = false) async -> Outcome {
         let run = StoryRun(story, isTraced: isTraced)
@@ -39,6 +41,7 @@ import CarillonPrimitives
         outcome.tally.checked[.retries] = run.backend.retryCount
         outcome.tally.checked[.entries] = run.backend.entryCount
         for holder in run.holders { outcome.tally.add(holder.inspector.referee.tally) }
+        outcome.hadFullPhone = run.handsets.contains(where: \.wasFull)
         await run.close()
         return outcome
     }
@@ -61,6 +64,7 @@ import CarillonPrimitives
         let androids = holders.compactMap { $0 as? AndroidHolder }
         let apns = PushService(timeline, story, handsets)
         (self.timeline, self.node, self.backend, self.holders) = (timeline, node, backend, holders)
+        self.handsets = handsets
         backend.holders = holders
         node.send = { item, destination in
             guard destination.provider == .fcm else { return apns.respond(item, for: destination) }
