@@ -183,12 +183,14 @@ class Advice(Case):
 
     @each()
     def test_a_token_for_an_ended_run(self, variant):
-        client, name = variant.connect(), f"late/{variant.name}"
+        client, name = variant.connect(), f"late-token/{variant.name}"
         client.update(name, {"step": 0})
         client.end(name, None)
+        late_phone, late_token = nodes.add_phone(tokens="activity")
         with Log() as lines:
-            client.register_token(name, nodes.add_phone(tokens="activity")[1])
+            client.register_token(name, late_token)
         self.assertEqual(len([line for line in lines if f"run 1 of {name}, which has ended" in line]), 1, lines)
+        wait_for("the end's outcome", lambda: client.state(name).outcome == "apns_accepted")
         self.assertIn(f"joined instance 1 of {name}, which had ended", nodes.run(f"why {name}"))
         client.update(name, {"step": 1}, begin=True)
         phone, token = nodes.add_phone(tokens="activity")
