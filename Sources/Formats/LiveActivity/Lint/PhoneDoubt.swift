@@ -70,7 +70,7 @@ package enum PhoneDoubt: String, CaseIterable, Sendable {
         case .endWithoutState: "An iPhone may ignore an end without a state. Pass the final state."
         case .lowPriority:
             "A locked iPhone may hold back updates of priority 5 for many minutes. "
-                + "Pass `priority` 10, or turn on `budget.app.repeat_priority_5`."
+                + "Pass `priority` 10, or turn on `budget.app.repeat_priority_5`, which needs frequent updates."
         }
     }
 

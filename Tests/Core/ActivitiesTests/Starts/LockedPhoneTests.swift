@@ -1,6 +1,8 @@
 import CarillonActivityTypes
 import CarillonCoreFixtures
 import CarillonDelivery
+import CarillonTransfer
+import LiveActivity
 import Testing
 import Wire
 
@@ -43,6 +45,18 @@ import Wire
     @Test(arguments: [false, true]) func aPhoneWithASmallBudgetStaysOffTheChannel(repeats: Bool) {
         let onChannel = stadium(repeats: repeats, onChannel: true).starts.filter { $0.has("input-push-channel") }
         #expect(onChannel.map(\.address).sorted() == (repeats ? ["ann"] : ["ann", "bob"]))
+    }
+
+    @Test(arguments: [false, true]) func whyNotesAPhoneThatGetsNoRepeats(isFrequent: Bool) {
+        var stadium = stadium()
+        var bob = Stadium.fan("bob")
+        bob.traits.frequentUpdates = isFrequent
+        stadium.add([bob])
+        for priority in [5, 10] as [UInt8] {
+            stadium.deliver(update("\(priority)", priority: priority))
+            let found = stadium.driver.core.inspector.diagnosis(of: CoreDriver.activity(), now: stadium.driver.now)
+            #expect(found.doubts.contains(.lowPriority) == (priority == 5 && !isFrequent))
+        }
     }
 
     @Test func repeatsAreFewAndDemoteNothing() {

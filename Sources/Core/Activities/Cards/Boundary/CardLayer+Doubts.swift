@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonEvents
 package import CarillonKeys
 import CarillonRows
 package import LiveActivity
@@ -10,7 +11,9 @@ extension CardLayer {
         guard let latest = keyState.current?.record ?? keyState.newest?.record else { return [] }
         var found: [PhoneDoubt] = latest.event == .start ? [] : PhoneDoubt.all(in: Array(latest.payload))
         let mayBeHeld: Bool = latest.event == .update && latest.priority != 10 && !latest.layout.hasAlert
-        if mayBeHeld, !context.settings.repeatsPriority5 { found.append(.lowPriority) }
+        if mayBeHeld, !context.settings.repeatsPriority5 || events.repeats.sparesDevice(of: keyState) {
+            found.append(.lowPriority)
+        }
         if latest.event != .end, let start = records[keyState]?.anchor { found += doubts(about: start) }
         return PhoneDoubt.allCases.filter(found.contains)
     }

@@ -27,6 +27,8 @@ package final class PriorityRepeats {
     /// For an offer to at most this many subscribers, `noteOffer` checks at once whether any needs a repeat, which is
     /// cheaper than a timer. Larger audiences are checked only when the repeat is due.
     private static let lookupsMax: Int = 4
+    /// The most tokens that `sparesDevice` examines.
+    private static let sampleMax: Int = 1_000
 
     /// The event that each key has last offered at priority 5, by `StoredEvent.originalSequence`.
     private var offered = LargeMap<KeyState, UInt64>()
@@ -65,6 +67,16 @@ package final class PriorityRepeats {
     /// arrive after the state was sent.
     package func noteListed(_ token: TokenEntry) {
         if let state = token.keyState.current { noteOffer(of: state, token.keyState, to: [token]) }
+    }
+
+    /// Whether a sample of the key's tokens has a device that gets no repeats, because it lacks frequent updates.
+    package func sparesDevice(of keyState: KeyState) -> Bool {
+        guard registry.table.hasInfrequentDevices else { return false }
+        return keyState.subscribers.tokens(of: keyState.instance).prefix(Self.sampleMax).contains { subscriber in
+            guard let token = subscriber as? TokenEntry else { return false }
+            return registry.table.isInfrequent(token.deviceParts, app: token.destination.app)
+                && !registry.table.hasSeveralCards(token.deviceParts, app: token.destination.app)
+        }
     }
 
     private func scheduleCheck(of keyState: KeyState) {
