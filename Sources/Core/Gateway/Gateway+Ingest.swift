@@ -297,6 +297,9 @@ extension Gateway {
             if core.owner.pauses.isPaused(app) { warnings.insert(.pushesPaused, at: 0) }
             warnings += settings.phoneNotes(app: app, nowMilliseconds: now.wallMilliseconds)
                 .findings(of: publish, review.report)
+            if review.isStart, !settings.repeatsPriority5, publish.priority != 10 {
+                warnings.append(WireFinding(note: .lowPriority))
+            }
             let call = Call(
                 caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt,
                 subject: handled?.subject)

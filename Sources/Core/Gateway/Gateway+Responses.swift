@@ -87,8 +87,8 @@ extension Gateway {
         guard !findings.isEmpty, case .ack(var ack) = response.message else { return response }
         let warnings: [WireFinding] = findings.filter { $0.severity != .info }
         ack.warnings = Array((ack.warnings + warnings).prefix(ProducerProtocol.findingsMax))
-        // The default priority would otherwise lengthen nearly every ack.
-        let opensRun: Bool = ack.put?.result == .opened
+        // The default priority would otherwise lengthen nearly every ack. Of events, only a start has that note.
+        let opensRun: Bool = ack.put == nil || ack.put?.result == .opened
         let notes: [WireFinding] = findings.filter {
             $0.severity == .info && (opensRun || $0.rule != PhoneDoubt.lowPriority.rawValue)
         }

@@ -27,4 +27,19 @@ import Wire
         try poller.end(Self.alert)
         #expect(notes == [["priority-5"], []] && poller.ack?.notes.map(\.path) == ["alert"])
     }
+
+    @Test(arguments: [false, true]) func ofEventsOnlyAStartNotesPriority5(isUrgent: Bool) throws {
+        let cluster = try SplitCluster()
+        var isNoted: [Bool] = []
+        let start: String = #","topics":["t"]"# + (isUrgent ? #","priority":10"# : "")
+        for (event, fields) in [("start", start), ("update", #","priority":5"#)] {
+            let aps: String =
+                #""event":"\#(event)","content-state":{},\#(Self.alert)"#
+                + (event == "start" ? #","attributes-type":"T","attributes":{}"# : "")
+            try cluster.ask(#""publish","activity":"match","id":"\#(event)"\#(fields)"#, lines: [#"{"aps":{\#(aps)}}"#])
+            guard case .ack(let ack) = cluster.node.lastResponse else { continue }
+            isNoted.append(ack.notes.contains { $0.rule == "priority-5" })
+        }
+        #expect(isNoted == [!isUrgent, false])
+    }
 }
