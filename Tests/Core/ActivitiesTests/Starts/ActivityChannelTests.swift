@@ -94,6 +94,24 @@ import Wire
             stadium.driver.core.status.priorityUse(app: 0, now: stadium.driver.now).busiestCount == (isLate ? 1 : 2))
     }
 
+    @Test(arguments: [false, true]) mutating func aLockedLateFollowerCostsARepeatOnlyIfOvertaken(isOvertaken: Bool) {
+        var settings = OwnerSettings(apps: ["shop"])
+        settings.repeatsPriority5 = true
+        stadium = Stadium(driver: CoreDriver(settings: settings))
+        stadium.add([Stadium.fan("new")])
+        stadium.deliver(Stadium.start())
+        stadium.wait(60_000)
+        stadium.add([Stadium.fan("latecomer")])
+        stadium.run()
+        if !isOvertaken { stadium.wait(60_000) }
+        var goal = Stadium.event("goal")
+        goal.priority = 10
+        stadium.deliver(goal)
+        for pause in [9_000, 15_000, 60_000] as [Int64] { stadium.run(after: pause) }
+        let priorities: [UInt8] = stadium.arrived.filter { $0.destination.kind == .channel }.map(\.item.priority)
+        #expect(priorities == (isOvertaken ? [10, 5, 10] : [10]))
+    }
+
     @Test(arguments: ["lost response", "slow broadcast", "crash"])
     mutating func theRepeatSurvives(fault: String) {
         stadium.publish(Stadium.start())
