@@ -138,7 +138,7 @@ public import Foundation
         let count: Int = store.state.cards.entries.count { $0.status == .running && $0.card.activity == card.activity }
         guard running.isUnreachable, count == 1, !card.channel else { return }
         // If iOS refuses, as in the background, the pushed card stays, and the caller has what it asked for.
-        try? request()
+        do { try request() } catch { phone.log("\(card.activity) keeps a card without an update token: \(error)") }
     }
 
     func channelID(of name: String) async throws -> String {

@@ -25,6 +25,18 @@ extension KitTests {
         try await app.run { app.phone.screen.isEmpty }
     }
 
+    @Test func aRefusedSecondCardIsLoggedAndNotThrown() async throws {
+        let app = try await TestApp()
+        app.phone.isAllowed = false
+        try app.show(7)
+        try await app.wait { app.phone.scores.contains(7) }
+        try app.kit.start(CarillonCard(activity: app.name), type: app.phone.attributesType) {
+            throw CancellationError()
+        }
+        #expect(app.phone.logged.contains { $0.contains("without an update token") })
+        #expect(app.phone.scores == [7])
+    }
+
     /// The first state file has no build, like one of an earlier kit.
     @Test func aCardThatWentWithAnAppUpdateReturnsOnce() async throws {
         let app = try await TestApp()

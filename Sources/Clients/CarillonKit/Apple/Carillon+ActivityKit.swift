@@ -41,7 +41,10 @@
             launch(sources: types.map { $0.source })
         }
 
-        /// Starts a card and registers its update token. Does nothing if the activity already has a running card.
+        /// Starts a card and registers its update token. Does nothing if the activity has a card that gets updates.
+        ///
+        /// Of this card and a pushed one that has no token yet, the kit keeps one. If iOS refuses such a second card,
+        /// the call does not throw.
         public func start<Attributes: CarillonAttributes>(
             _ attributes: Attributes, state: Attributes.ContentState, activity: String, instance: Int? = nil,
             staleDate: Date? = nil, relevanceScore: Double = 0
