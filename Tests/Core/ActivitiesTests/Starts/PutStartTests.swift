@@ -68,6 +68,39 @@ import Testing
         #expect(AlertCompletion.original(ofAlert: Array(sent.utf8)) == Array(given.utf8))
     }
 
+    @Test func anAlertIsCompletedOnlyIfItFits() throws {
+        func start(padding: Int) throws -> Stadium.Push {
+            var fresh = Stadium()
+            fresh.add([Stadium.fan("ann")])
+            let state = #"{"s":"\#(String(repeating: "x", count: padding))"}"#
+            try fresh.put(#"{"state":\#(state),"users":["ann"],"attributes_type":"Score","alert":{"title":"Go"}}"#)
+            return try #require(fresh.starts.first)
+        }
+        let small = try start(padding: 0).item
+        let size = small.layout.renderedBytes(
+            payloadBytes: small.payload.count, stampSeconds: 1_800_000_000, quiet: false)
+        let room = RequestKind.start.payloadBytesMax - size
+        let (fitting, full) = (try start(padding: room), try start(padding: room + 1))
+        #expect(fitting.has(#""alert":{"title":"Go","body":"\u0020"}"#) && full.has(#""alert":{"title":"Go"}"#))
+    }
+
+    @Test func androidAndFallbacksGetTheAlertAsGiven() throws {
+        var settings = OwnerSettings(apps: ["shop"])
+        settings.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 0)
+        (settings.androidApps, settings.firebaseProjects) = ([0], [0: "first"])
+        var mixed = Stadium(driver: CoreDriver(settings: settings))
+        var (android, old) = (Stadium.fan("droid"), Stadium.fan("old", os: "16.4"))
+        android.tokens = [DeviceUpdate.Token(CoreDriver.startToken("@token-of-the-droid:0"))]
+        old.tokens = [DeviceUpdate.Token(Destination(kind: .ordinaryToken, app: 0, address: [97]))]
+        mixed.add([Stadium.fan("ann"), android, old])
+        try mixed.put(
+            #"{"state":{},"users":["ann","droid","old"],"attributes_type":"Score","alert":{"title":"Go"},"#
+                + #""fallback":true}"#)
+        #expect(mixed.arrived.filter { $0.has(#"\u0020"#) }.map(\.address) == ["ann"])
+        #expect(mixed.arrived.contains { $0.destination.provider == .fcm && $0.has("Go") })
+        #expect(mixed.arrived.contains { $0.destination.kind == .ordinaryToken && $0.has("Go") })
+    }
+
     @Test mutating func anEventsAlertStaysAsItIs() {
         var start = Stadium.start("s", user: "ann")
         start.payload = Array(String(decoding: start.payload, as: UTF8.self).replacing(#","body":"b""#, with: "").utf8)
