@@ -49,7 +49,7 @@ import LiveActivity
             time += 1_000
         }
         defer { requests = [] }
-        return Set(requests).sorted() + activities.filter { $0.state == .running }.map { "card \($0.id)" }
+        return requests.sorted() + activities.filter { $0.state == .running }.map { "card \($0.id)" }
     }
 
     private func opens(_ verb: String) -> Bool { ["open", "disable", "enable"].contains(verb) }
