@@ -77,13 +77,12 @@ class Phone:
             self._confirm_start(card, ack)
             self.starts += 1
 
-    def start_by_put(self, card: int, *, stale_after_s: int = 0) -> None:
-        """Starts the card without an alert."""
+    def start_by_put(self, card: int, *, stale_after_s: int = 0, alert: Alert | None = None) -> None:
         self._running.add(card)
         ack = self._carillon.put(
             self._name(card), self._state(), devices=[{"user": self._user, "device": self._device}],
             attributes_type="MatchAttributes", attributes={"teams": f"Card {card}"}, stale_after_s=stale_after_s,
-            start_expiration_s=600 if stale_after_s else START_LIFETIME, end_after_idle_s=0, priority=10,
+            start_expiration_s=600 if stale_after_s else START_LIFETIME, end_after_idle_s=0, priority=10, alert=alert,
         )
         self._confirm_start(card, ack)
         self.starts += 1

@@ -50,7 +50,8 @@ def check(phone: Phone, steps: list[Callable[[], str | None]], path: Path) -> in
             is_complete = len(results) == len(steps)
             failed, untested = results.count("refuted, FAILED"), results.count("not tested")
             passed = len(results) - failed - untested
-            summary = f"{passed} of {len(steps)} passed, {failed} failed, {untested} not tested."
+            refuted = results.count("refuted")
+            summary = f"{passed} of {len(steps)} passed ({refuted} refuted), {failed} failed, {untested} not tested."
             if not is_complete:
                 summary = f"Interrupted in step {len(results) + 1}. {summary}"
             print(f"\n{summary} Starts sent: {phone.starts}.", file=report, flush=True)

@@ -2,8 +2,9 @@
 
 import time
 from collections.abc import Callable
-from typing import NoReturn
+from typing import NoReturn, cast
 
+from carillon import Alert
 from dialog import ask, expect, instruct, rule_out_budget
 from doubts import Doubts
 from phone import Failed, Phone, Untested
@@ -13,7 +14,6 @@ CHANNEL_CARD: int = 4
 KIT_LIST_DELAY_S: int = 2
 # The kit's list comes with a card's token, or up to 12 s after the launch.
 LIST_WAIT_S: int = 15
-PUT_CARD: int = 2
 
 
 class Steps:
@@ -59,7 +59,7 @@ class Steps:
     def locked(self) -> str:
         """A put without an alert wakes the app on a locked phone, and it runs until its token is registered"""
         instruct("Go to the Home Screen, lock the phone and wait half a minute.")
-        return self._wake(PUT_CARD)
+        return self._wake(2, alert=None)
 
     def environment(self) -> str:
         """The kit detects the build's APNs environment"""
@@ -71,9 +71,9 @@ class Steps:
         return f"APNs accepted the token in {tokens[0]['environment'] or 'the default environment'}."
 
     def force_quit(self) -> str:
-        """A start wakes the app after a force quit"""
+        """A put whose alert has only a title shows its card, and wakes the app after a force quit"""
         instruct("Tap Allow if a card asks. Force-quit the app in the app switcher, and lock the phone.")
-        return self._wake(3)
+        return self._wake(3, alert=cast(Alert, {"title": "Phone check"}))
 
     def channel(self) -> str:
         """A start on a channel shows its card, and may wake the app"""
@@ -195,12 +195,9 @@ class Steps:
         instruct("Leave card 1 alone for a little over eight hours, then open the app.")
         self._expect_reason(1, "time-limit", state="ended")
 
-    def _wake(self, card: int) -> str:
+    def _wake(self, card: int, alert: Alert | None) -> str:
         began = time.monotonic()
-        if card == PUT_CARD:
-            self._phone.start_by_put(card)
-        else:
-            self._phone.start(card)
+        self._phone.start_by_put(card, alert=alert)
         if self._phone.reports(lambda: self._phone.is_shown(card)):
             return f"Reported after {time.monotonic() - began:.0f} s."
         if self._phone.record(card)["card"] == "no-update-token":

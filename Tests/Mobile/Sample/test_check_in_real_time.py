@@ -24,6 +24,7 @@ class RealTimeTests(unittest.TestCase):
         person = ForceQuitter(node, node.add_phone("anna"), patience_s=60)
         status, report = person.run("--wait", "15")
 
-        self.assertIn("27 of 27 passed, 0 failed, 0 not tested. Starts sent: 10.", report, person.transcript)
+        summary = "27 of 27 passed (0 refuted), 0 failed, 0 not tested. Starts sent: 10."
+        self.assertIn(summary, report, person.transcript)
         self.assertIn("may wake the app | confirmed | The app did not report it", report)
         self.assertEqual(status, 0)

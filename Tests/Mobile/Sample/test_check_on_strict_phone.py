@@ -20,8 +20,10 @@ class StrictPhoneTests(unittest.TestCase):
         node = self.enterContext(Node())
         node.start()
         person = Doubter(node, node.add_phone("anna", strict=True), patience_s=60)
-        status, report = person.run(steps=range(17, 27))
+        status, report = person.run(steps=[5, *range(17, 27)])
 
         results = re.findall(r"^\| .* \| (.*) \| .* \|$", report, re.MULTILINE)[17:27]
         expected = ["confirmed"] * 2 + ["refuted"] * 5 + ["confirmed"] + ["refuted"] * 2
         self.assertEqual((results, status), (expected, 0), person.transcript)
+        self.assertRegex(report, r"alert has only a title .* \| confirmed \|")
+        self.assertIn("(7 refuted), 0 failed", report)

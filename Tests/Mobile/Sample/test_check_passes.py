@@ -18,9 +18,10 @@ class PassingCheckTests(unittest.TestCase):
         status, report = person.run("--wait", "60", steps=[1, *range(3, 28)])
 
         self.assertEqual(status, 0, person.transcript)
-        self.assertIn("26 of 27 passed, 0 failed, 1 not tested. Starts sent: 10.", report, person.transcript)
+        summary = "26 of 27 passed (0 refuted), 0 failed, 1 not tested. Starts sent: 10."
+        self.assertIn(summary, report, person.transcript)
         self.assertEqual(len(person.history()) + person.look()["starts_dropped"], 12)  # The app starts two.
-        self.assertNotIn("refuted", report)
+        self.assertNotIn("| refuted", report)
         self.assertEqual(node.phone(old)["cards"], [])
         wait_for("an empty Lock Screen", lambda: not person.look()["cards"])
 
