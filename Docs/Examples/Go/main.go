@@ -35,6 +35,7 @@ type Cards struct {
 func (cards Cards) Show(ctx context.Context, user, order string, eta time.Time) (*carillon.PutAck, error) {
 	call := carillon.NewPutRequest(map[string]any{"status": "on the way", "eta": swiftDate(eta)})
 	call.SetRun(order)
+	call.SetPriority(10) // A locked phone may hold back the default of 5.
 	call.SetUsers([]string{user})
 	call.SetAttributesType("OrderAttributes")
 	call.SetAttributes(map[string]any{"order": order})

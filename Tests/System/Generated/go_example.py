@@ -29,7 +29,7 @@ def check(node, program):
         return None if attempt == 3 else (response.status_code, {"Content-Type": "application/json"}, response.content)
 
     node.reset()
-    anna = node.add_phone("anna")
+    anna = node.add_phone("anna", strict=True)
     with Server(fail_and_then_forward) as proxy:
         result = call("2001-01-02T00:00:00Z", proxy.url)
         assert (result, len(proxy.requests)) == ((0, "unchanged"), 4), (result, len(proxy.requests))
