@@ -133,3 +133,12 @@ test("discards a response about another user or key", async (context) => {
   const client = await serve(context, (_, response) => response.end(JSON.stringify(documents.shift())));
   assert.deepEqual([await client.listDevices({ user: "anna" }), await client.topicSize("a")], [{ devices: [] }, 1]);
 });
+
+test("returns notes, and does not report them as warnings", async (context) => {
+  const notes = [{ rule: "priority-5", severity: "info", path: "priority", text: "Pass 10." }];
+  const line = JSON.stringify({ status: 202, answer: { instance: 1, notes } });
+  const client = await serve(context, (_, response) => response.end(line));
+  const warn = context.mock.method(console, "warn");
+  const ack = await client.update("a", {});
+  assert.deepEqual([ack.notes, ack.warnings, warn.mock.callCount()], [notes, [], 0]);
+});

@@ -5,11 +5,13 @@ import os
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from pathlib import Path
 from unittest import mock
 
 import carillon
+import httpx
 from carillon._test_requests import is_ready
 from carillon.testing import Node
 from harness import BINARY, wait_for
@@ -41,6 +43,29 @@ class FixturePhoneTests(unittest.TestCase):
             strict.wait_for_card("a", state={"n": 2}, timeout_s=1)
         strict.use("open")
         strict.wait_for_card("a", state={"n": 2})
+
+    def test_a_correct_call_has_only_the_note_of_the_fixtures_setting(self):
+        self.node.add_phone("anna")
+        alert = {"title": "Go", "body": "Now", "sound": "default"}
+        ack = self.client.put("a", {"n": 1}, users=["anna"], alert=alert, **CARD)
+        self.assertEqual([note.rule for note in ack.notes], ["priority-5"])
+
+    def test_why_and_lint_give_notes(self):
+        anna, alert = self.node.add_phone("anna"), {"title": "Go", "body": "Now"}
+        self.client.put("a", {"n": 1}, users=["anna"], alert=alert, **CARD)
+        anna.wait_for_card("a")
+        with httpx.Client(base_url=self.node.url, trust_env=False) as http:
+            reader = {"Authorization": f"Bearer {self.node._password}"}
+
+            def is_noted():
+                return "for an alert without a sound" in http.get("/console/why?phone=anna", headers=reader).text
+
+            wait_for("the note of why", is_noted, pause=0.5)
+            payload = {"aps": {"timestamp": int(time.time()), "event": "update", "content-state": {}, "alert": alert}}
+            producer = {"Authorization": f"Bearer {self.node.token}"}
+            report = http.post("/v1/lint?kind=device", json=payload, headers=producer).json()
+        self.assertEqual([note["rule"] for note in report["notes"]], ["alert-without-sound"])
+        self.assertEqual((report["verdict"], report["findings"]), ("accept", []))
 
     def test_a_backend_forwards_the_tokens(self):
         anna = self.node.add_phone("anna", kit=False)

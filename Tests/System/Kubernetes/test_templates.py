@@ -89,6 +89,12 @@ class ReserveChannelsTests(unittest.TestCase):
         self.forget_record()
         self.assertEqual(self.reserving(ride=False), ["shop"])
 
+    def test_only_a_new_installation_repeats_priority_5_and_keeps_that(self) -> None:
+        for is_new, expected in ((False, None), (True, True), (False, True)):
+            self.reserving(is_new=is_new)
+            budget = tomllib.loads(self.installed["data"]["cluster.toml"])["budget"]["app"]
+            self.assertIs(budget.get("repeat_priority_5"), expected)
+
 
 class TemplateTests(unittest.TestCase):
     maxDiff = None
@@ -148,7 +154,8 @@ class TemplateTests(unittest.TestCase):
         del expected["app"]["cricket"]["key_file"], expected["app"]["cricket"]["fcm_key_file"]
         del expected["producer"]["server"]["apps"]
         del expected["app"]["cricket"]["reserve_channels"]  # Only helm install knows that an installation is new.
-        del expected["cluster"]["event_log"], expected["budget"]["app"]["repeat_priority_5"]
+        del expected["cluster"]["event_log"]
+        self.assertIs(expected["budget"]["app"].pop("repeat_priority_5"), True)
 
         def subset(actual: Any, shape: Any) -> Any:
             if not isinstance(shape, dict):

@@ -1,6 +1,7 @@
 import CarillonActivityTypes
 import CarillonCoreFixtures
 import CarillonDelivery
+import CarillonPrimitives
 import Codes
 import LiveActivity
 import Testing

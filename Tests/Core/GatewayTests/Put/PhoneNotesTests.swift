@@ -1,6 +1,8 @@
 import Testing
 import Wire
 
+@testable import CarillonGateway
+
 @Suite struct PhoneNotesTests {
     private static let alert = #""alert":{"title":"t","body":"b","sound":"default"}"#
     private static let start = #""users":["u1"],"attributes_type":"T","stale_after_s":600"#
@@ -15,6 +17,7 @@ import Wire
         try poller.put(1, fields, #""priority":10"#)
         #expect(poller.ack?.notes.map(\.rule) == notes)
         #expect(poller.warnings.allSatisfy { $0 == "no-devices" })
+        #expect(poller.node.gateway.counters.warnings.keys.allSatisfy { $0 == "no-devices" })
     }
 
     @Test func theDefaultPriorityIsNotedOnceAndAnEndOnlyForItsAlert() throws {
