@@ -5,20 +5,24 @@ CARILLON_BINARY names the build to measure. --devices is the shop's orders a day
 
 import argparse
 import contextlib
+import copy
 import itertools
 import json
 import sys
+import time
 
 import options
 import rounds
 import workload
 from business import Business, event
 from harness import wait_for
-from report import Report
+from report import Report, cpu_seconds
 
 HOUR = 3600
 # Activities are forgotten after twelve.
 HOURS = 15
+# An activity's nth repeat at priority 10 follows its update after n such pauses.
+REPEAT_PAUSE_S = 10
 
 
 def follower(number: int, topic: str, is_android: bool = False) -> str:
@@ -47,6 +51,43 @@ def shop_day(shop: Business, scale: float, report: Report) -> None:
         shop.skip(HOUR)
     wait_for("the first orders to be forgotten", lambda: shop.keys <= 12 * hourly)
     shop.conclude("Shop", report)
+
+
+def slow_orders(shop: Business, orders: range, updates: int, repeats: bool) -> tuple[int, float]:
+    """Returns the pushes and CPU seconds of orders whose updates of priority 5 are so far apart that each is repeated.
+
+    The pauses take real time, because a skip would also cost the nodes their leases.
+    """
+
+    def publish(kind: str, serial: int, **fields: int) -> None:
+        shop.post("events", lambda n: event(f"order/{n}", kind, serial, **fields), orders)
+        shop.await_cards(orders, serial)
+
+    shop.post("devices", workload.device, orders)
+    before = sum(cpu_seconds(shop.nodes.pids).values())
+    shop.post("events", lambda n: event(f"order/{n}", "start", 0, user=f"user-{n}"), orders)
+    shop.await_starts(orders)
+    shop.report_tokens((f"order/{n}", n) for n in orders)
+    for serial in range(1, updates + 1):
+        pushes = shop.record.pushes + len(orders) * (2 if repeats else 1)
+        publish("update", serial, priority=5)
+        time.sleep(REPEAT_PAUSE_S * serial + 1)  # Also without repeats, so that both runs idle alike.
+        wait_for("the repeats", lambda count=pushes: shop.record.pushes >= count)
+    publish("end", updates + 1)
+    return shop.record.pushes, sum(cpu_seconds(shop.nodes.pids).values()) - before
+
+
+def measure_repeats(arguments: argparse.Namespace, report: Report) -> None:
+    """One hour of the shop's orders, on a new cluster for each value of repeat_priority_5."""
+    orders = range(round(arguments.devices / 24))
+    for name, repeats in (("off", False), ("on", True)):
+        print(f"repeat_priority_5 {name}: {len(orders):,} orders", flush=True)
+        own = copy.copy(arguments)
+        own.overrides = arguments.overrides | {"CARILLON_BUDGET_APP_REPEAT_PRIORITY_5": json.dumps(repeats)}
+        with contextlib.ExitStack() as stack:
+            pushes, seconds = slow_orders(Business(stack, own), orders, arguments.priority_5_updates, repeats)
+        report.add(f"Repeats {name}: pushes for each order", pushes / len(orders), None)
+        report.add(f"Repeats {name}: CPU of all nodes", seconds, None, "s", f"{len(orders):,} orders")
 
 
 def order_size(shop: Business, _: float, report: Report) -> None:
@@ -135,4 +176,10 @@ def measure(arguments: argparse.Namespace, report: Report) -> None:
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(prog="Deploy/bench.sh busy-day", description=__doc__)
-    sys.exit(rounds.run(options.parse(parser, tuple(DAYS), devices_max=2_000_000), measure))
+    parser.add_argument(
+        "--priority-5-updates", type=int, choices=range(1, 7), metavar="COUNT",
+        help="instead of the phases, play one hour of the shop with 1 to 6 such updates for each order, with"
+        " repeat_priority_5 off and on",
+    )
+    chosen = options.parse(parser, tuple(DAYS), devices_max=2_000_000)
+    sys.exit(rounds.run(chosen, measure_repeats if chosen.priority_5_updates else measure))
