@@ -1,4 +1,5 @@
 import CarillonCluster
+import CarillonCoreTypes
 import CarillonOwner
 import CarillonTransfer
 import Testing
