@@ -186,9 +186,8 @@ class Advice(Case):
         client, name = variant.connect(), f"late-token/{variant.name}"
         client.update(name, {"step": 0})
         client.end(name, None)
-        late_phone, late_token = nodes.add_phone(tokens="activity")
         with Log() as lines:
-            client.register_token(name, late_token)
+            client.register_token(name, nodes.add_phone(tokens="activity")[1])
         self.assertEqual(len([line for line in lines if f"run 1 of {name}, which has ended" in line]), 1, lines)
         wait_for("the end's outcome", lambda: client.state(name).outcome == "apns_accepted")
         self.assertIn(f"joined instance 1 of {name}, which had ended", nodes.run(f"why {name}"))
