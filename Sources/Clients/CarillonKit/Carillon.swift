@@ -15,6 +15,8 @@ public import Foundation
     private let hold: BackgroundHold
     private let listTimer: SettlingTimer
     private let checkTimer: SettlingTimer
+    /// Runs while the app's own card waits to take the place of a pushed one.
+    private let takeoverTimer: SettlingTimer
     private var silence: Silence
     /// Whether old and refused reports are to be sent again with the next ones.
     private var repeatsOldReports: Bool = false
@@ -37,6 +39,7 @@ public import Foundation
         knownStartTokens = store.state.startTokens
         hold = BackgroundHold(phone: phone)
         (listTimer, checkTimer) = (SettlingTimer(phone: phone), SettlingTimer(phone: phone))
+        takeoverTimer = SettlingTimer(phone: phone)
     }
 
     /// Registers the device for a user. Call it at every launch that has a session, or with `""` for a guest.
@@ -270,7 +273,10 @@ public import Foundation
         // A silent phone must still find out what became of a card that iOS no longer lists, and whether a token comes.
         let isInDoubt: Bool = store.state.cards.hasMissing || store.state.expectsToken(now: phone.now)
         let needsList: Bool = isSilent ? isInDoubt : !store.state.outbox.contains(store.state.cardList(now: phone.now))
-        if tracker != nil, needsList || store.state.cards.mayPreferOwnCard { listCardsSoon() }
+        if tracker != nil, needsList { listCardsSoon() }
+        if tracker != nil, store.state.cards.mayPreferOwnCard {
+            takeoverTimer.schedule { [weak self] in self?.synchronize() }
+        }
         hold.wait(for: store.state.awaited)
     }
 

@@ -10,7 +10,8 @@ extension Code {
     /// No token file matches the token.
     public static let tokenUnknown = Code(
         "CRL-W101", "token-unknown", "This node does not recognize the token.",
-        "Check that keys/ROLE/NAME.token exists on this node and that the token is complete.",
+        "Check that the token is complete, and that every node has it: as keys/ROLE/NAME.token, or in a container's "
+            + "variable or file.",
         exit: .permission)
     /// The token's expiry time has passed.
     public static let tokenExpired = Code(

@@ -76,6 +76,13 @@ class EventLogTests(unittest.TestCase):
         self.cluster.call(f"POST {APP}/activities/{name}/tokens", {"token": token, "user": user, "device": "d"})
         return token
 
+    def test_an_invalid_put_is_found_by_its_user_and_goes_with_an_erasure(self):
+        cluster = self.cluster
+        cluster.expect(400, "n1", f"PUT {APP}/activities/trip-fay", {"state": {}, "users": ["fay"], "alert": "Soon"})
+        wait_for("why", lambda: "bad-field (alert)" in cluster.run("why fay", statuses=(0, 1)), 60, 1)
+        cluster.run("user erase fay --app cricket")
+        wait_for("the erasure", lambda: "fay" not in cluster.run("log --failed"), 60, 1)
+
     def test_a_bad_deploy_shows_everywhere(self):
         cluster = self.cluster
         cluster.follow("--prefix", "order", "--reason", "lint-failed")

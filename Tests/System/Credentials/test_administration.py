@@ -62,13 +62,18 @@ class AdministrationTests(unittest.TestCase):
     def test_an_admin_goes_with_its_section(self):
         for text, status in (EXTRA.partition("[admin.shop]")[0], 77), (EXTRA, 0):
             (self.files / "extra").write_text(text)
-            self.assertNotIn("require a restart", self.laptop("reload").stderr)
+            self.assertNotRegex(self.laptop("reload").stderr, "require a restart|did you mean")
             self.laptop("members", "shop", status=status)
 
     def test_a_reload_says_that_a_deleted_file_revokes_nothing(self):
         (self.files / "token").rename(self.files / "away")
         self.addCleanup((self.files / "away").rename, self.files / "token")
         self.assertEqual(self.laptop("reload").stderr.count("its value stays valid"), 1)
+
+    def test_a_reload_warns_of_quotes_in_a_new_token(self):
+        (self.files / "next").write_text(f'"{secrets.token_hex(32)}"')
+        self.addCleanup((self.files / "next").unlink)
+        self.assertIn("the quotes around the value", self.laptop("reload --dry-run").stderr)
 
     def test_a_missing_token_names_how_to_get_an_admin(self):
         (self.files / "none").write_text("")
@@ -83,6 +88,7 @@ class AdministrationTests(unittest.TestCase):
         self.assertIn("order", self.laptop("activity list --all-apps").stdout)
         self.assertIn('"n":1', self.laptop("get order --app shop").stdout)
         self.assertIn("leaves out shop", self.laptop("activity end --prefix order --yes").stderr)
+        self.assertIn("leaves out shop", self.laptop("activity show order", status=1).stderr)
         self.assertIn("leaves out cricket", self.laptop("log", "shop", app="shop").stderr)
 
     def test_tokens_change_by_reloads_and_outlast_a_disk(self):

@@ -52,7 +52,7 @@ struct NextCredentials {
         -> NodeCredentials.Changes
     {
         let current: GivenCredentials = try given.reread(settings, variables)
-        let warnings: [Fault] = current.missingFiles(variables) + SetupMistakes.overriddenFiles(variables)
+        let warnings: [Fault] = current.missingFiles(variables) + SetupMistakes(variables).fileWarnings
         let changes: NodeCredentials.Changes = (current.changes(since: given), warnings)
         guard let node, !changes.variables.isEmpty else { return changes }
         // A value that moves between first and second must be accepted at every moment.

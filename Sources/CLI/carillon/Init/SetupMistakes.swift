@@ -15,9 +15,18 @@ struct SetupMistakes {
         variables = ContainerVariables(environment)
     }
 
+    /// Enough for `fileWarnings`.
+    init(_ variables: ContainerVariables) { (environment, self.variables) = ([:], variables) }
+
     var warnings: [Fault] {
-        variables.names(withPrefix: "CARILLON_").compactMap(warning(about:)) + portWarnings
-            + Self.overriddenFiles(variables) + missingNextSecret
+        variables.names(withPrefix: "CARILLON_").compactMap(warning(about:)) + portWarnings + overriddenFiles
+            + missingNextSecret
+    }
+
+    /// Those about the files that a reload reads.
+    var fileWarnings: [Fault] {
+        variables.names(withPrefix: "CARILLON_").filter { $0.hasSuffix("_FILE") }.compactMap(warning(about:))
+            + overriddenFiles
     }
 
     /// A mistyped path would let the first roll of a rotation pass, and cut off the first node of the second.
@@ -28,9 +37,10 @@ struct SetupMistakes {
     }
 
     /// Overwriting such a file would revoke nothing.
-    static func overriddenFiles(_ variables: ContainerVariables) -> [Fault] {
+    private var overriddenFiles: [Fault] {
         variables.names(withPrefix: "CARILLON_").compactMap { name in
-            let isCredential: Bool = name.hasPrefix("CARILLON_PRODUCER_") || secrets.contains(where: name.hasSuffix)
+            let isCredential: Bool =
+                name.hasPrefix("CARILLON_PRODUCER_") || Self.secrets.contains(where: name.hasSuffix)
             guard isCredential, variables[name + "_FILE"] != nil else { return nil }
             return Fault(variable: name + "_FILE", "has no effect, because \(name) is set; remove one of them")
         }

@@ -13,16 +13,26 @@ struct AppCoverage {
         "activity end", "activity reset", "channel reconcile", "device remove", "user erase",
     ]
 
+    private static let choiceAdvice: String = "Choose one with --app."
+
     let program: Program
     let invocation: Invocation
 
     func run(_ body: CommandTable.Body) throws(Fault) -> ExitStatus {
         let reads: Bool = invocation.declares("all-apps")
         if reads, invocation.flag("all-apps") { return try runForAll(body) }
-        if reads || Self.changes.contains(invocation.command), isNarrowedByVariable {
-            nameOthers(remedy: reads ? "Add --all-apps, or choose one with --app." : "Choose one with --app.")
+        let mayHideMatches: Bool = reads || Self.changes.contains(invocation.command)
+        if mayHideMatches, isNarrowedByVariable {
+            nameOthers(remedy: reads ? "Add --all-apps, or choose one with --app." : Self.choiceAdvice)
         }
-        return try body(program, invocation)
+        do throws(Fault) {
+            return try body(program, invocation)
+        } catch {
+            let mayBeInOtherApp: Bool =
+                [.unknownKey, .unknownChannel].contains(error.code) && invocation.declares("app")
+            if mayBeInOtherApp, !mayHideMatches, isNarrowedByVariable { nameOthers(remedy: Self.choiceAdvice) }
+            throw error
+        }
     }
 
     private var isNarrowedByVariable: Bool {

@@ -14,6 +14,8 @@ final class APICall {
     /// Used instead of `items` for a bulk upload of devices or update tokens.
     var upload: BulkUpload?
     var items: [APIRequest.Item] = []
+    /// What the body of a request that was refused as a whole says beyond its path, for the event log.
+    var refusedSubject: RequestSubject?
     /// Whether the batch's body has the form `{"events":[…]}`, which gets one JSON object as its response.
     var isWrapped: Bool = false
     var responses: [HTTPResponse?] = []

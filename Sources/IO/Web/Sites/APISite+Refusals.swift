@@ -10,7 +10,9 @@ extension APISite {
         guard response.refusal != nil || work.call.hasLines || work.call.hasEnvelope, let owner = work.owner else {
             return
         }
-        if work.items.isEmpty, let nack = response.refusal { node.requestRefused(nack, work.call.subject, owner.name) }
+        if work.items.isEmpty, let nack = response.refusal {
+            node.requestRefused(nack, work.refusedSubject ?? work.call.subject, owner.name)
+        }
         for (item, own) in zip(work.items, work.responses) {
             let unanswered: Nack? = own == nil ? response.refusal ?? Nack(.noAnswer, sequence: nil) : nil
             guard let nack = own?.refusal ?? unanswered else { continue }

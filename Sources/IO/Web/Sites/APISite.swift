@@ -232,7 +232,9 @@ final class APISite: HTTPHandler {
             budget.charge(order, of: work.call, bytes: exchange.request.body.count, to: name, now: arrivals.turnBegan)
         }
         switch order {
-        case .failure(let refused): return refused.response
+        case .failure(let refused):
+            work.refusedSubject = refused.subject
+            return refused.response
         case .success(.response(let response)): return response
         case .success(.receipts(let after)):
             // Receipts reveal what was published under the caller's name, which readers may not see.

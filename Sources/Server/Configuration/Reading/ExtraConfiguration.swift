@@ -7,7 +7,7 @@ package struct ExtraConfiguration {
     private static let fileVariable: String = variable + "_FILE"
     private static let kinds: [String] = ["app", "producer", "reader", "admin", "webhook"]
     private static let lineAdvice: String =
-        "if its line breaks were lost or written as \\n, give it in base64, or in the file of \(fileVariable)"
+        "if its line breaks were lost or written as \\n, give it in base64, or restore them in \(fileVariable)"
 
     /// The variable or the file, as messages name it.
     let origin: String

@@ -242,7 +242,7 @@ struct SettingsReader {
         where name.hasPrefix(Variables.prefix) && variables[name] == nil && !others.contains(name) {
             // The nearest name would be that of another caller's credential.
             let words: [Substring] = name.split(separator: "_")
-            let isOfCaller: Bool = name.hasPrefix("CARILLON_PRODUCER_") || name.hasPrefix("CARILLON_READER_")
+            let isOfCaller: Bool = ["PRODUCER", "READER", "ADMIN"].contains { name.hasPrefix("CARILLON_\($0)_") }
             let isCredential: Bool = isOfCaller && words.dropFirst(3).contains { $0 == "TOKEN" || $0 == "KEY" }
             let guess: String =
                 isCredential

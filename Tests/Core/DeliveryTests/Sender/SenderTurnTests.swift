@@ -4,7 +4,7 @@ import Testing
 @testable import CarillonDelivery
 
 @Suite struct SenderTurnTests {
-    /// A loop with one connection, which opens at once.
+    /// A loop with one connection, which opens and responds at once.
     private final class Loop: SenderIO {
         let sender = Sender(lanes: LaneSettings(), timeoutMilliseconds: 60_000, seed: 1)
         let turn = SenderTurn()
@@ -44,7 +44,10 @@ import Testing
 
         func settle() {
             for effect in sender.takeEffects() {
-                if case .request(let request) = effect { chosen.append(request.item.sequence) }
+                if case .request(let request) = effect {
+                    chosen.append(request.item.sequence)
+                    sender.answered(request.id, ProviderResponse(status: 200), now: now)
+                }
                 if case .connect(let link) = effect {
                     sender.routes[0].pool.opened(link.connection, limit: nil, now: now)
                 }
@@ -81,6 +84,7 @@ import Testing
         loop.withdrawals = [(1, 3)]
         loop.offer(4)
         loop.lease.untilBootMilliseconds = 2_000
-        #expect(loop.run(at: 1_001) == [3, 4])
+        // A new connection carries one request until it has had a response.
+        #expect(loop.run(at: 1_001) + loop.run(at: 1_002) + loop.run(at: 1_003) == [3, 4])
     }
 }

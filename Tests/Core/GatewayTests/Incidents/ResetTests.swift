@@ -82,11 +82,15 @@ import Wire
         #expect(try poller.put(1, #""run":8"#, Poller.anna) == "refused: ended" && poller.dispute()?.isLate == true)
     }
 
-    @Test(arguments: [false, true]) func onlyARemovalSettlesARefusedEnd(removes: Bool) throws {
-        try poller.put(1, #""revision":1000"#)
-        #expect(try poller.end(#""revision":5"#) == "refused: superseded")
-        try poller.reset(removes: removes, skipsEnded: true)
+    @Test(arguments: [false, true], [false, true])
+    func onlyARemovalSettlesARefusedEnd(removes: Bool, skipsEnded: Bool) throws {
+        try poller.put(1, run, #""revision":1000"#)
+        #expect(try poller.end(run, #""revision":5"#) == "refused: superseded")
+        try poller.reset(removes: removes, skipsEnded: skipsEnded)
         #expect(try poller.dispute()?.repair == (removes ? nil : .end))
+        guard skipsEnded else { return }
+        try poller.reset(removes: true, skipsEnded: true)
+        #expect(try poller.put(2, run, #""revision":4"#) == "refused: ended")
     }
 
     @Test func anEndAfterARemovalKeepsLateCallsOut() throws {

@@ -71,6 +71,8 @@ extension KeyState {
 
     package var dispute: Dispute? { calls?.dispute }
 
+    package var hasUnappliedEnd: Bool { calls?.unappliedEnd != nil }
+
     package func changeCalls<Result>(_ change: (inout CallHistory) -> Result) -> Result {
         var history: CallHistory = calls ?? CallHistory()
         defer { calls = history }

@@ -30,6 +30,11 @@ package struct AdminEnds {
         respond(to: input) { keyState throws(Fault) in
             guard keyState.newest != nil else { throw Fault(.unknownKey) }
             if skipsEnded, isEndedByBackend(keyState) { throw Fault(.ended) }
+            if skipsEnded, keyState.hasUnappliedEnd {
+                // The backend is done with the name, so its stragglers must stay refused.
+                guard input.removesCards else { throw Fault(.ended) }
+                return try end(keyState, input)
+            }
             if input.removesCards {
                 do throws(Fault) { try end(keyState, input) } catch { guard error.code == .ended else { throw error } }
             }
@@ -61,8 +66,8 @@ package struct AdminEnds {
         let seconds: Int32 = context.settings.lifecycles[keyState.account.app]?.dismissAfterSeconds ?? -1
         let end: PublishInput = keyState.makeAdminEnd(input, dismissAfterSeconds: seconds, now: context.now)
         let instance: UInt32 = try publisher.checks.check(end, end.key, keyState).get()
-        // This end replaces an unsent one of the backend, which must still count as having ended its run.
-        if isEndedByBackend(keyState) {
+        // This end stands in for an unsent or refused one of the backend, which counts as having ended its run.
+        if isEndedByBackend(keyState) || keyState.hasUnappliedEnd {
             var memory: RunMemory = keyState.runMemory
             memory.endedAt = context.now.wallMilliseconds
             keys.writer.write(runs: memory, of: keyState)

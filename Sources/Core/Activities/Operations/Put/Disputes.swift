@@ -35,7 +35,8 @@ struct Disputes {
         let fault: Fault = refusal.fault
         var detail: String = fault.detail.isEmpty ? fault.code.meaning : fault.detail + "."
         if cause == .runReplaced { detail = "this run has ended, because another `run` has replaced it." }
-        if fault.code == .ended, keyState.newest?.isAdminEnd == true { detail = "an admin has ended the activity." }
+        let isEndedByAdmin: Bool = keyState.newest?.isAdminEnd == true && !rules.memory.pastRuns.contains(call.run)
+        if fault.code == .ended, isEndedByAdmin { detail = "an admin has ended the activity." }
         return Fault(fault.code, "\(detail) \(advice(dispute))", at: fault.place)
     }
 
