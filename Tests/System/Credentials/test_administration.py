@@ -88,7 +88,7 @@ class AdministrationTests(unittest.TestCase):
         self.assertIn("order", self.laptop("activity list --all-apps").stdout)
         self.assertIn('"n":1', self.laptop("get order --app shop").stdout)
         self.assertIn("leaves out shop", self.laptop("activity end --prefix order --yes").stderr)
-        self.assertIn("leaves out shop", self.laptop("activity show order", status=1).stderr)
+        self.assertIn("leaves out shop", self.laptop("activity show order", status=65).stderr)
         self.assertIn("leaves out cricket", self.laptop("log", "shop", app="shop").stderr)
 
     def test_tokens_change_by_reloads_and_outlast_a_disk(self):
