@@ -75,6 +75,16 @@ import Wire
         #expect(try poller.end(#""run":3"#) == "unchanged" && poller.warnings == ["not-applied"])
     }
 
+    @Test func anEndAfterIgnoredRetriesOfAReplacedRunNeedsAnAdminsEnd() throws {
+        try poller.put(1, #""run":1,"id":"a""#)
+        try poller.put(2, #""run":2"#)
+        for _ in 0..<2 {
+            poller.wait(seconds: 61)
+            #expect(try poller.put(1, #""run":1,"id":"a""#) == "unchanged")
+        }
+        #expect(try poller.end(#""run":1"#) == "unchanged" && poller.dispute()?.repair == .end)
+    }
+
     @Test func aStragglerDoesNotHideAnEndThatLeftTheCardsRunning() throws {
         for run in [3, 2, 3] { try poller.put(run, #""run":\#(run)"#) }
         try poller.end(#""run":3"#)

@@ -53,10 +53,9 @@ struct Disputes {
     /// Records a call whose plan has been carried out. Returns the ack's warnings.
     func record(_ plan: PutPlan) -> [Fault] {
         if isEnd, plan.result == .unchanged, rules.run.isOpen {
-            // The end of an earlier run is usual, unless its calls were just being refused.
+            // The end of an earlier run is usual, unless its calls were just being refused or ignored.
             let earlier: Dispute? = keyState.dispute
-            let wasRefused: Bool =
-                namesReplacedRun && earlier?.isLate == false && [.runReplaced, .otherRun].contains(earlier?.cause)
+            let wasRefused: Bool = namesReplacedRun && earlier?.isRoutine == false
             guard wasRefused || earlier?.isRoutine != false else { return [] }
             return accept(Dispute(.otherRun, .end, isLate: !wasRefused))
         }
