@@ -66,6 +66,8 @@ struct Incident {
         }
     }
 
+    var hasRestore: Bool { history.contains { if case .restore = $0.step { true } else { false } } }
+
     private mutating func pick<Choice>(_ choices: [Choice]) -> Choice {
         choices[Int(random.below(Int64(choices.count)))]
     }

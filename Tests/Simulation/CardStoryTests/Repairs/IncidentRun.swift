@@ -135,6 +135,11 @@ import Foundation
     private func end() async {
         await perform(.end(incident.end(Incident.state + 1)))
         await timeline.run(for: Time.minute)
+        // A backup lacks the tokens of later cards. The kit learns of their end when the app opens.
+        if incident.hasRestore {
+            for customer in customers { customer.app.open() }
+            await timeline.run(for: Time.minute)
+        }
         if cardCount > 0, repairs.allSatisfy({ $0.hasPrefix("carillon card ") }) {
             await follow(admin.why(Incident.name))
             await timeline.run(for: Time.minute)
