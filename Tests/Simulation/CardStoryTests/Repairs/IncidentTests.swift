@@ -30,6 +30,15 @@ import Testing
         await run.close()
     }
 
+    @Test func theCardOfARunThatARestoreHasLostMakesWay() async throws {
+        var incident = try #require((1...20).map { Incident(seed: $0) }.first { $0.audience.isEmpty })
+        let steps: [Incident.Step] = [
+            .call(incident.call(1)), .backUp, .event("start", query: "user=anna&replace=true"), .restore,
+        ]
+        incident.history = steps.map { (20 * Time.second, $0) }
+        #expect(await IncidentRun(incident).play() == nil)
+    }
+
     @Test func aBadBackendWithARunStaysAwayAfterAnAdminsEnd() async throws {
         var incident = try #require((1...20).map { Incident(seed: $0) }.first { !$0.audience.isEmpty })
         incident.hasRun = true

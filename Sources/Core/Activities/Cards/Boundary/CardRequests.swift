@@ -143,9 +143,17 @@ package struct CardRequests {
             }
         }
         let last: StoredEvent? = instance == keyState.instance ? keyState.current : keyState.protected
+        let isLost: Bool = generation > 0 && goesOnBelow(instance, keyState)
         return CardResponse(
-            CardRules.decideCheck(in: state(of: instance, last, keyState)),
+            CardRules.decideCheck(in: isLost ? .lost : state(of: instance, last, keyState)),
             latest: context.isAppPaused(keyState) ? nil : last, began: began)
+    }
+
+    /// Whether `put` has served an earlier instance since any restore. A backend of events may still begin this one,
+    /// and a part of a split activity may only lag.
+    private func goesOnBelow(_ instance: UInt32, _ keyState: KeyState) -> Bool {
+        guard instance > keyState.instance, keyState.share == nil, !keyState.stem.isOfPartition else { return false }
+        return keyState.usesPut && keyState.newest?.isRetired == false
     }
 
     private func state(of instance: UInt32, _ last: StoredEvent?, _ keyState: KeyState) -> CheckedInstance {

@@ -38,6 +38,8 @@ enum CheckedInstance {
     case unknown
     /// A later instance has begun, and nothing is left of this one.
     case superseded
+    /// Only a history that a restore has lost can have started the card, and its backend has gone on without it.
+    case lost
     /// The instance's latest event has been released. `awaitsOlder` means that an older one, perhaps an alert, is
     /// unsettled.
     case released(isEnd: Bool, isExpired: Bool, awaitsOlder: Bool)
@@ -90,7 +92,7 @@ extension CardRules {
     static func decideCheck(in instance: CheckedInstance) -> CardVerdict {
         switch instance {
         case .unknown: .keep
-        case .superseded: .remove(.activityEnded)
+        case .superseded, .lost: .remove(.activityEnded)
         case .released(let isEnd, isExpired: true, _): isEnd ? .remove(.activityEnded) : .keep
         // Do not refresh while an older alert is on its way, or the phone would drop it for its lower timestamp.
         case .released(_, _, let awaitsOlder): awaitsOlder ? .keep : .refresh
