@@ -15,6 +15,7 @@ from pathlib import Path
 RULES: dict[str, tuple[str, ...]] = {
     "suite Activities": ("Sources/Core/Activities/Cards/*",),
     "suite CardStory": ("Sources/Core/Activities/Cards/*", "Sources/Clients/CarillonKit/*.swift"),
+    "suite Gateway": ("Sources/Core/Activities/*/Put/*", "Sources/Core/Activities/Operations/Incidents/*"),
     "suite Tidy": ("*.swift", "*.md"),
     "python {}": ("Tests/System/Apps/test_*.py", "Tests/System/Network/test_*.py", "Tests/Scripts/test_*.py"),
     "python Tests/System/Compatibility/test_releases.py": ("Tests/System/Compatibility/*", "Tests/Fixtures/releases/*"),

@@ -30,7 +30,7 @@ class AdministrationTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.files = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        for name in ("token", "oncall", "shop"):
+        for name in ("token", "oncall", "shop", "phones"):
             (cls.files / name).write_text(secrets.token_hex(32) + "\n")
         (cls.files / "extra").write_text(EXTRA)
         variables = {
@@ -38,6 +38,7 @@ class AdministrationTests(unittest.TestCase):
             "CARILLON_EXTRA_CONFIG_FILE": f"{cls.files}/extra",
             f"{TOKEN}_FILE": f"{cls.files}/token",
             f"{TOKEN}_NEXT_FILE": f"{cls.files}/next",
+            "CARILLON_PHONE_SECRET_FILE": f"{cls.files}/phones",
             "CARILLON_ADMIN_ONCALL_TOKEN_FILE": f"{cls.files}/oncall",
             "CARILLON_ADMIN_SHOP_TOKEN": (cls.files / "shop").read_text(),
         }
@@ -74,6 +75,11 @@ class AdministrationTests(unittest.TestCase):
         (self.files / "next").write_text(f'"{secrets.token_hex(32)}"')
         self.addCleanup((self.files / "next").unlink)
         self.assertIn("the quotes around the value", self.laptop("reload --dry-run").stderr)
+
+    def test_a_new_phone_secret_is_reported_once(self):
+        (self.files / "phones").write_text(secrets.token_hex(32))
+        self.assertIn("CARILLON_PHONE_SECRET_FILE", self.laptop("reload").stdout)
+        self.assertNotIn("phone", self.laptop("reload").stdout.lower())
 
     def test_a_missing_token_names_how_to_get_an_admin(self):
         (self.files / "none").write_text("")

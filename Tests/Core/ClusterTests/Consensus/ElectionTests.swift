@@ -38,6 +38,24 @@ import Wire
         #expect(node.consensus.role == .leader)
     }
 
+    @Test func anEarlierSaveDoesNotMakeACandidatesVoteDurable() {
+        var node = ConsensusDriver()
+        node.tick(after: 1_200)
+        node.hear(.vote(term: 1, isGranted: true, isTrial: true), from: 3)
+        node.hear(.vote(term: 1, isGranted: true, isTrial: false), from: 3)
+        node.consensus.saved(mark: 0, now: node.now)
+        #expect(node.consensus.role == .candidate)
+    }
+
+    @Test func aLeaderRefusesACommandThatNoMessageCouldCarry() {
+        var node = ConsensusDriver(voters: 1)
+        node.tick(after: 0)
+        node.save()
+        let largest = [UInt8](repeating: 1, count: LogEntry.bytesMax)
+        #expect(node.consensus.propose(largest + [1], now: node.now) == nil)
+        #expect(node.consensus.propose(largest, now: node.now) == 2)
+    }
+
     @Test func votesOfOthersTermsOrStrangersDoNotCount() {
         var node = ConsensusDriver()
         node.tick(after: 1_200)

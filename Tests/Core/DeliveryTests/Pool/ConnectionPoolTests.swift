@@ -327,6 +327,7 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
             Issue.record("not reported")
             return
         }
+        #expect(bench.pool.problem?.reason == "APNs refuses the credentials: BadCertificateEnvironment")
         bench.closed(1, .asked)
         #expect(bench.pool.choose() == nil && bench.pool.count == 0)
 
@@ -334,6 +335,16 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         other.need(1)
         other.closed(1, .credentialsRefused)
         #expect(other.pool.isRefused)
+    }
+
+    @Test func aServerErrorOnADrainingConnectionIsNoProblem() {
+        var bench = PoolBench()
+        bench.ready(limit: 10)
+        bench.begin()
+        bench.begin()
+        bench.goAway(1, calm: true)
+        bench.respond(1, 500, "InternalServerError")
+        #expect(bench.pool.problem == nil)
     }
 
     @Test func anExpiredProviderTokenNeedsANewConnection() {

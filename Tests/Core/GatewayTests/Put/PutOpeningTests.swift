@@ -35,6 +35,21 @@ import Wire
         #expect(pushes.first?.hasSuffix("Near") == true && pushes.count { $0.hasSuffix("Near") } == 1, "\(pushes)")
     }
 
+    @Test func anUpdateToAndroidHasNoOutcomeUntilFCMResponds() throws {
+        let poller = try Poller { ($0.androidApps, $0.firebaseProjects) = ([0], [0: "first"]) }
+        let device = #"{"user":"u1","device":"d","fcm_token":"a-token-of-an-android-phone:0123456789"}"#
+        try poller.cluster.ask(#""devices","action":"update""#, lines: [device])
+        var outcomes: [Outcome?] = []
+        for state in 1...2 {
+            try poller.put(state, #""id":"\#(state)""#, Poller.anna)
+            poller.wait(seconds: 30)
+            try poller.cluster.ask(#""status","activity":"match","id":"\#(state)""#)
+            if case .outcome(_, let report) = poller.node.lastResponse { outcomes.append(report.outcome) }
+            poller.node.acceptsPushes = false
+        }
+        #expect(outcomes == [.apnsAccepted, .accepted])
+    }
+
     @Test func aHeldStartKeepsTheActivityWatched() throws {
         try poller.pause()
         try poller.put(1, Poller.anna)

@@ -56,6 +56,19 @@ import Wire
         #expect(poller.pushes().contains("1 start 2") == waives)
     }
 
+    @Test func anEarlierIDWithTheCurrentStateIsNoRetry() throws {
+        try poller.put(1, id)
+        try poller.put(2)
+        #expect(try poller.put(2, id) == "refused: reused-id")
+    }
+
+    @Test func withAWaitingCardAnotherStateStartsTheAudienceAtOnce() throws {
+        try poller.put(1, Poller.anna)
+        try poller.end()
+        try poller.startCard(7, user: 7)
+        #expect(try poller.put(2, Poller.anna) == "opened" && poller.pushes().contains("1 start 2"))
+    }
+
     @Test func aWaitingCardLetsNoStragglerStartTheAudience() throws {
         try poller.put(1, Poller.anna)
         try poller.end()

@@ -146,6 +146,23 @@ import Wire
         #expect(file.read().flatMap(\.losses) == restarted.losses)
     }
 
+    @Test(arguments: [false, true]) func aFileThatCannotBeWrittenIsEmptiedOnlyForAnErasure(erases: Bool) throws {
+        let directory = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString)
+        try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(at: directory) }
+        var file = EventLogFile(directory: directory.path, bytesMax: 4_000)
+        var book = book([refusal("order")])
+        #expect(file.rewrite(book.chunks) == nil)
+
+        // The log writes through no link.
+        let (link, moved) = (directory.appendingPathComponent(EventLogFile.name), directory.appendingPathComponent("a"))
+        try FileManager.default.moveItem(at: link, to: moved)
+        try FileManager.default.createSymbolicLink(at: link, withDestinationURL: moved)
+        book.removeNames { _ in erases }
+        file.scrub(book.scrubbing)
+        #expect(try Data(contentsOf: moved).isEmpty == erases)
+    }
+
     @Test(arguments: [#""users":["7"]"#, #""users":[7]"#, #""users":"7""#, #""user":"7""#])
     func anInvalidPutIsLoggedWithItsUser(audience: String) throws {
         let target = try #require(Target(app: "shop", kind: .activity, name: "order"))
