@@ -7,17 +7,20 @@ import Wire
 
 /// The shards that can neither change nor move, because too many disks fail. They can still be exported from memory.
 ///
-/// An owner that has finished reading the other replicas has every committed change. Otherwise the export's cursor
-/// visits the running replicas in turn and returns to the one with the highest watermark, as a failover would choose
-/// it.
-final class FrozenShards: UnservedReplicas {
+/// An owner that holds a lease and has finished reading the other replicas has every committed change. Otherwise the
+/// export's cursor visits the running replicas in turn and returns to the one with the highest watermark, as a failover
+/// would choose it. So a node that is cut off exports nothing, whatever it still believes about its peers.
+struct FrozenShards: UnservedReplicas {
     private let me: NodeID
     private let membership: Membership
     private let shards: ShardSet
     private let log: ClusterLog
+    /// Without a lease, this node's log may be behind one in which its shards have other owners.
+    private let hasLease: Bool
 
-    init(_ me: NodeID, _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog) {
+    init(_ me: NodeID, _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog, hasLease: Bool) {
         (self.me, self.membership, self.shards, self.log) = (me, membership, shards, log)
+        self.hasLease = hasLease
     }
 
     /// A value that differs between nodes and runs. Mixed into an export position, it ties the position to this run.
@@ -35,7 +38,9 @@ final class FrozenShards: UnservedReplicas {
         return live.first { $0.id == named } ?? live.first
     }
 
-    func isComplete(_ shard: UInt16) -> Bool { log.state.placement[shard].owner == me && shards.opened(shard) != nil }
+    func isComplete(_ shard: UInt16) -> Bool {
+        hasLease && log.state.placement[shard].owner == me && shards.opened(shard) != nil
+    }
 
     func claim(_ cursor: inout ExportCursor, isLoaded: Bool) -> UInt64? {
         let (shard, entry) = (cursor.shard, log.state.placement[cursor.shard])
@@ -45,9 +50,8 @@ final class FrozenShards: UnservedReplicas {
         // The device registry is exported in a stable order, so its cursor positions stay valid when its rows change.
         let order: UInt64 = shard == Shard.registry ? 0 : isLoaded ? entry.epoch : shards.digest(shard).hash
         let epoch: UInt64 = ReplicaPoll.epoch(of: own, revision: salt ^ order)
-        if cursor.phase == .channels || isComplete(shard) || ReplicaPoll.hasChosen(own, at: cursor.position) {
-            return epoch
-        }
+        let isCurrent: Bool = cursor.phase == .channels ? hasLease : isComplete(shard)
+        if isCurrent || ReplicaPoll.hasChosen(own, at: cursor.position) { return epoch }
         var poll = ReplicaPoll(at: cursor.position, holder: own)
         if shards.isValid(shard) { poll.add(shards.watermark(shard), of: own) }
         if let next = holders.indices.first(where: { $0 > own && liveMember(holders[$0]) != nil }) {

@@ -25,9 +25,9 @@ final class RequestIntake {
 
     func request(_ request: OwnerInput, now: Moment) {
         if case .transfer(let input) = request, case .export(let cursor) = input.operation,
-            router.frozen.exporter(at: cursor) != nil
+            router.frozenShards(now: now).exporter(at: cursor) != nil
         {
-            owner.export(at: cursor, of: router.frozen, origin: input.origin, now: now)
+            owner.export(at: cursor, of: router.frozenShards(now: now), origin: input.origin, now: now)
             return bridge.translateOwner(now: now)
         }
         guard !loader.activated.isEmpty, let (origin, first, second) = owner.subject(of: request) else {

@@ -21,7 +21,6 @@ final class RequestRouter {
     private let leadership: Leadership
     private let handoff: Handoff
     private let loader: ShardLoadQueue
-    let frozen: FrozenShards
 
     /// The longest that a normal election takes, in milliseconds. After that, refusals mention the missing coordinator.
     private static let electionMillisecondsMax: Int64 = 3_000
@@ -42,7 +41,10 @@ final class RequestRouter {
         self.leadership = leadership
         self.handoff = handoff
         self.loader = loader
-        frozen = FrozenShards(me, membership, shards, log)
+    }
+
+    func frozenShards(now: Moment) -> FrozenShards {
+        FrozenShards(me, membership, shards, log, hasLease: lease.maySend(now: now))
     }
 
     /// The routing of any request while this node belongs to no cluster: a retryable refusal.
@@ -84,7 +86,7 @@ final class RequestRouter {
 
     /// Where to ask for a page of an export.
     func routeExport(at cursor: ExportCursor, now: Moment) -> Routing {
-        guard !removal.isRemoved, let member = frozen.exporter(at: cursor) else {
+        guard !removal.isRemoved, let member = frozenShards(now: now).exporter(at: cursor) else {
             return routeRequest(shard: cursor.shard, now: now)
         }
         return member.id == me ? .here : .node(member)
