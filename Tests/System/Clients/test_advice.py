@@ -3,11 +3,14 @@
 import itertools
 import json
 import re
+import threading
+from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime, timedelta
 
 from carillon import Channel, RefusedError, UnavailableError
-from cases import ALERT, HTTP, START, Case, Log, each, nodes
+from cases import ALERT, HTTP, START, Case, Log, each, nodes, stored
 from harness import ROOT, Server, wait_for
+from variants import VARIANTS
 
 REFERENCE = (ROOT / "Docs/Reference/Errors.md").read_text()
 ROWS = re.findall(r"\| `(CRL-P\d+)` \| `(.+?)` \|.*\| (yes|no) \| \d+ \|", REFERENCE)
@@ -17,6 +20,9 @@ NOT_MET = {
     "channel-other-environment", "timeline-in-payload",
 }
 NEEDS_ANOTHER_APP = {"start-without-link", "fits-no-type", "not-renewed"}
+# The variants run side by side, so they share one pause.
+PAUSE = threading.Barrier(len(VARIANTS), lambda: nodes.run("app pause cricket"), timeout=120)
+RESUME = threading.Barrier(len(VARIANTS), lambda: nodes.run("app resume cricket"), timeout=120)
 
 
 def advised_instance(error):
@@ -223,6 +229,29 @@ class Advice(Case):
             nodes.run("app resume cricket")
         wait_for("the state", lambda: nodes.card(phone).get("state") == {"step": 2})
         wait_for("the resume", lambda: not client.put(name, {"step": 2}).warnings)
+
+    @each()
+    def test_a_name_that_a_pause_refuses_holds_up_no_other(self, variant):
+        client, events = variant.connect(), variant.library.events
+        full, other = f"full/{variant.name}", f"other/{variant.name}"
+        PAUSE.wait()
+        with ThreadPoolExecutor(1) as pool, Log():
+            try:
+                wait_for("the pause", lambda: client.put(other, {"step": 0}).warnings)
+                for run in ("1", "2"):
+                    client.register_token(full, nodes.add_phone(tokens="activity")[1])
+                    client.put(full, {"step": 0}, run=run)
+                    client.end(full, {"step": 0}, run=run)
+                error = self.fails(UnavailableError, client.put, full, {"step": 0}, run="3", timeout_s=2)
+                self.assertIn("paused", str(error))
+                batch = [events.put(name, {"step": step}, run="3") for step in (1, 2) for name in (full, other)]
+                acks = pool.submit(client.publish, batch, timeout_s=120)
+                wait_for("the other name", lambda: stored(other)["payload"]["aps"]["content-state"] == {"step": 2}, 30)
+            finally:
+                RESUME.wait()
+            self.assertEqual(len(acks.result()), 4)
+            wait_for("the resume", lambda: not client.put(other, {"step": 2}).warnings)
+        self.assertEqual(stored(full)["payload"]["aps"]["content-state"], {"step": 2})
 
     @each()
     def test_a_fallback_for_nobody(self, variant):

@@ -32,6 +32,10 @@ class UnavailableError(CarillonError):
         self.retry_after_s: float = retry_after_s
 
 
+class PausedError(UnavailableError):
+    """The name can hold no more events until its app is resumed. Other names are not affected."""
+
+
 class BatchError(CarillonError):
     """Some items of a batch failed, and the others were stored. `errors` and `acks` are keyed by the item's index."""
 
@@ -60,7 +64,8 @@ def read_error(fields: Mapping[str, Any], retry_after_s: float | None = None) ->
         retry_after_s = 0
     if retry_after_s is None:
         return RefusedError(message, slug, fields.get("field", ""), findings)
-    return UnavailableError(message, slug, retry_after_s)
+    is_paused = (slug, fields.get("field")) == ("overloaded", "app")
+    return (PausedError if is_paused else UnavailableError)(message, slug, retry_after_s)
 
 
 def unsupported(node: str, name: str, release: str) -> RefusedError:

@@ -11,7 +11,7 @@ from ._activities import Activity, ActivityPage, CardVerdict, Funnel, read_activ
 from ._batches import chunks, rounds
 from ._devices import Device, DevicePage, Environment
 from ._encoding import Seconds, encode, request_fields, seconds, unix_microseconds, without_none
-from ._errors import BatchError, RefusedError, UnavailableError, read_error
+from ._errors import BatchError, PausedError, RefusedError, UnavailableError, read_error
 from ._process import PerProcess
 from ._results import Ack, Moved, Outcome, State, read_ack, read_findings, read_outcome, read_state
 from ._retries import Retries, Steps, deadline_after
@@ -87,18 +87,27 @@ class Operations:
         acks: dict[int, Ack] = {}
         errors: dict[int, RefusedError | UnavailableError] = {}
         outage: UnavailableError | None = None
-        for chunk in (chunk for group in rounds(event.target for event in items) for chunk in chunks(group, sizes)):
-            if outage:
-                errors.update(dict.fromkeys(chunk, outage))
-                continue
-            responses = yield from self._retries.get().send([requests[index] for index in chunk], deadline)
-            for index, response in zip(chunk, responses, strict=True):
-                if isinstance(response, dict):
-                    acks[index] = _acknowledge(items[index], response)
-                else:
-                    errors[index] = response
-                if isinstance(response, UnavailableError):
-                    outage = UnavailableError(f"Not sent, because event {index} failed: {response}")
+        ordered = rounds(event.target for event in items)
+        # Targets that a pause refuses are set aside at first, so that they hold up no others.
+        for awaits_resume in (False, True):
+            paused: set[str | Channel] = set()
+            unsettled = [[index for index in group if index not in acks and index not in errors] for group in ordered]
+            for planned in (chunk for group in unsettled for chunk in chunks(group, sizes)):
+                chunk = [index for index in planned if items[index].target not in paused]
+                if outage:
+                    errors.update(dict.fromkeys(chunk, outage))
+                    continue
+                sent = [requests[index] for index in chunk]
+                responses = yield from self._retries.get().send(sent, deadline, awaits_resume=awaits_resume)
+                for index, response in zip(chunk, responses, strict=True):
+                    if isinstance(response, dict):
+                        acks[index] = _acknowledge(items[index], response)
+                    elif isinstance(response, PausedError) and not awaits_resume:
+                        paused.add(items[index].target)
+                    else:
+                        errors[index] = response
+                        if isinstance(response, UnavailableError):
+                            outage = UnavailableError(f"Not sent, because event {index} failed: {response}")
         if errors:
             raise _batch_error("events", len(items), errors, acks)
         return [acks[index] for index in range(len(items))]

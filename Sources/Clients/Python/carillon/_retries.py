@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any, TypeAlias, TypeVar
 
 from ._encoding import Seconds, seconds
-from ._errors import UnavailableError
+from ._errors import PausedError, UnavailableError
 from ._transport import Attempt, Request, Response
 
 
@@ -61,7 +61,9 @@ class Retries:
         self._progress_at: float = 0
         self._last_failure: str = ""
 
-    def send(self, requests: Sequence[Request], call_deadline: float | None) -> Steps[list[Response]]:
+    def send(
+        self, requests: Sequence[Request], call_deadline: float | None, *, awaits_resume: bool = True
+    ) -> Steps[list[Response]]:
         """Repeats each request until it succeeds, is refused for good, or runs out of time."""
         deadline = call_deadline or time.monotonic() + self._timeout_s
         responses: dict[int, Response] = {}
@@ -79,6 +81,8 @@ class Retries:
             received = yield Attempt(node, sent, min(_ATTEMPT_S, left), total_s, min(silence_s, left))
             responses.update(zip(waiting, received, strict=True))
             failed = {index: error for index in waiting if isinstance(error := responses[index], UnavailableError)}
+            if not awaits_resume:
+                failed = {index: error for index, error in failed.items() if not isinstance(error, PausedError)}
             self._record(len(waiting), list(failed.values()))
             if time.monotonic() < stay_until and all(map(_awaits_failover, failed.values())):
                 backoff = min(backoff, _FAILOVER_BACKOFF_S)

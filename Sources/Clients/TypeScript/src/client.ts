@@ -11,7 +11,7 @@ import { chunks, rounds } from "./batches.js";
 import { Call, type CallOptions, splitOptions } from "./calls.js";
 import type { CardHolder, Device, DeviceFilter, DevicePage, TokenRegistration, TokenRemoval } from "./devices.js";
 import { encode, unixMilliseconds } from "./encoding.js";
-import { BatchError, type Failure, RefusedError, readError, UnavailableError } from "./errors.js";
+import { BatchError, type Failure, PausedError, RefusedError, readError, UnavailableError } from "./errors.js";
 import {
   type CarillonEvent,
   type EndOptions,
@@ -95,16 +95,27 @@ export class Carillon {
     const acks = new Map<number, Ack>();
     const errors = new Map<number, Failure>();
     let outage: UnavailableError | undefined;
-    for (const chunk of rounds(items, ({ target }) => JSON.stringify(target)).flatMap((round) => [...chunks(round)])) {
-      if (outage) {
-        for (const { index } of chunk) errors.set(index, outage);
-        continue;
-      }
-      for (const [item, result] of await this.#retries.send(chunk, eventsRequest, call)) {
-        if (isFailure(result)) errors.set(item.index, result);
-        else acks.set(item.index, this.#acknowledge(item, result));
-        if (result instanceof UnavailableError) {
-          outage = new UnavailableError(`Not sent, because event ${item.index} failed: ${result.message}`);
+    const keyOf = ({ target }: CarillonEvent): string => JSON.stringify(target);
+    // Targets that a pause refuses are set aside at first, so that they hold up no others.
+    for (const awaitsResume of [false, true]) {
+      const paused = new Set<string>();
+      const unsettled = items.filter(({ index }) => !acks.has(index) && !errors.has(index));
+      for (const planned of rounds(unsettled, keyOf).flatMap((round) => [...chunks(round)])) {
+        const chunk = planned.filter((item) => !paused.has(keyOf(item)));
+        if (outage) {
+          for (const { index } of chunk) errors.set(index, outage);
+          continue;
+        }
+        for (const [item, result] of await this.#retries.send(chunk, eventsRequest, call, awaitsResume)) {
+          if (result instanceof PausedError && !awaitsResume) {
+            paused.add(keyOf(item));
+            continue;
+          }
+          if (isFailure(result)) errors.set(item.index, result);
+          else acks.set(item.index, this.#acknowledge(item, result));
+          if (result instanceof UnavailableError) {
+            outage = new UnavailableError(`Not sent, because event ${item.index} failed: ${result.message}`);
+          }
         }
       }
     }

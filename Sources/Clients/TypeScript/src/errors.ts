@@ -35,6 +35,9 @@ export class UnavailableError extends CarillonError {
   }
 }
 
+/** The name can hold no more events until its app is resumed. Other names are not affected. */
+export class PausedError extends UnavailableError {}
+
 export type Failure = RefusedError | UnavailableError;
 
 /** Some items of a batch failed, and the others were stored. `errors` and `acks` are keyed by the item's index. */
@@ -78,5 +81,6 @@ export function readError(problem: Problem, retryAfterSeconds?: number): Failure
   if (slug === "draining") return new UnavailableError(message, slug);
   const seconds = problem.retry_ms === undefined ? retryAfterSeconds : problem.retry_ms / 1000;
   if (seconds === undefined) return new RefusedError(message, slug, problem.field, findings);
-  return new UnavailableError(message, slug, seconds);
+  const isPaused = slug === "overloaded" && problem.field === "app";
+  return new (isPaused ? PausedError : UnavailableError)(message, slug, seconds);
 }

@@ -1,5 +1,5 @@
 import { type Call, toMilliseconds } from "./calls.js";
-import { UnavailableError } from "./errors.js";
+import { PausedError, UnavailableError } from "./errors.js";
 import type { Endpoint, Request, Result } from "./http.js";
 import { type Ticket, Turns } from "./turns.js";
 
@@ -52,6 +52,7 @@ export class Retries {
     items: readonly Item[],
     request: (items: readonly Item[]) => Request,
     call: Call,
+    awaitsResume = true,
   ): Promise<Map<Item, Result>> {
     const results = new Map<Item, Result>();
     const ticket: Ticket = { endsBy: () => 0 };
@@ -69,6 +70,7 @@ export class Retries {
           const result = received[index] as Result;
           results.set(item, result);
           if (!(result instanceof UnavailableError)) return [];
+          if (result instanceof PausedError && !awaitsResume) return [];
           const waitMs = Math.max(pause, 1000 * result.retry_after_s);
           return performance.now() + waitMs < deadline ? [{ item, waitMs, error: result }] : [];
         });

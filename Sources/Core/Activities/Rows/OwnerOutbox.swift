@@ -29,9 +29,8 @@ package final class OwnerOutbox {
 
     package func refuse(_ origin: UInt64, _ code: Code, _ detail: String = "", at place: String = "") {
         // `producerLimit` gets no retry time: here it limits stored data, so waiting does not help.
-        let fault = Fault(code, detail, at: place)
-        let passesSoon: Bool = code.retryable && code != .producerLimit && !fault.awaitsResume
-        refuse(origin, fault, retry: passesSoon ? retryTime(after: code) : nil)
+        let passesSoon: Bool = code.retryable && code != .producerLimit
+        refuse(origin, Fault(code, detail, at: place), retry: passesSoon ? retryTime(after: code) : nil)
     }
 
     /// Refuses a request without a retry time, for faults that waiting does not cure, such as a limit where only a

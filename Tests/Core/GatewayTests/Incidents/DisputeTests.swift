@@ -134,7 +134,7 @@ import Wire
         #expect(try poller.put(1, #""run":1,"id":"a""#) == "unchanged" && poller.warnings == ["not-applied"])
     }
 
-    @Test func aRefusalThatNeedsAResumeSaysSoAndHasNoRetryTime() throws {
+    @Test func aRefusalThatNeedsAResumeSaysSoAndMayBeRetried() throws {
         try poller.pause()
         for run in 1...2 {
             try poller.startCard(run)
@@ -142,7 +142,8 @@ import Wire
             try poller.end(#""run":\#(run)"#)
         }
         #expect(try poller.put(3, #""run":3"#) == "refused: overloaded")
-        #expect(poller.nack?.retryMilliseconds == nil && poller.nack?.text.contains("paused") == true)
+        let nack = try #require(poller.nack)
+        #expect(nack.text.contains("paused") && nack.field == "app" && nack.retryMilliseconds != nil)
         #expect(try poller.dispute()?.repair == .resume)
     }
 }

@@ -16,11 +16,11 @@ package struct PutRefusal: Error, Equatable {
 }
 
 extension Fault {
-    /// An event would displace earlier ones that a pause holds back.
+    /// An event would displace earlier ones that a pause holds back. Clients know it by its field, and let other names
+    /// go first.
     package static let heldByPause = Fault(
         .overloaded, "the app is paused, and this name cannot hold more unsent events; call again after the resume",
         at: "app")
 
-    /// Such a refusal gets no retry time, or clients would keep the calls for other names waiting behind it.
     package var awaitsResume: Bool { code == Self.heldByPause.code && place == Self.heldByPause.place }
 }
