@@ -26,11 +26,14 @@ struct EventLogFile {
     /// Whether entries could not be written since the last rewrite.
     var hasGap: Bool { access(gapPath, F_OK) == 0 }
 
-    func read() -> [LogChunk] { readIfPossible() ?? [] }
+    func read() -> [LogChunk] { chunks(in: readBytes() ?? []) }
 
-    private func readIfPossible() -> [LogChunk]? {
-        let contents: FileContents? = try? FileContents(path, bytesMax: bytesMax, regularOnly: true, code: .malformed)
-        return contents?.bytes.split(separator: UInt8(ascii: "\n")).compactMap { line in
+    private func readBytes() -> [UInt8]? {
+        try? FileContents(path, bytesMax: bytesMax, regularOnly: true, code: .malformed).bytes
+    }
+
+    private func chunks(in contents: [UInt8]) -> [LogChunk] {
+        contents.split(separator: UInt8(ascii: "\n")).compactMap { line in
             let bytes: [UInt8] = Array(line)
             return (try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: bytesMax))).map(LogChunk.init)
         }
@@ -60,13 +63,16 @@ struct EventLogFile {
     /// Removes names in place, which needs no free space. If that fails too, the file is emptied, because they must go.
     func scrub(_ change: ([LogChunk]) -> [LogChunk]) {
         // A file that cannot be read just now is not empty. The next attempt to rewrite it comes here again.
-        guard let written = readIfPossible() else { return }
+        guard let contents = readBytes() else { return }
+        let written: [LogChunk] = chunks(in: contents)
         let scrubbed: [LogChunk] = change(written)
         let bytes: [UInt8] = scrubbed.flatMap(Self.line)
+        // Each case drops the half line of a failed append, whose names no erasure would find.
         if Self.write(bytes, to: path, flags: O_DSYNC) == nil {
-            // This also drops the half line of a failed append, whose names no erasure would find.
             truncate(path, bytes.count)
-        } else if scrubbed != written {
+        } else if scrubbed == written {
+            truncate(path, contents.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0)
+        } else {
             truncate(path, 0)
         }
     }

@@ -78,11 +78,15 @@ struct EventLogWorker {
     private mutating func save() {
         let change: LogBook.Change = book.takeChange()
         guard usesDisk, change == .rewrite || Clock.bootMilliseconds() >= retryAt ?? .min else { return }
-        if retryAt == nil, case .append(let chunk) = change, chunk.isEmpty || file.append(chunk) { return }
+        if retryAt == nil, case .append(let chunk) = change, chunk.isEmpty || file.append(chunk) {
+            return book.noteSaved()
+        }
         let failure: String? = file.rewrite(book.chunks)
         if let failure {
             file.scrub(book.scrubbing)
             log.warning("event log kept in memory", ["file": .string(EventLogFile.name), "error": .string(failure)])
+        } else {
+            book.noteSaved()
         }
         retryAt = failure == nil ? nil : Clock.bootMilliseconds() + Self.retryMilliseconds
     }

@@ -30,6 +30,10 @@ struct LogBook {
     private var sweptAt: Int64 = 0
     private var unwritten = LogChunk()
     private var needsRewrite: Bool = true
+    /// The number of the last entry that has reached the file.
+    private var savedNumber: Int64 = 0
+    /// Entries with names that have made room here, and stay in the file for as long as it cannot be rewritten.
+    private var onlyInFile: [LoggedEvent] = []
 
     init(activityKeepMilliseconds: Int64) { nameMilliseconds = min(activityKeepMilliseconds, Self.nameMillisecondsMax) }
 
@@ -49,6 +53,7 @@ struct LogBook {
         losses = chunks.flatMap(\.losses)
         for row in chunks.flatMap(\.counts) { counts.add(row) }
         lastNumber = entries.last?.number ?? 0
+        noteSaved()
         makeRoom()
     }
 
@@ -59,12 +64,15 @@ struct LogBook {
         losses = losses.suffix(Self.lossesMax - 1) + [loss]
     }
 
-    /// The lines of an outdated file without what has been removed since. None of them grows.
+    /// Records that the file matches the book.
+    mutating func noteSaved() { (savedNumber, onlyInFile) = (lastNumber, []) }
+
+    /// The lines of an outdated file without what has been erased or has expired since. None of them grows.
     func scrubbing(_ written: [LogChunk]) -> [LogChunk] {
-        let kept: [Int64: LoggedEvent] = Dictionary(entries.map { ($0.number, $0) }) { first, _ in first }
+        let named = Set<Int64>((entries + onlyInFile).filter(\.hasNames).map(\.number))
         return written.map { old in
             var chunk: LogChunk = old
-            for index in chunk.entries.indices where kept[chunk.entries[index].number]?.hasNames != true {
+            for index in chunk.entries.indices where !named.contains(chunk.entries[index].number) {
                 if chunk.entries[index].hasNames { chunk.entries[index].removeNames() }
             }
             chunk.erased.removeAll { $0.time < erased.first?.time ?? .max }
@@ -102,6 +110,10 @@ struct LogBook {
     /// Removes the names and the user of the selected entries. Their causes and counts stay.
     mutating func removeNames(where isSelected: (LoggedEvent) -> Bool) {
         refusals.removeAll(where: isSelected)
+        if onlyInFile.contains(where: isSelected) {
+            onlyInFile.removeAll(where: isSelected)
+            needsRewrite = true
+        }
         for index in entries.indices where entries[index].hasNames && isSelected(entries[index]) {
             entries[index].removeNames()
             needsRewrite = true
@@ -140,7 +152,10 @@ struct LogBook {
                 excess -= most - groups[index].count
             }
         }
+        let saved: [LoggedEvent] = entries.filter { $0.hasNames && $0.number <= savedNumber }
         entries = groups.joined().sorted { $0.number < $1.number }.suffix(target)
+        let kept = Set<Int64>(entries.map(\.number))
+        onlyInFile += saved.filter { !kept.contains($0.number) }
         needsRewrite = true
     }
 

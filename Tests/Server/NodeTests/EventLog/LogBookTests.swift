@@ -163,6 +163,21 @@ import Wire
         #expect(try Data(contentsOf: moved).isEmpty == erases)
     }
 
+    @Test func aFloodChangesNothingInAFileThatCannotBeRewritten() throws {
+        var book = book((0..<4_000).map { refusal("order/\($0)", after: Int64($0)) })
+        book.noteSaved()
+        let written = book.chunks
+        book.add(.init(entries: (4_000..<9_000).map { refusal("order/\($0)", after: Int64($0)) }))
+        let kept = Set(book.entries.map(\.name))
+        let dropped = try #require(written.flatMap(\.entries).first { !kept.contains($0.name) })
+        #expect(book.scrubbing(written) == written)
+
+        _ = book.takeChange()
+        book.removeNames { $0.name == dropped.name }
+        #expect(book.takeChange() == .rewrite)
+        #expect(book.scrubbing(written).flatMap(\.entries).filter { !$0.hasNames }.map(\.number) == [dropped.number])
+    }
+
     @Test(arguments: [#""users":["7"]"#, #""users":[7]"#, #""users":"7""#, #""user":"7""#])
     func anInvalidPutIsLoggedWithItsUser(audience: String) throws {
         let target = try #require(Target(app: "shop", kind: .activity, name: "order"))
