@@ -41,6 +41,12 @@ class Processes(contextlib.ExitStack):
             raise AssertionError(f"carillon {command}: status {result.returncode}\n{result.stdout}{result.stderr}")
         return result.stdout
 
+    def attempt(self, line: str, **variables: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run(
+            [self.binary, *line.split()], cwd=self.directory, env=self._variables | variables, capture_output=True,
+            text=True, timeout=self.command_seconds_max, check=False, stdin=subprocess.DEVNULL,
+        )
+
     def start_node(self, name: str) -> None:
         self._spawn(name, ["node", "--name", name])
 

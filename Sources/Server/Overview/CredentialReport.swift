@@ -1,7 +1,7 @@
 package import CarillonAPI
 internal import Codes
 
-/// The credentials of producers, readers and phones that one node accepts, as its status document lists them.
+/// The credentials of callers and phones that one node accepts, as its status document lists them.
 package struct CredentialReport: Sendable, Hashable {
     package enum Kind: String, Sendable, CaseIterable {
         case token

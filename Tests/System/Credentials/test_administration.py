@@ -35,6 +35,8 @@ class AdministrationTests(unittest.TestCase):
         (cls.files / "extra").write_text(EXTRA)
         variables = {
             "CARILLON_SECRET": secrets.token_hex(32),
+            "CARILLON_SECRET_NEXT_FILE": f"{cls.files}/next-secret",
+            "CARILLON_ADMIN_ONCALL_TOKEN_NEXT_FILE": f"{cls.files}/next-oncall",
             "CARILLON_EXTRA_CONFIG_FILE": f"{cls.files}/extra",
             f"{TOKEN}_FILE": f"{cls.files}/token",
             f"{TOKEN}_NEXT_FILE": f"{cls.files}/next",
@@ -75,6 +77,45 @@ class AdministrationTests(unittest.TestCase):
         (self.files / "next").write_text(f'"{secrets.token_hex(32)}"')
         self.addCleanup((self.files / "next").unlink)
         self.assertIn("the quotes around the value", self.laptop("reload --dry-run").stderr)
+
+    def test_a_host_with_an_outdated_admin_token_is_named(self):
+        member, variable = self.members[2], "CARILLON_ADMIN_SHOP_TOKEN"
+
+        def restart(token):
+            member.halt(kill=False)
+            member.set(**{variable: token})
+            member.boot()
+            member.wait_until_ready()
+            return self.laptop("status --exit-when-healthy --within 100s")
+
+        self.addCleanup(restart, (self.files / "shop").read_text())
+        status = restart(secrets.token_hex(32))
+        self.assertIn("[admin.shop] differs between n1, n2 and n3", status.stdout + status.stderr)
+
+    def test_commands_reach_a_node_whose_next_secret_has_changed(self):
+        self.addCleanup((self.files / "next-secret").unlink)
+        for text in (secrets.token_hex(32), "short", ""):
+            (self.files / "next-secret").write_text(text)
+            self.assertIn("n3", self.members[0].run("members"))
+
+    def test_an_admin_changes_its_own_token_by_reloads(self):
+        (self.files / "former").write_text((self.files / "oncall").read_text())
+        (self.files / "next-oncall").write_text(secrets.token_hex(32))
+        self.laptop("reload")
+        (self.files / "next-oncall").replace(self.files / "oncall")
+        self.laptop("reload")
+        for node in range(3):
+            self.laptop("members", node=node)
+            self.laptop("members", "former", node, status=77)
+
+    def test_doctor_names_the_app_that_it_leaves_out(self):
+        member = self.members[0]
+        self.addCleanup((self.files / "extra").write_text, EXTRA)
+        (self.files / "extra").write_text(EXTRA.replace('key_id = "SIMKEY0001"', 'key_id = "WRONGKEY01"'))
+        self.assertIn("leaves out shop", member.attempt("doctor --skip broadcast", CARILLON_APP="cricket").stderr)
+        everything = member.attempt("doctor --skip broadcast --all-apps", CARILLON_APP="cricket")
+        self.assertNotEqual(everything.returncode, 0)
+        self.assertIn("InvalidProviderToken", everything.stdout)
 
     def test_a_new_phone_secret_is_reported_once(self):
         (self.files / "phones").write_text(secrets.token_hex(32))

@@ -41,7 +41,8 @@ struct NextCredentials {
         let running = Lock(self)
         let unconfirmed: [NodeCredentials.Unconfirmed] =
             try volume.unconfirmed().map(question) + volume.derived().map(questionOnNext).compactMap { $0 }
-        return NodeCredentials(seconds: try seconds(values()), unconfirmed: unconfirmed) {
+        let admins = Set<String>(given.first.keys.compactMap(\.admin))
+        return NodeCredentials(seconds: try seconds(values()), unconfirmed: unconfirmed, sharedAdmins: admins) {
             settings, node throws(Fault) in
             try running.withLock { own in Result { () throws(Fault) in try own.reread(settings, for: node) } }.get()
         }
@@ -120,6 +121,11 @@ struct NextCredentials {
 }
 
 extension ContainerCredential {
+    fileprivate var admin: String? {
+        guard case .httpToken(.admin, let owner, _) = kind else { return nil }
+        return owner
+    }
+
     fileprivate var reportedKind: CredentialReport.Kind {
         switch kind {
         case .httpToken: .token

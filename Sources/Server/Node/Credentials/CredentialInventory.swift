@@ -5,7 +5,7 @@ internal import CarillonWeb
 internal import Messaging
 internal import Wire
 
-/// Lists the callers' credentials that this node accepts. Admins are left out, because each host may have its own.
+/// Lists the callers' credentials that this node accepts.
 ///
 /// Threads: the core's.
 struct CredentialInventory {
@@ -38,7 +38,9 @@ struct CredentialInventory {
 
     private func entry(_ credential: CallerCredential) -> CredentialReport.Entry? {
         let hold: CredentialGate.Hold? = credentials.gate[credential.digest]
-        guard credential.role != Certificate.Role.admin.rawValue, hold != .revoked else { return nil }
+        let mayBeHostsOwn: Bool =
+            credential.role == Certificate.Role.admin.rawValue && !credentials.sharedAdmins.contains(credential.name)
+        guard !mayBeHostsOwn, hold != .revoked else { return nil }
         let isUnconfirmed: Bool = credentials.unconfirmed.contains { $0.digest == credential.digest }
         return mark(of: credential.digest).map {
             CredentialReport.Entry(

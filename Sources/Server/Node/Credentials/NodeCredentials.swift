@@ -47,15 +47,18 @@ package final class NodeCredentials: Sendable {
 
     let gate: CredentialGate
     let reread: Reread
+    /// The admins of the extra configuration, which is the same on every host. Others may be a host's own.
+    let sharedAdmins: Set<String>
     private let curve: Lock<(next: [Certificate], callers: AllowList?)>
     private let pending: Lock<[Unconfirmed]>
 
     package init(
-        seconds: Seconds = Seconds(), unconfirmed: [Unconfirmed] = [], reread: @escaping Reread = { _, _ in ([], []) }
+        seconds: Seconds = Seconds(), unconfirmed: [Unconfirmed] = [], sharedAdmins: Set<String> = [],
+        reread: @escaping Reread = { _, _ in ([], []) }
     ) {
         gate = CredentialGate(nextTokens: seconds.tokens, nextPhoneKeys: seconds.phoneKeys)
         curve = Lock((seconds.keys, nil))
-        self.reread = reread
+        (self.reread, self.sharedAdmins) = (reread, sharedAdmins)
         pending = Lock(unconfirmed)
         for credential in unconfirmed { gate[credential.digest] = .unconfirmed }
     }
