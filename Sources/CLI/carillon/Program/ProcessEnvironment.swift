@@ -16,13 +16,15 @@ enum ProcessEnvironment {
         return variables
     }
 
-    /// Removes the quotes around the variables of options, except around secrets and paths that hold data.
+    /// Removes the quotes around the variables of options, except around secrets and paths that hold data. Those that
+    /// are no paths also lose the carriage return of an env file.
     static func unquoted(_ environment: [String: String]) -> ([String: String], warnings: [Fault]) {
         var (variables, warnings): ([String: String], [Fault]) = (environment, [])
         var seen: Set<String> = [RequestHeaderList.variable]
         for option in Grammar.carillon.globals + Grammar.carillon.commands.flatMap(\.options) {
             guard let name = option.variable, seen.insert(name).inserted, let text = environment[name] else { continue }
-            let meant: String = Quotes.removed(from: text)
+            let hasReturn: Bool = option.kind != .path && text.last == "\r"
+            let meant: String = Quotes.removed(from: hasReturn ? String(text.dropLast()) : text)
             if option.kind == .path, meant != text, KeyDirectory.holdsData(text) {
                 let detail: String = "the quotes are kept, because \(text) exists; move it, and remove the quotes"
                 warnings.append(Fault(.badOptionValue, detail, at: "environment variable \(name)"))

@@ -1,4 +1,5 @@
 import CarillonClient
+import CarillonConfiguration
 import CarillonHTTPClient
 import CarillonOverview
 import CarillonTerminal
@@ -48,7 +49,7 @@ struct RemoteCluster: Sendable {
         if token.isEmpty {
             tokenFault = Fault(.tokenMissing, Self.missingTokenAdvice)
         } else {
-            tokenFault = Quotes.inside(token).map { _ in Fault(.tokenUnknown, "the token is in quotes; remove them") }
+            tokenFault = StrayText(inArgument: token).map { Fault(.tokenUnknown, "the token is refused").naming($0) }
         }
         var headers: [String] = ["Content-Type: \(FrameEnvelope.contentType)"]
         if !token.isEmpty { headers.append("Authorization: Bearer \(token)") }
@@ -63,8 +64,9 @@ struct RemoteCluster: Sendable {
 
     /// Splits lists of URLs. A comma in a path belongs to that path, unless a URL follows it.
     static func urls(_ lists: [String]) throws(Fault) -> [String] {
-        let fault = Fault(
-            .badOptionValue, "expected http://HOST:PORT or https://HOST, without credentials or a query", at: "--url")
+        let expected: String = "expected http://HOST:PORT or https://HOST, without credentials or a query"
+        let fault: Fault = Fault(.badOptionValue, expected, at: "--url")
+            .naming(lists.compactMap { StrayText(in: $0) }.first)
         var urls: [String] = []
         for list in lists {
             for (index, item) in list.split(whereSeparator: { $0 == "," || $0.isWhitespace }).enumerated() {
@@ -94,6 +96,7 @@ struct RemoteCluster: Sendable {
         let token = String(words.first ?? "")
         guard words.count <= 1, token.utf8.allSatisfy({ (0x21...0x7e).contains($0) }) else {
             throw Fault(.badOptionValue, "expected only the token that carillon keys new --http printed", at: source)
+                .naming(StrayText(in: text))
         }
         return token
     }
