@@ -5,7 +5,6 @@ import http.server
 import json
 import re
 import socket
-import subprocess
 import threading
 import time
 import unittest
@@ -92,12 +91,6 @@ class Node(Cluster):
             CARILLON_HEADERS="Access-Id: id\nAccess-Secret: a, b \r\n",
         )
 
-    def attempt(self, line: str, **variables: str) -> subprocess.CompletedProcess[str]:
-        return subprocess.run(
-            [self.binary, *line.split()], cwd=self.directory, env=self._variables | variables, capture_output=True,
-            text=True, timeout=60, check=False, stdin=subprocess.DEVNULL,
-        )
-
     def json(self, line: str) -> Any:
         return json.loads(self.run(f"{line} -o json"))
 
@@ -175,6 +168,23 @@ class CommandLineTests(unittest.TestCase):
         ]:
             with self.subTest(line):
                 self.assertIn(text, json.dumps(self.error(f"put bad {line}", status)))
+
+    def test_a_finding_without_a_place_has_no_empty_fields(self) -> None:
+        result = self.node.attempt("put deep " + '{"a":' * 31 + "1" + "}" * 31)
+        self.assertEqual(result.returncode, 65)
+        self.assertNotRegex(result.stderr, r"0:0:|: :")
+
+    def test_an_activity_and_its_funnel_have_their_own_columns(self) -> None:
+        self.node.run(f"device add --user cy --device d --start-token {'34' * 32}")
+        self.node.run("publish --activity shown --user cy start.json")
+        shown = self.node.run("activity show shown")
+        self.assertRegex(shown, r"\nactivity +live +\S*shown")
+        self.assertRegex(shown, r"\n\nFUNNEL +DEVICES\ntargeted +1\n")
+
+    def test_a_usage_error_points_to_help_once(self) -> None:
+        for line in ("activity show", "activity show a b", "activity show a --bogus", "activity shwo", "put a --run"):
+            self.assertEqual(self.node.attempt(line).stderr.count("--help"), 1, line)
+            self.assertNotIn("'carillon --help'", self.node.attempt(line).stderr)
 
     def test_a_producer_needs_no_app(self) -> None:
         token = self.node.json("keys new --role producer --http scores")["token"]

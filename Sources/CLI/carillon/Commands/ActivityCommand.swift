@@ -27,6 +27,10 @@ enum ActivityCommand {
         let target: Target = try program.activity(invocation)
         let report = try program.ask(invocation) { client throws(Refusal) in try await client.activity(target) }
         program.console.show(table(report), json: json(report))
+        if program.console.format != .json, let funnel = report.funnel {
+            program.console.write("\n")
+            program.console.show(table(funnel), json: funnel.json)
+        }
         return .success
     }
 
@@ -89,7 +93,12 @@ enum ActivityCommand {
         if !funnel.channelID.isEmpty { rows.append(row("channel", "automatic", funnel.channelID)) }
         if !funnel.noChannel.isEmpty { rows.append(row("no channel", funnel.noChannel, "iPhones got update tokens")) }
         if funnel.isInProgress { rows.append(row("funnel", "in progress", "a start is scheduled or being sent")) }
-        return rows + funnel.steps.map { row("funnel", $0.label, $0.count == 1 ? "1 device" : "\($0.count) devices") }
+        return rows
+    }
+
+    private static func table(_ funnel: FunnelView) -> Table {
+        let rows: [[Table.Cell]] = funnel.steps.map { [Table.Cell($0.label), Table.Cell("\($0.count)")] }
+        return Table([.text("FUNNEL"), .number("DEVICES")]).with(rows)
     }
 
     private static func json(_ report: ActivityReport) -> JSONValue {
