@@ -1,43 +1,64 @@
-"""The payloads of Docs/Guides/Plugins.md start a card whose type has the fields that the plugin declares."""
+"""The calls of Docs/Guides/Plugins.md start a card that the plugin's own type can decode.
+
+Tests/Fixtures/plugins has what `carillon schema` printed for the Swift sources of expo-widgets 58, expo-live-activity
+at 3d891d2 and Voltra at be4e2af.
+"""
 
 import json
 import re
-import subprocess
-import tempfile
 import unittest
-from pathlib import Path
 
-from harness import BINARY, ROOT
+from harness import APP, BINARY, ROOT
+from harness.phones import PhoneBench
 
 PAGE = (ROOT / "Docs/Guides/Plugins.md").read_text()
-# The attributes and states of the plugins' sources of 2026, without the optional fields that the page does not use.
-TYPES = {
-    "expo-widgets": ("LiveActivityAttributes", {"url": "String?"}, {"name": "String", "props": "String?"}),
-    "expo-live-activity": (
-        "LiveActivityAttributes", {"name": "String", "deepLinkUrl": "String?"},
-        {"title": "String", "timerEndDateInMilliseconds": "Double?"},
-    ),
-    "Voltra": ("VoltraAttributes", {"name": "String", "deepLinkUrl": "String?"}, {"uiJsonData": "String"}),
-}
+CALL = json.loads(re.search(r"```json\n(.*?)```", PAGE, re.DOTALL)[1])
+SCHEMAS = ROOT / "Tests/Fixtures/plugins"
 
 
-def payload_of(plugin):
-    if row := re.search(rf"^\| {plugin} \| `(\w+)` \| `(.*?)` \| `(.*?)`", PAGE, re.MULTILINE):
-        return row[1], json.loads(row[2]), json.loads(row[3])
-    call = json.loads(re.search(r"```json\n(.*?)```", PAGE, re.DOTALL)[1])
-    return call["attributes_type"], call["attributes"], call["state"]
+def call_in_table(plugin):
+    row = re.search(rf"^\| {plugin} \| `(\w+)` \| `(.*?)` \| `(.*?)`", PAGE, re.MULTILINE)
+    return CALL | {"attributes_type": row[1], "attributes": json.loads(row[2]), "state": json.loads(row[3])}
 
 
 class PluginPayloadTests(unittest.TestCase):
-    def test_each_payload_decodes_and_a_note_is_no_warning(self):
-        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        for plugin, (name, attributes, state) in TYPES.items():
-            schema = {"format": 1, "types": {name: {"attributes": attributes, "contentState": state}}}
-            (folder / "schema.json").write_text(json.dumps(schema))
-            aps = dict(zip(["attributes-type", "attributes", "content-state"], payload_of(plugin), strict=True))
-            aps |= {"event": "start", "input-push-token": 1, "alert": {"title": "t", "body": "b"}}
-            (folder / "start.json").write_text(json.dumps({"aps": aps}))
-            command = [BINARY.resolve(), "lint", "--strict", "--publish", "--kind=start", "--schema=schema.json"]
-            result = subprocess.run([*command, "start.json"], cwd=folder, capture_output=True, text=True, check=False)
-            self.assertEqual(result.returncode, 0, f"{plugin}: {result.stdout}{result.stderr}")
-            self.assertIn("(alert-without-sound)", result.stderr)
+    def expect_card(self, plugin, call, link):
+        bench = self.enterContext(PhoneBench(BINARY))
+        schema = SCHEMAS / f"{plugin}.json"
+        bench.override("APP_CRICKET_SCHEMA_FILE", str(schema))
+        bench.override("APP_CRICKET_CARD_ATTRIBUTE", link)
+        bench.start()
+        phone = bench.add_phone("anna")
+
+        self.assertEqual(bench.call(f"PUT {APP}/activities/order%2F9", call).get("warnings", []), [])
+        bench.expect(phone, "state", [call["state"]])
+        card = bench.phone(phone)["cards"][0]
+        self.assertRegex(card["attributes"][link], f"^{call['attributes'][link]}#.*carillon=")
+
+        # A plugin's type reads the card's identity from its link, and ignores the attribute that also has it.
+        attributes = {name: value for name, value in card["attributes"].items() if name != "carillon"}
+        aps = {
+            "event": "start", "attributes-type": call["attributes_type"], "attributes": attributes,
+            "content-state": card["state"], "input-push-token": 1, "alert": {"title": "t", "body": "b"},
+        }
+        (bench.directory / "start.json").write_text(json.dumps({"aps": aps}))
+        bench.run(f"lint --strict --publish --kind=start --schema={schema} start.json")
+
+        wrong = call | {"state": {key: [] for key in call["state"]}}
+        with bench.open(f"PUT {APP}/activities/wrong", wrong) as response:
+            self.assertIn("schema-", response.read().decode())
+
+    def test_expo_widgets(self):
+        self.expect_card("expo-widgets", CALL, "url")
+
+    def test_expo_live_activity(self):
+        self.expect_card("expo-live-activity", call_in_table("expo-live-activity"), "deepLinkUrl")
+
+    def test_voltra(self):
+        self.expect_card("Voltra", call_in_table("Voltra"), "deepLinkUrl")
+
+    def test_the_module_declares_the_type_of_expo_widgets(self):
+        bench = self.enterContext(PhoneBench(BINARY))
+        (bench.directory / "Cards.swift").write_text(re.search(r"```swift\n(.*?)```", PAGE, re.DOTALL)[1])
+        declared = json.loads(bench.run("schema Cards.swift"))
+        self.assertEqual(declared, json.loads((SCHEMAS / "expo-widgets.json").read_text()))
