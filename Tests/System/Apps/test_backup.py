@@ -252,8 +252,6 @@ class RestoreTests(unittest.TestCase):
 
     def test_export_with_full_disks_does_not_read_a_replica_that_fell_behind(self) -> None:
         nodes = self.enterContext(BackupNodes(3))
-        # Each shard of a dead owner takes a request to each replica, so n2 owns only a few hundred.
-        nodes.override("NODE_N3_WEIGHT", "1000")
         nodes.start_with_faulty_disks()
         nodes.fill_disk("n1")
         with nodes.open(f"POST {APP}/devices", {"device": "refused-"}):

@@ -8,8 +8,8 @@ import Wire
 /// The shards that can neither change nor move, because too many disks fail. They can still be exported from memory.
 ///
 /// An owner that holds a lease and has finished reading the other replicas has every committed change. Otherwise the
-/// export's cursor visits the running replicas in turn and returns to the one with the highest watermark, as a failover
-/// would choose it. So a node that is cut off exports nothing, whatever it still believes about its peers.
+/// export's cursor visits enough replicas to meet every acknowledged change, and returns to the one with the highest
+/// watermark. So a node that is cut off exports nothing, whatever it still believes about its peers.
 struct FrozenShards: UnservedReplicas {
     private let me: NodeID
     private let membership: Membership
@@ -45,7 +45,10 @@ struct FrozenShards: UnservedReplicas {
     func claim(_ cursor: inout ExportCursor, isLoaded: Bool) -> UInt64? {
         let (shard, entry) = (cursor.shard, log.state.placement[cursor.shard])
         let holders: [NodeID] = holders(of: entry)
-        guard exporter(at: cursor)?.id == me, let own = holders.firstIndex(of: me) else { return nil }
+        guard let addressee = exporter(at: cursor), let own = holders.firstIndex(of: me) else { return nil }
+        // Beginning a shard's poll where the last one ended saves a request for each shard.
+        let mayBeginPoll: Bool = !hasLease && ReplicaPoll.holder(named: cursor.position) == nil
+        guard addressee.id == me || mayBeginPoll else { return nil }
         shards.finishMerge(of: shard)
         // The device registry is exported in a stable order, so its cursor positions stay valid when its rows change.
         let order: UInt64 = shard == Shard.registry ? 0 : isLoaded ? entry.epoch : shards.digest(shard).hash
@@ -53,17 +56,27 @@ struct FrozenShards: UnservedReplicas {
         let isCurrent: Bool = cursor.phase == .channels ? hasLease : isComplete(shard)
         if isCurrent || ReplicaPoll.hasChosen(own, at: cursor.position) { return epoch }
         var poll = ReplicaPoll(at: cursor.position, holder: own)
-        if shards.isValid(shard) { poll.add(shards.watermark(shard), of: own) }
-        if let next = holders.indices.first(where: { $0 > own && liveMember(holders[$0]) != nil }) {
+        if let progress = progress(at: cursor) { poll.add(progress, of: own) }
+        let hasQuorum: Bool = holders.count - poll.responses < entry.replicasNeeded
+        // The log's quorum is one of voters, so channels take every replica's word.
+        if !hasQuorum || cursor.phase == .channels,
+            let next = holders.indices.first(where: { !poll.hasAsked($0) && liveMember(holders[$0]) != nil })
+        {
             cursor.position = poll.position(asking: next)
             return nil
         }
-        guard holders.count - poll.responses < entry.replicasNeeded else { return nil }
+        guard hasQuorum else { return nil }
         cursor.position = poll.result
         return poll.best == own ? epoch : nil
     }
 
     func rows(of shard: UInt16) -> [RowContent] { shards.rows(of: shard).map(\.content) }
+
+    /// How far this node's copy of the cursor's data has come; nil if it has none. Channels are in the Raft log.
+    private func progress(at cursor: ExportCursor) -> ShardVersion? {
+        if cursor.phase == .channels { return ShardVersion(epoch: 0, count: log.stateIndex) }
+        return shards.isValid(cursor.shard) ? shards.watermark(cursor.shard) : nil
+    }
 
     private func holders(of entry: ShardEntry) -> [NodeID] {
         entry.replicas + entry.former.filter { !entry.replicas.contains($0) }

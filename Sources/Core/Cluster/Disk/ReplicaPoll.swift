@@ -4,7 +4,8 @@ import Wire
 /// into the position of an export's cursor, which carries it from node to node.
 ///
 /// A *holder* is a replica or former replica, numbered in the order of the placement entry. The top byte of the
-/// position's epoch has two flags, which no real epoch sets, and the number of the holder to send the cursor to.
+/// position's epoch has two flags, which no real epoch sets, and the number of the holder to send the cursor to. During a
+/// poll, its lowest byte counts the responses, and the next four have a bit for each holder that was asked.
 struct ReplicaPoll {
     private static let frozenFlag: UInt64 = 1 << 63
     private static let pollingFlag: UInt64 = 1 << 62
@@ -13,10 +14,15 @@ struct ReplicaPoll {
     private(set) var responses: Int = 0
     private(set) var best: Int = 0
     private var watermark: ShardVersion = .zero
+    private var asked: UInt32
 
     /// Resumes the poll in `position` if it is addressed to this holder, and otherwise starts a new one.
     init(at position: ExportCursor.Position, holder: Int) {
+        asked = 1 << holder
         guard Self.holder(named: position) == holder, position.epoch & Self.pollingFlag != 0 else { return }
+        // Release 0.8 sets no bits, and asks in ascending order.
+        let earlier = UInt32(truncatingIfNeeded: position.epoch >> 8)
+        asked |= earlier == 0 ? asked &- 1 : earlier
         (responses, best) = (Int(position.epoch & 0xFF), Int(position.instance))
         watermark = ShardVersion(epoch: position.section, count: UInt64(position.size) << 32 | UInt64(position.done))
     }
@@ -35,6 +41,8 @@ struct ReplicaPoll {
         frozenFlag | UInt64(holder & 0x3F) << holderShift | revision & (1 << holderShift - 1)
     }
 
+    func hasAsked(_ holder: Int) -> Bool { asked >> holder & 1 != 0 }
+
     /// Records a holder's watermark. The last of equal watermarks wins, since the cursor is already on that node.
     mutating func add(_ other: ShardVersion, of holder: Int) {
         responses += 1
@@ -43,7 +51,7 @@ struct ReplicaPoll {
 
     func position(asking holder: Int) -> ExportCursor.Position {
         var position = ExportCursor.Position()
-        position.epoch = Self.epoch(of: holder, revision: UInt64(responses)) | Self.pollingFlag
+        position.epoch = Self.epoch(of: holder, revision: UInt64(asked) << 8 | UInt64(responses)) | Self.pollingFlag
         (position.instance, position.section) = (UInt32(clamping: best), watermark.epoch)
         (position.size, position.done) = (UInt32(watermark.count >> 32), UInt32(truncatingIfNeeded: watermark.count))
         return position

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import LiveActivity
 import Testing
 import Wire
 
@@ -11,11 +12,11 @@ import Wire
     private var net = NodeNet(names)
     private var origin: UInt64 = 100
 
-    /// Follows the cursor as n1's gateway does, until it leaves its shard. Nil if it gets stuck.
-    private mutating func export(from first: ExportCursor) -> String? {
+    /// Follows the cursor as the gateway of `entry` does, until it leaves its shard. Nil if it gets stuck.
+    private mutating func export(from first: ExportCursor, through entry: String = "n1") -> String? {
         var (cursor, lines) = (first, [UInt8]())
         while (cursor.phase, cursor.shard) == (first.phase, first.shard) {
-            var server = "n1"
+            var server = entry
             switch net.nodes[server]!.core.routeExport(at: cursor, now: net.now) {
             case .here: break
             case .node(let member) where !net.cut.contains([server, member.name]): server = member.name
@@ -56,5 +57,30 @@ import Wire
         net.cut = []
         let confirmed = export(from: cursor)
         #expect(confirmed?.contains(key.name) == true)
+    }
+
+    @Test(arguments: [0, 1]) mutating func channelsComeFromTheLongestLog(_ behind: Int) throws {
+        let isWhole = net.until(60_000) { $0.isWhole }
+        try #require(isWhole)
+        let leader = try #require(net.coordinator)
+        let others = Self.names.filter { $0 != leader }
+        net.cut = [[leader, others[behind]]]
+        let key = try #require(Key(app: "cricket", kind: .channel, name: "final"))
+        net.give(leader, .channel(.create(origin: 1, app: 0, key: key, policy: .none)))
+        net.advance(300)
+        for name in others { net.sick[name] = .full }
+        net.kill(leader)
+        let isFrozen = net.until(30_000) { net in
+            others.allSatisfy { name in
+                let core = net.nodes[name]!.core
+                return !net.maySend(name)
+                    && core.members.contains { $0.member.name == leader && $0.state == .dead }
+                    && core.members.contains { $0.member.disk == .full }
+            }
+        }
+        try #require(isFrozen)
+
+        let lines = export(from: ExportCursor(), through: others[behind])
+        #expect(lines?.contains("final") == true)
     }
 }
