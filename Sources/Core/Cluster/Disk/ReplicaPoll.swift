@@ -4,8 +4,8 @@ import Wire
 /// into the position of an export's cursor, which carries it from node to node.
 ///
 /// A *holder* is a replica or former replica, numbered in the order of the placement entry. The top byte of the
-/// position's epoch has two flags, which no real epoch sets, and the number of the holder to send the cursor to. During a
-/// poll, its lowest byte counts the responses, and the next four have a bit for each holder that was asked.
+/// position's epoch has two flags, which no real epoch sets, and the number of the holder to send the cursor to. During
+/// a poll, its lowest byte counts the responses, and the next four have a bit for each holder that was asked.
 struct ReplicaPoll {
     private static let frozenFlag: UInt64 = 1 << 63
     private static let pollingFlag: UInt64 = 1 << 62
