@@ -10,46 +10,14 @@
 #   --incidents N instead, so many histories of mistakes, after which a correct backend must get its cards
 #   --scenarios   instead, the long tests: more seeds, kills, a year of reused names, faults, sabotage, load,
 #                 retention, earlier releases' guides, generated requests and clients, Kubernetes, chores, packaging,
-#                 apps that depend on the package, the demo on a busy machine
+#                 apps that depend on the package, the demo on a busy machine. Further arguments name parts.
 # CARILLON_BINARY names the program, otherwise one with assertions is built.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
+if [ "${1:-}" = --scenarios ]; then exec Tests/Scripts/scenarios.sh "${@:2}"; fi
+
 need_swift
 need_packages "${build_packages[@]}"
-
-if [ "$*" = --scenarios ]; then
-    build_release
-    export CARILLON_BINARY=${CARILLON_BINARY:-$carillon}
-    CARILLON_SEEDS=300 CARILLON_KILLS=27 Deploy/test.sh \
-        --filter 'ConsensusWorldTests|HandoffWorldTests|SubscriberTests|KillTests|SimulationTests'
-    CARILLON_DAYS=365 CARILLON_COMMUTES=1,2,3 swift test --build-system native --skip-build --filter theLastRunOfAName
-    .build/release/carillon simulate --seeds 9..16 --nodes 3
-    .build/release/carillon simulate --seeds 3..4 --nodes 5
-    python3 Tests/Mobile/Kit/dependent.py
-    Deploy/site.sh
-    need_packages nodejs
-    node Tests/System/Site/search.mjs
-    Deploy/faults.sh
-    Deploy/faults.sh sickness
-    Tests/Scripts/sabotage.sh drop-last reorder double-ring
-    Tests/Scripts/busy-demo.sh
-    need_python
-    python3 -m unittest discover -s Tests/System/Load
-    python3 -m unittest discover -s Tests/System/Setup
-    Tests/Scripts/credentials.sh
-    Tests/Scripts/libraries.sh -p 'bench_*.py'
-    CARILLON_ROUNDS=120 Tests/Scripts/libraries.sh -p test_pytest_plugin.py
-    Tests/Scripts/released-guides.sh
-    Tests/Scripts/api.sh
-    Tests/Scripts/generated.sh java ruby php
-    Tests/Scripts/sample.sh check_in_real_time
-    # These say why they were skipped.
-    Deploy/kubernetes.sh all || [ $? -eq 77 ]
-    Deploy/containers.sh --all || [ $? -eq 77 ]
-    Tests/Scripts/chores.sh || [ $? -eq 77 ]
-    Tests/Scripts/package.sh || [ $? -eq 77 ]
-    exit
-fi
 
 minutes= seeds= first=$(($(date +%s) * 100000 + $$ % 100000))
 if [[ $* =~ ^--stories\ [1-9][0-9]*$ ]]; then
@@ -72,7 +40,7 @@ while [ $# -gt 0 ]; do
     "--first "[0-9]*) first=$2 ;;
     *)
         echo "usage: Tests/Scripts/soak.sh [--minutes N] [--seeds N] [--first N]" \
-            "| --stories N | --incidents N | --scenarios" >&2
+            "| --stories N | --incidents N | --scenarios [PART...]" >&2
         exit 64
         ;;
     esac
