@@ -8,7 +8,7 @@ import unittest
 from collections.abc import Callable
 from typing import Any
 
-from Apps.test_backup import APP, BackupNodes, largest_device, update
+from System.Apps.test_backup import APP, BackupNodes, largest_device, update
 
 # The stall that the default lease is made to survive.
 STALL_SECONDS_MAX = 0.5

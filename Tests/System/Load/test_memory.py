@@ -7,7 +7,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from Apps.test_backup import APP, BackupNodes, update, wait_for
+from System.Apps.test_backup import APP, BackupNodes, update, wait_for
 
 LIMIT = int(os.environ.get("LIMIT_MIB", "256")) << 20
 ANY_STATUS = tuple(range(99))
