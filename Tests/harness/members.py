@@ -32,7 +32,7 @@ class Member(Processes):
         self.set(CARILLON_CONFIG="cluster.toml", CARILLON_NAME=name, CARILLON_THIS_NODE_ADVERTISE_AS="")
         for listener, port in self.ports.items():
             self.override(f"THIS_NODE_{listener}", f"tcp://127.0.0.1:{port}")
-        self.callback(wait_for, "the end of the node's simulator", lambda: not self._is_in_use())
+        self.callback(self._wait_for_simulator)
 
     def boot(self) -> None:
         self._spawn(self.name, ["node", "--container"])
@@ -43,6 +43,7 @@ class Member(Processes):
 
     def lose_disk(self) -> None:
         self.halt()
+        self._wait_for_simulator()
         shutil.rmtree(self.directory / "data")
         (self.directory / "cluster.toml").unlink()
 
@@ -64,6 +65,10 @@ class Member(Processes):
 
     def statuses(self, credentials: dict[str, str]) -> list[int]:
         return [self.call(variable, credentials[variable]) for variable in OVER_HTTP]
+
+    def _wait_for_simulator(self) -> None:
+        """The simulator outlives a killed node for a moment, and still writes to its directory."""
+        wait_for("the end of the node's simulator", lambda: not self._is_in_use())
 
     def _is_in_use(self) -> bool:
         for process in Path("/proc").glob("[0-9]*"):
