@@ -44,17 +44,21 @@ kill "$node"
 wait "$node"
 rm -r "$home/data/n1"
 start_node
-# Only events of a known app get any further than its name.
+# Only events of a known app get any further than its name. The log also lists the refusals of unknown apps.
 "$python" - "$home/openapi.json" <<'END'
 import json, sys
 document = json.load(open(sys.argv[1]))
-for path in document["paths"].values():
+for name, path in document["paths"].items():
     for operation in path.values():
         for parameter in operation["parameters"]:
-            if parameter["name"] == "app":
+            if parameter["name"] == "app" and name != "/v1/log":
                 parameter["schema"] = {"type": "string", "enum": ["cricket"]}
             if parameter["name"] == "Prefer":  # RFC 7240 has a server ignore a value that it cannot use.
                 del parameter["schema"]["maxLength"]
+# `end` also takes what serializers write for no body. In the document, that would change generated clients' types.
+end = document["paths"]["/v1/apps/{app}/activities/{activity}/end"]["post"]
+body = end["requestBody"]["content"]["application/json"]
+body["schema"] = {"anyOf": [body["schema"], {"enum": [None, [], ""]}]}
 json.dump(document, open(sys.argv[1], "w"))
 END
 # A body that is too long is refused with 413, which schemathesis does not count as a refusal by itself.
