@@ -95,6 +95,7 @@ final class HealthMonitor {
         facts.shardsTooNew = core.shardsTooNew
         facts.rowsTooNew = core.owner.loader.rowsTooNew
         (facts.usages, facts.memory) = (usages(gateway), core.memory.own)
+        facts.reachesAPNs = apns.reach == .reached
         facts.clockSkewSeconds = sending.clockSkewSeconds
         facts.timestampsAhead = core.owner.status.timestampsAhead(now: now)
         producers.addFacts(to: &facts, now: now)
@@ -219,7 +220,7 @@ final class HealthMonitor {
             fact.androidFailure = statistics.android[UInt16(index)]?.failure
             if app.0.sendsToAndroid { fact.services = "APNs or FCM" }
             if let problem = app.1.problem { fact.failing = (problem.milliseconds, problem.reason) }
-            (fact.connectFault, fact.isConnected) = (app.1.connectFault, !app.1.connections.isEmpty)
+            fact.connectFault = app.1.connectFault
             if let last = app.1.lastReplaced, now.wallMilliseconds - last.atMilliseconds < Self.replacedMilliseconds {
                 fact.replaced = (last.connection, last.reason)
             }

@@ -45,8 +45,6 @@ struct NodeFacts {
         var services: String = "APNs"
         /// Whether the app's Android messages are waiting for the quota of its Firebase project.
         var awaitsQuota: Bool = false
-        /// Whether a connection to APNs is open.
-        var isConnected: Bool = false
         /// The number of the last connection to APNs that was replaced within five minutes, and the reason; nil if
         /// none.
         var replaced: (connection: UInt64, reason: String)?
@@ -92,6 +90,8 @@ struct NodeFacts {
 
     /// This node's name.
     var name: String
+    /// Whether the connection pools reach APNs now. One open connection is not enough while another pool has none.
+    var reachesAPNs: Bool = false
     /// Whether the cluster has removed this node for good.
     var isRemoved = false
     /// The node names under which two processes run, each with the address of the active process (`goesOn`) and of the

@@ -11,8 +11,7 @@ extension NodeHealth {
             if let fault = facts.apps.compactMap(\.connectFault).first {
                 return (member.name, "\(text): \(diagnosis(of: fault))")
             }
-            let isBack = !facts.apps.isEmpty && facts.apps.allSatisfy(\.isConnected)
-            return (member.name, isBack ? "\(member.name) has just reconnected to APNs after an outage" : text)
+            return (member.name, facts.reachesAPNs ? "\(member.name) has just reconnected to APNs after an outage" : text)
         }
     }
 

@@ -29,6 +29,14 @@ import Testing
         }
     }
 
+    @Test func aNodeHasReconnectedOnlyWhenItsPoolsReachAPNs() {
+        var facts = NodeFacts(name: "n1")
+        facts.members = [NodeFacts.MemberFact(name: "n1", isCutOff: true)]
+        #expect(NodeHealth.conditions(facts).map(\.text) == ["n1 cannot connect to APNs"])
+        facts.reachesAPNs = true
+        #expect(NodeHealth.conditions(facts).map(\.text) == ["n1 has just reconnected to APNs after an outage"])
+    }
+
     @Test(arguments: ["InvalidProviderToken", "ExpiredProviderToken", "TopicDisallowed", "BadEnvironmentKeyInToken"])
     func rejectedCredentialsAreNeverBlamedOnDevices(reason: String) {
         var app = NodeFacts.AppFact(name: "shop", late: 1, first: ("order/7", 20_000, reason))
