@@ -19,6 +19,13 @@ def container_commands(page: str) -> list[str]:
     return [line.split(" # ")[0].strip() for block in blocks for line in block.strip().splitlines()]
 
 
+def roll_commands() -> list[str]:
+    """What the manual's loop runs on each host. The hosts here get their variables as options, not from a file."""
+    (script,) = re.findall(r'ssh \$name "(.*)"', " ".join(container_commands("Upgrading.md")))
+    script = script.replace("--env-file carillon.env -e CARILLON_NAME=$name", "OPTIONS").replace(" \\ ", " ")
+    return [line.strip() for line in script.split("&&")]
+
+
 def remove(name: str) -> None:
     for command in (["kill"], ["rm", "--force"], ["volume", "rm", "--force"]):
         run(ENGINE, *command, name, check=False)
@@ -62,9 +69,9 @@ class Operator:
         self.commands += 1
         peers = ",".join(f"{name}={address}" for name, address in self.addresses.items())
         given = {f"CARILLON_{name}": it for name, it in (self.variables | {"NAME": node, "PEERS": peers}).items() if it}
-        line = re.sub(r"(exec|-i|30|rm|kill|start|--volumes-from|--name|-v) carillon\b", rf"\1 chores-{node}", line)
+        line = re.sub(r"(exec|-i|30|stop|rm|kill|start|--volumes-from|--name|-v) carillon\b", rf"\1 chores-{node}", line)
         words = {
-            "--may-stop n1": f"--may-stop {node}", "docker ": f"{shlex.quote(ENGINE)} ", "IMAGE": IMAGE,
+            "docker ": f"{shlex.quote(ENGINE)} ", "IMAGE": IMAGE,
             "OPTIONS": " ".join([f"--network {NETWORK}", *(f"-e {name}" for name in given)]),
         }
         line = re.sub("|".join(words), lambda match: words[match[0]], line)
@@ -91,9 +98,9 @@ class Operator:
 
     def roll(self, **changes: str) -> None:
         self.variables |= changes
-        *before, after = container_commands("Upgrading.md")
         for node in self.addresses:
-            for line in before:
-                self.type(node, line)
-            self.create(node)
-            self.type(node, after)
+            for line in roll_commands():
+                if line == "sh run.sh":
+                    self.create(node)
+                else:
+                    self.type(node, line.replace("$name", node))
