@@ -14,7 +14,7 @@ import yaml
 from backups import back_up
 from outages import memory
 from production import create_key_secrets
-from release import Release, container, create_volumes, deliver, get, refused, run, step, wait_for
+from release import Release, container, create_volumes, deliver, devices_csv, get, refused, run, step, wait_for
 
 BACKUP_SECONDS = 40
 
@@ -104,8 +104,9 @@ def alerts() -> None:
         wait_for_alert("CarillonBackupOld")
 
         step("devices fill the memory")
-        with refused("memory"):
-            release.load_devices(range(600_000))
+        # In a pod, the import's own memory would count against the node's limit.
+        with release.port_forward(tokens["admin.ops"]) as cli, refused("memory"):
+            cli("import", "-", "--app", "cricket", stdin=devices_csv(range(600_000)))
         wait_for_alert("CarillonMemoryShort")
         wait_for_alert("CarillonMemoryFull")
         assert not any(container(pod)["restartCount"] for pod in release.pods())

@@ -4,6 +4,7 @@ import base64
 import contextlib
 import json
 import os
+import socket
 import subprocess
 import tempfile
 import time
@@ -96,11 +97,22 @@ def wait_for(what: str, condition: Callable[[], object], seconds: int = 180) -> 
         time.sleep(1)
 
 
+def is_routed(address: str) -> bool:
+    with socket.socket() as probe:
+        probe.settimeout(1)
+        return probe.connect_ex((address, 7781)) == 0
+
+
 def deliver(api: API, event: str, *simulator: str, channel: str = "match") -> None:
     """Publishes to a channel, and waits until a simulated phone shows the event."""
     status, document = api.call(f"channels/{channel}/events", update(event), event)
     assert status == 202, document
     wait_for(f"{event} on the phone", lambda: event in run(*simulator, "apns-simulator", "state"), 60)
+
+
+def devices_csv(numbers: range) -> str:
+    rows = "".join(f"user-{number},phone,{number:064x}\n" for number in numbers)
+    return "user_id,device_id,push_to_start_token\n" + rows
 
 
 def container(pod: Any) -> Any:
@@ -178,11 +190,13 @@ class Release:
         return secret(f"{self.name}-tokens")[owner]
 
     def api(self, app: str = "cricket", token: str = "") -> API:
-        return API(self.address(), app, token or self.token())
+        """kube-proxy routes a Service a moment after its first pod is ready, and refuses connections until then."""
+        address = self.address()
+        wait_for("the Service's route", lambda: is_routed(address), 30)
+        return API(address, app, token or self.token())
 
     def load_devices(self, numbers: range) -> None:
-        rows = "".join(f"user-{number},phone,{number:064x}\n" for number in numbers)
-        self.exec("import", "-", "--app", "cricket", stdin="user_id,device_id,push_to_start_token\n" + rows)
+        self.exec("import", "-", "--app", "cricket", stdin=devices_csv(numbers))
 
     def records(self) -> list[Any]:
         """The devices and states in an export, without what a restore may change."""
@@ -210,6 +224,6 @@ class Release:
         with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as forward:
             try:
                 assert forward.stdout and forward.stdout.readline().startswith("Forwarding")
-                yield lambda *arguments: run(CARILLON, *arguments, env=env)
+                yield lambda *arguments, stdin="": run(CARILLON, *arguments, stdin=stdin, env=env)
             finally:
                 forward.terminate()
