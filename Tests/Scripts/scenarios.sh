@@ -15,7 +15,9 @@ run_part() { # NAME
         "$CARILLON_BINARY" simulate --seeds 9..16 --nodes 3
         "$CARILLON_BINARY" simulate --seeds 3..4 --nodes 5
         ;;
-    names) CARILLON_DAYS=365 CARILLON_COMMUTES=1,2,3 Deploy/test.sh --filter theLastRunOfAName ;;
+    names) # One run for each seed, because three years outlast the time limit of a run.
+        for seed in 1 2 3; do CARILLON_DAYS=365 CARILLON_COMMUTES=$seed Deploy/test.sh --filter theLastRunOfAName; done
+        ;;
     dependents) python3 Tests/Mobile/Kit/dependent.py ;;
     search)
         Deploy/site.sh
