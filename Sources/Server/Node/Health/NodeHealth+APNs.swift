@@ -11,7 +11,8 @@ extension NodeHealth {
             if let fault = facts.apps.compactMap(\.connectFault).first {
                 return (member.name, "\(text): \(diagnosis(of: fault))")
             }
-            return (member.name, facts.reachesAPNs ? "\(member.name) has just reconnected to APNs after an outage" : text)
+            guard facts.reachesAPNs else { return (member.name, text) }
+            return (member.name, "\(member.name) has just reconnected to APNs after an outage")
         }
     }
 
