@@ -21,6 +21,8 @@ key_id = "SIMKEY0001"
 key_file = "data/simulator/AuthKey_SIMKEY0001.p8"
 [admin.oncall]
 apps = ["*"]
+[admin.ops]
+apps = ["*"]
 [admin.shop]
 apps = ["shop"]
 """
@@ -42,6 +44,7 @@ class AdministrationTests(unittest.TestCase):
             f"{TOKEN}_NEXT_FILE": f"{cls.files}/next",
             "CARILLON_PHONE_SECRET_FILE": f"{cls.files}/phones",
             "CARILLON_ADMIN_ONCALL_TOKEN_FILE": f"{cls.files}/oncall",
+            "CARILLON_ADMIN_OPS_TOKEN": secrets.token_hex(32),
             "CARILLON_ADMIN_SHOP_TOKEN": (cls.files / "shop").read_text(),
         }
         cls.members = cls.enterClassContext(three_members(**variables))
@@ -91,6 +94,10 @@ class AdministrationTests(unittest.TestCase):
         self.addCleanup(restart, (self.files / "shop").read_text())
         status = restart(secrets.token_hex(32))
         self.assertIn("[admin.shop] differs between n1, n2 and n3", status.stdout + status.stderr)
+
+    def test_an_admin_may_have_the_name_of_each_volumes_own(self):
+        status = self.laptop("status --exit-when-healthy --within 100s")
+        self.assertNotIn("[admin.ops]", status.stdout + status.stderr)
 
     def test_commands_reach_a_node_whose_next_secret_has_changed(self):
         self.addCleanup((self.files / "next-secret").unlink)

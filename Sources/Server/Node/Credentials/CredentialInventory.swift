@@ -27,7 +27,11 @@ struct CredentialInventory {
         let lists: [CredentialReport.Kind: [CallerCredential]?] = [
             .token: credentials.gate.tokens, .curveKey: keys, .phoneKey: web?.phoneCredentials,
         ]
-        return CredentialReport(lists.compactMapValues { $0?.compactMap(entry) })
+        var entries: [CredentialReport.Kind: [CredentialReport.Entry]] = [:]
+        for (kind, list) in lists {
+            entries[kind] = list?.filter { !mayBeHostsOwn($0, of: kind) }.compactMap(entry)
+        }
+        return CredentialReport(entries)
     }
 
     /// The hash is keyed with the cluster's seed, which no document shows, so a reader cannot test guesses against it.
@@ -36,11 +40,14 @@ struct CredentialInventory {
         return String(SipHash.hash(digest.bytes[...], seed: (seed[0], seed[1])), radix: 36)
     }
 
+    /// The hosts share only a described admin's token. Each volume has its own ZeroMQ key for an admin named `ops`.
+    private func mayBeHostsOwn(_ credential: CallerCredential, of kind: CredentialReport.Kind) -> Bool {
+        let isShared: Bool = kind == .token && credentials.sharedAdmins.contains(credential.name)
+        return credential.role == Certificate.Role.admin.rawValue && !isShared
+    }
+
     private func entry(_ credential: CallerCredential) -> CredentialReport.Entry? {
-        let hold: CredentialGate.Hold? = credentials.gate[credential.digest]
-        let mayBeHostsOwn: Bool =
-            credential.role == Certificate.Role.admin.rawValue && !credentials.sharedAdmins.contains(credential.name)
-        guard !mayBeHostsOwn, hold != .revoked else { return nil }
+        guard credentials.gate[credential.digest] != .revoked else { return nil }
         let isUnconfirmed: Bool = credentials.unconfirmed.contains { $0.digest == credential.digest }
         return mark(of: credential.digest).map {
             CredentialReport.Entry(
