@@ -10,6 +10,9 @@ import Wire
 /// An owner that holds a lease and has finished reading the other replicas has every committed change. Otherwise the
 /// export's cursor visits enough replicas to meet every acknowledged change, and returns to the one with the highest
 /// watermark. So a node that is cut off exports nothing, whatever it still believes about its peers.
+///
+/// Channels come from the registry's replica that has applied most of the Raft log. Without a leader, that replica may
+/// be behind the log's last committed entry.
 struct FrozenShards: UnservedReplicas {
     private let me: NodeID
     private let membership: Membership
