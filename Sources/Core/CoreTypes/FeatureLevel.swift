@@ -10,6 +10,7 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
     case release06 = 6
     case release08 = 8
     case release09 = 9
+    case release010 = 10
 
     /// The level of a cluster whose log has no `upgrade` command.
     package static let oldest: FeatureLevel = allCases[0]
@@ -27,6 +28,7 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
         case .release06: 6
         case .release08: 8
         case .release09: 9
+        case .release010: 10
         }
     }
 

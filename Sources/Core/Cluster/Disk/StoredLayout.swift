@@ -28,6 +28,7 @@ package enum StoredLayout {
         case .release06: max(number, 8)
         case .release08: max(number, 9)
         case .release09: max(number, 10)
+        case .release010: max(number, 11)
         }
     }
 
