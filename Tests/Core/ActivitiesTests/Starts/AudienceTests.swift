@@ -290,4 +290,29 @@ import Wire
         #expect(stadium.started == fans.sorted())
         #expect(stadium.driver.show()?.funnel?.isInProgress == false)
     }
+
+    @Test func aLateResponseToAFormerRunKeepsNoRecordOfThisRunOffTheDisk() {
+        var stadium = Stadium()
+        stadium.add([Stadium.fan("ann", os: "17.5"), Stadium.fan("ben", os: "17.5", topics: ["blue"])])
+        stadium.publish(Stadium.start("first", topics: ["blue"]))
+        for _ in 0..<20 { stadium.wait(100) }
+        let former: [Stadium.Push] = stadium.inLanes
+        stadium.inLanes = []
+        stadium.publish(Stadium.event("over", .end))
+        stadium.run()
+        #expect(stadium.publish(Stadium.start("second")).isEmpty)
+        for _ in 0..<20 { stadium.wait(100) }
+        #expect(former.map(\.address) == ["ben"] && stadium.inLanes.map(\.address) == ["ann"])
+        stadium.respond()
+        stadium.add([Stadium.fan("cy", os: "17.5")])
+        stadium.wait(100)
+        // The response for Cy changes a page, which then waits for further changes.
+        stadium.inLanes += former
+        stadium.respond()
+        stadium.add([Stadium.fan("dee", os: "17.5")])
+        stadium.run()
+        stadium.crash()
+        stadium.run()
+        #expect(stadium.started == ["ann", "ben", "cy", "dee"])
+    }
 }

@@ -193,7 +193,9 @@ final class StartRecords {
 
     /// Writes an instance's changed pages of start records in this turn's batch.
     func flush(_ plan: StartPlan) {
-        guard dirty.removeValue(forKey: plan.keyState) != nil else { return }
+        // `dirty` is keyed by activity. A former instance, whose last start has only now been answered, must not take
+        // the entry of the current one, whose pages would then never be written again.
+        guard plan.isCurrent, dirty.removeValue(forKey: plan.keyState) != nil else { return }
         if dirty.isEmpty { flushAt = .max }
         for page in plan.pages.takeDirty() {
             if page.hasNewNames {
