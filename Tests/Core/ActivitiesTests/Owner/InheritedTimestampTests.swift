@@ -35,4 +35,23 @@ import Wire
         let end = try #require(driver.deliver(effects, seconds: 3).first { $0.event == .end })
         #expect(end.timestampSeconds > start)
     }
+
+    /// The next owner finds no row of the end, and would give its next event the timestamp of such a start.
+    @Test func aStartDoesNotTakeTheTimestampOfThePreviousRunsEnd() throws {
+        var driver = CoreDriver()
+        driver.register("t1")
+        _ = driver.deliver(driver.publishDurably(CoreDriver.event("first")), seconds: 2)
+        for var event in [CoreDriver.event("end", .end), CoreDriver.event("next", instance: 2)] {
+            event.origin = driver.origin()
+            driver.core.handle(.publish(event), now: driver.now)
+        }
+        let keyState = try #require(driver.core.events.keys.states[CoreDriver.activity()])
+        let (end, update) = (try #require(keyState.protected), try #require(keyState.newest))
+        keyState.renewTimestamp(end, by: .next, epoch: 1, now: driver.now)
+        try #require(end.record.timestampSeconds > update.record.timestampSeconds)
+        #expect(keyState.startTimestamp(now: driver.now) < update.record.timestampSeconds)
+        update.noteSentToOthers()
+        keyState.release(update, now: driver.now)
+        #expect(keyState.startTimestamp(now: driver.now) <= update.record.timestampSeconds)
+    }
 }

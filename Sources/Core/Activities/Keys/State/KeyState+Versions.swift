@@ -86,8 +86,11 @@ extension KeyState {
     /// event may use the same timestamp.
     package func dismissalTimestamp(now: Moment) -> Int64 { timestamps.preview(.next, clockSeconds: now.wallSeconds) }
 
+    /// A start's timestamp is not stored, so it may depend only on what the next owner finds: this instance's records.
+    /// The previous instance's end can have a higher timestamp than those, and its row goes once it has been sent.
     private var startRule: KeyTimestamps.Rule {
-        .start(lowestUnsent: protected?.unusedTimestamp ?? newest?.unusedTimestamp)
+        let older: Int64? = protected.flatMap { isApart($0) ? nil : $0.unusedTimestamp }
+        return .start(lowestUnsent: older ?? newest.map { $0.unusedTimestamp ?? $0.record.timestampSeconds + 1 })
     }
 
     /// The timestamp of a start that is sent now. `noteStart` issues it, and must follow before the key changes.
