@@ -229,6 +229,11 @@ package final class NodeCore {
         run?.links.age(ofMessage: header, now: now) ?? Int64(Int32.max)
     }
 
+    /// Whether this node has lost any of the shards in a Raft entry after `index`, even if it has them again.
+    package func hasLost(anyOf shards: @autoclosure () -> [UInt16], after index: UInt64) -> Bool {
+        log.losses.includeAny(of: shards(), after: index)
+    }
+
     /// Whether `key` names a channel that this node knows and that accepts events.
     package func hasChannel(_ key: Key) -> Bool { owner.hasChannel(key) }
 

@@ -172,7 +172,7 @@ final class LoneNode {
     /// A node of the cluster hands on what a caller of its own wants.
     func hand(_ message: ProducerMessage, of user: String) { hand(content: .frames(message.frames()), of: user) }
 
-    func hand(content: Forward.Content, of user: String, heldMilliseconds: Int = 0) {
+    func hand(content: Forward.Content, of user: String, heldMilliseconds: Int = 0, routedAtIndex: UInt64? = nil) {
         guard let record = core.identity, let bootstrapConfig = core.bootstrapConfig else { return }
         let header = MeshHeader(
             cluster: bootstrapConfig.cluster, sender: record.id, generation: record.generation, target: record.id,
@@ -180,6 +180,7 @@ final class LoneNode {
         var forward = Forward(
             request: 1, hops: 0, user: Array(user.utf8), session: 1, content: content)
         forward.heldMilliseconds = .init(heldMilliseconds)
+        forward.routedAtIndex = routedAtIndex
         gateway.handleForward(forward, header, core, now: now)
         _ = responses()
     }
@@ -193,7 +194,7 @@ final class LoneNode {
         let session = gateway.sessions.newest(user: Array("scores".utf8))!
         _ = session.credit.takeRequest()
         let call = Call(caller: .session(session.serial), user: Array("scores".utf8))
-        gateway.handOn(OutgoingRequest(question, .get, shard: 0), call, by: other, isDetour: false, now: now)
+        gateway.handOn(OutgoingRequest(question, .get, shard: 0), call, by: other, isDetour: false, core, now: now)
         var wanted: [GatewayEffect] = []
         gateway.takeEffects(into: &wanted)
         for case .send(.forward(let forward), _) in wanted {
@@ -214,7 +215,7 @@ final class LoneNode {
         guard let layout = report.layout else { return }
         let request = OutgoingRequest(publish, Inspection(event: .update, layout: layout), core)
         let call = Call(caller: .newChannel(publish.target.name), user: Array("scores".utf8))
-        gateway.handOn(request, call, by: other, isDetour: true, now: now)
+        gateway.handOn(request, call, by: other, isDetour: true, core, now: now)
     }
 
     /// What all connections hear within a moment.

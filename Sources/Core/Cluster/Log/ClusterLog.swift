@@ -36,6 +36,7 @@ final class ClusterLog {
     /// The Raft log indexes at which the log found on disk at startup first needs each feature level above the oldest.
     /// With these, `featureLevel` is right even before those entries are applied again.
     private var storedUpgrades: [UInt64] = []
+    private(set) var losses = ShardLosses()
 
     init(entriesKept: Int) {
         self.entriesKept = entriesKept
@@ -100,6 +101,9 @@ final class ClusterLog {
         if givesWay { gaveWayAt = now }
         return givesWay
     }
+
+    /// Records that what is being applied takes a shard from this node, or may have done so.
+    func noteLoss(of shard: UInt16) { losses.record(shard, at: stateIndex) }
 
     /// Records that an entry or snapshot needs newer software.
     func noteUnreadable() { isLeftBehind = true }

@@ -142,6 +142,8 @@ final class LogApplier {
         membership.setStateIndex(index)
         noteMembers()
         for shard in 0...Shard.registry where log.state.placement[shard] != before.placement[shard] {
+            // A snapshot does not say who has owned the shard in between.
+            log.noteLoss(of: shard)
             place(shard, before: before.placement[shard], now: now)
         }
         for key in Set(before.channels.keys).union(log.state.channels.keys).sorted(by: {
@@ -157,6 +159,8 @@ final class LogApplier {
         if entry.owner == me {
             failover.notePlaced(shard, from: before.owner == me ? nil : before.owner, now: now.bootMilliseconds)
             if before.epoch != entry.epoch { handoff.cancel(shard) }
+        } else if before.owner == me {
+            log.noteLoss(of: shard)
         }
         let isReplayed = log.state.members[me]?.generation != membership.me.incarnation.generation
         if !isReplayed { handoff.notePlaced(shard, before: before, now: now.bootMilliseconds) }

@@ -123,12 +123,14 @@ struct ForwardTable {
         return over
     }
 
-    /// Removes and returns the requests to nodes that have stopped or restarted, oldest first.
-    mutating func abandon(where isGone: (NodeID, _ generation: UInt64) -> Bool) -> [UInt64] {
+    /// Removes and returns the requests to nodes that have stopped or restarted, oldest first. Those that were
+    /// sent after `time` stay.
+    mutating func abandon(sentUpTo time: Int64 = .max, where isGone: (NodeID, _ generation: UInt64) -> Bool) -> [UInt64]
+    {
         let gone = Set(counts.keys.filter { isGone($0.node, $0.generation) })
         guard !gone.isEmpty else { return [] }
         var over: [UInt64] = []
-        for (_, origin) in line[head...] {
+        for (deadline, origin) in line[head...] where deadline - RequestTable.timeoutMilliseconds <= time {
             guard let entry = entries[origin], gone.contains(entry.destination) else { continue }
             remove(origin, entry)
             over.append(origin)

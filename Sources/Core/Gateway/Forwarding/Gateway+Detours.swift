@@ -48,7 +48,7 @@ extension Gateway {
             let third = third(besides: nil, core, now: now),
             forwards.keepsOrder(of: request, for: third.id, by: third.id)
         else { return refuse(request, call, fault) }
-        handOn(request, call, by: third, isDetour: true, now: now)
+        handOn(request, call, by: third, isDetour: true, core, now: now)
     }
 
     private func third(besides member: NodeID?, _ core: NodeCore, now: Moment) -> Member? {

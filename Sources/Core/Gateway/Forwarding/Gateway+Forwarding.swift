@@ -28,12 +28,14 @@ extension Gateway {
         guard let neighbour = neighbour(towards: member, for: request, call, core, now: now) else {
             return refuse(request, call, core.unserved("the shard's owner is not connected", now: now))
         }
-        handOn(request, call, by: neighbour, isDetour: neighbour.id != member.id, now: now)
+        handOn(request, call, by: neighbour, isDetour: neighbour.id != member.id, core, now: now)
     }
 
     /// Sends a request to the next hop, which answers it or, if `isDetour`, relays it to the node that does.
     @inline(never)
-    mutating func handOn(_ request: OutgoingRequest, _ call: Call, by neighbour: Member, isDetour: Bool, now: Moment) {
+    mutating func handOn(
+        _ request: OutgoingRequest, _ call: Call, by neighbour: Member, isDetour: Bool, _ core: NodeCore, now: Moment
+    ) {
         let origin = remember(request.sequence, request.kind, call, receipts: request.receipts)
         counters.forwards += 1
         if isDetour { counters.detours += 1 }
@@ -44,6 +46,8 @@ extension Gateway {
             request: origin, hops: isDetour ? Call.detour : call.isOnDetour ? 1 : call.hops, user: call.user,
             session: UInt64(RequestTable.session(of: origin)), content: request.content)
         forward.part = call.part
+        // A move does not make this node give up a request on a detour. The relay records its own index.
+        forward.routedAtIndex = isDetour ? nil : core.stateIndex
         forward.heldMilliseconds = call.since.map { UInt16(clamping: now.bootMilliseconds - $0) } ?? 0
         effects.append(.send(.forward(forward), to: neighbour))
     }
@@ -65,11 +69,15 @@ extension Gateway {
         }
         guard now.bootMilliseconds >= forwardSweepAt else { return }
         forwardSweepAt = now.bootMilliseconds + 50
-        let lost = forwards.abandon { node, generation in
+        let stopped = forwards.abandon { node, generation in
             guard let row = core.member(node) else { return true }
-            return row.state == .dead || row.state == .left || row.member.incarnation.generation != generation
+            return row.state == .left || row.member.incarnation.generation != generation
         }
-        for origin in lost { giveUp(origin, "The shard's owner stopped or restarted") }
+        // A node that only seems dead may yet carry out a young request, after its caller's next one.
+        let silent = forwards.abandon(sentUpTo: now.bootMilliseconds - Self.waitMillisecondsMax) { node, _ in
+            core.member(node)?.state == .dead
+        }
+        for origin in stopped + silent { giveUp(origin, "The shard's owner stopped or restarted") }
     }
 
     /// The shard whose owner handles a request; nil if the request belongs to no shard, such as one for the
@@ -168,6 +176,8 @@ extension Gateway {
         case .frames where forward.request == ListRelay.request: if !mayBeOutdated { takeLists(forward, now: now) }
         case .event(let publish, _) where mayBeOutdated && ProducerMessage.publish(publish).mayUndoLaterOne:
             refuseOutdated(publish.sequence, peer)
+        case .event(let publish, _) where mayBeAbandoned(.publish(publish), in: forward, core):
+            refuseAbandoned(publish.sequence, peer)
         case .event(let publish, let inspection): handleForwardedEvent(publish, inspection, call, peer, core, now: now)
         case .frames(let frames):
             if let search = TokenSearch(frames) {
@@ -187,6 +197,8 @@ extension Gateway {
             case .failure(let fault): sendToPeer(peer, .message(.nack(Nack(fault))))
             case .success(let request) where mayBeOutdated && request.mayUndoLaterOne:
                 refuseOutdated(request.sequence, peer)
+            case .success(let request) where mayBeAbandoned(request, in: forward, core):
+                refuseAbandoned(request.sequence, peer)
             case .success(let request):
                 let user = String(decoding: forward.user, as: UTF8.self)
                 // The forwarding node alone authenticated the caller, so audit the command here too, naming that node.
@@ -199,6 +211,28 @@ extension Gateway {
                 carry(request, call, core, now: now)
             }
         }
+    }
+
+    /// Whether the sender may have given up a change because its shard moved, so that later ones have overtaken it.
+    private func mayBeAbandoned(_ request: @autoclosure () -> ProducerMessage, in forward: Forward, _ core: NodeCore)
+        -> Bool
+    {
+        guard let index = forward.routedAtIndex else { return false }
+        return core.hasLost(anyOf: shards(of: request(), part: forward.part, core), after: index)
+            && request().mayUndoLaterOne
+    }
+
+    private func shards(of request: ProducerMessage, part: UInt16?, _ core: NodeCore) -> [UInt16] {
+        var found: [UInt16?] = [shard(of: request.traits.scope, core), part]
+        if case .publish(let publish) = request { found.append(publish.activity.flatMap { core.shard(of: $0.name) }) }
+        return found.compactMap(\.self)
+    }
+
+    private mutating func refuseAbandoned(_ sequence: Int64, _ peer: PeerCall) {
+        let nack = Nack(
+            .shardMoves, sequence: sequence, detail: "The shard moved while the request was on its way",
+            retryMilliseconds: Self.moveRetryMilliseconds)
+        sendToPeer(peer, .message(.nack(nack)))
     }
 
     private mutating func refuseOutdated(_ sequence: Int64, _ peer: PeerCall) {

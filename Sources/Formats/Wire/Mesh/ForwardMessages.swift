@@ -17,6 +17,9 @@ public struct Forward: Hashable, Sendable {
     package var part: UInt16?
     /// How long the request has been in the cluster before it was sent on. Minor versions below 7 do not have it.
     package var heldMilliseconds: UInt16 = 0
+    /// The index of the last Raft entry that the sender had applied when it chose the receiver. Nil in minor versions
+    /// below 10.
+    package var routedAtIndex: UInt64?
 
     /// The request, in a form that saves the receiver from repeating the sender's inspection.
     public enum Content: Hashable, Sendable {

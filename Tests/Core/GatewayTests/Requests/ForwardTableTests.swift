@@ -131,4 +131,13 @@ import Wire
         for origin in 1...UInt64(ReceiptRoutes.capacity + 10) { routes.add(origin, call) }
         #expect(routes[10] == nil && routes[11] == call && routes[UInt64(ReceiptRoutes.capacity + 10)] == call)
     }
+
+    @Test func youngRequestsCanOutlastANodeThatSeemsDead() {
+        var table = ForwardTable()
+        let node = Member(
+            id: NodeID(high: 1, low: 1), incarnation: Incarnation(generation: 1), name: "n2", control: "", data: "")
+        for origin in 1...3 as ClosedRange<UInt64> { table.add(origin, to: node, now: Int64(origin) * 1_000) }
+        #expect(table.abandon(sentUpTo: 2_000) { _, _ in true } == [1, 2])
+        #expect(table.abandon { _, _ in true } == [3])
+    }
 }

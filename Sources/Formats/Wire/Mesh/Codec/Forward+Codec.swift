@@ -32,6 +32,7 @@ extension Forward {
             part = shard
         }
         if coder.meshMinor >= 7 { coder.field(&heldMilliseconds) }
+        if coder.meshMinor >= 10 { coder.optional(&routedAtIndex, blank: 0) { $1.scaled(&$0) } }
     }
 }
 
