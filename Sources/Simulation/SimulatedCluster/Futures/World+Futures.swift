@@ -46,12 +46,14 @@ extension World {
         }
     }
 
-    /// Waits until no request is open, every replica is in sync, and APNs takes pushes again.
+    /// Waits until no request is open, every replica is in sync, every shard is served, and APNs has answered all
+    /// pushes. A restore drops an unanswered push like any other, and a shard names its losses only once it is loaded.
     private mutating func awaitCalm(_ story: Story) {
         let end: Int64 = time + 120_000
         func isCalm(_ world: World) -> Bool {
             story.client.isIdle && world.isWhole && !world.isReplicationUnderWay
-                && !world.nodes.contains(where: \.loop.isResting)
+                && !world.nodes.contains { $0.loop.isResting || $0.loop.awaitsResponses }
+                && world.shards.allSatisfy { shard in world.nodes.contains { $0.core.owner.serves(shard) } }
         }
         repeat { advance(to: time + 100) } while violation == nil && !isCalm(self) && time < end
         if !isCalm(self) { fail(.liveness, nil, "the cluster does not become whole without faults") }

@@ -123,6 +123,8 @@ final class SendingLoop: SimulatedSenderIO {
 
     // MARK: News from APNs
 
+    var awaitsResponses: Bool { !streams.isEmpty }
+
     /// Whether the request still waits for its answer.
     func awaits(_ id: FlightID) -> Bool { streams[id] != nil }
 
