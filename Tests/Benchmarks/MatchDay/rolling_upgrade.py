@@ -1,4 +1,4 @@
-"""Upgrades three nodes of 0.8 during a match for iPhones and Android. Run it with Tests/Scripts/upgrade.sh."""
+"""Upgrades three nodes during a match for iPhones and Android. Run it with Tests/Scripts/upgrade.sh."""
 
 import contextlib
 import http.client
@@ -88,6 +88,12 @@ def is_reset(nodes: Nodes, new: Path) -> bool:
     return '"reset": 1' in nodes.run(f"activity reset {phones.ACTIVITY} --yes -o json", statuses=(0, 65, 69, 75))
 
 
+def has_reset(nodes: Nodes, binary: Path) -> bool:
+    """0.8 lacks the command, so it shows when an upgrade from there is complete."""
+    nodes.binary = binary
+    return "activity reset" in nodes.run("--help")
+
+
 def served_reports(nodes: Nodes) -> bool:
     """Whether every node takes the list and the check of some fans, as the kit of 0.4 sends them."""
     statuses = set()
@@ -111,8 +117,10 @@ def replace(nodes: Nodes, name: str, binary: Path) -> None:
 
 def upgrade(nodes: Nodes, match: Match, old: Path, new: Path) -> None:
     """The first node is rolled back once, with its data."""
+    is_from_0_8 = not has_reset(nodes, old)
     for name, binary in [("n1", new), ("n1", old), *((name, new) for name in NAMES)]:
-        check(not is_reset(nodes, new), "a reset is refused while a node runs 0.8")
+        if is_from_0_8:
+            check(not is_reset(nodes, new), "a reset is refused while a node runs 0.8")
         replace(nodes, name, binary)
         print(f"{name} runs {binary}", flush=True)
         match.score()
@@ -146,6 +154,9 @@ def main(old: Path, new: Path) -> None:
         started = [record.starts[number] for number in (*FANS, *riders)]
         check(set(started) == {1}, f"each of {len(started)} iPhones was started once")
 
+        if has_reset(nodes, old):
+            return
+        nodes.binary = new
         replace(nodes, "n3", old)
         wait_for("0.8 to exit", lambda: "n3" not in nodes.pids)
         match.score()

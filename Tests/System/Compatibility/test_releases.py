@@ -17,8 +17,9 @@ import surface
 import swift_api
 from harness import APP, BINARY, RELEASES, ROOT, Cluster, wait_for
 from test_migration import Migration
+from test_upgrade_calls import Comparison, Stories
 
-__all__ = ["Migration"]
+__all__ = ["Comparison", "Migration", "Stories"]
 
 MODULES = Path(os.environ.get("CARILLON_MODULES", ROOT / ".build/debug/Modules"))
 # Ceilings whose defaults have grown since 0.2. They may not be lower than the recorded ones.
