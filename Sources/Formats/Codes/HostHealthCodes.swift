@@ -179,6 +179,14 @@ extension Code {
         220, "credentials-differ", "The nodes accept different tokens or keys from a caller.",
         "Finish the rotation, or give every node the same credential variables or key files.", isWarning: true)
 
+    /// Only a warning, because the upgrade that causes it must be able to go on, and to end it.
+    public static let messagesUndecodable: Code = condition(
+        250, "messages-undecodable",
+        "A node has dropped messages from another node in the last 10 minutes, because it could not decode them. "
+            + "Requests that pass between the two can time out.",
+        "Compare their versions with carillon members -o wide, and finish the upgrade or roll it back. If both run the "
+            + "same release, report the problem with the node's log.", isWarning: true)
+
     /// A node stores data of an app that is not configured. Only a warning, since the removal may be intended.
     public static let appMissing = condition(
         190, "app-missing", "A node stores activities, tokens or channels of an app that is not in its configuration.",

@@ -14,9 +14,10 @@ package enum MemberDial: Hashable, Sendable {
 /// The rules for connections to other nodes: whose messages are trusted, and which address is dialled for each.
 extension NodeCore {
     /// The header for a frame from this node to `target`. Pass nil for a seed, whose identity is not known.
-    package func header(to target: Member?, minor: UInt8 = MeshHeader.minor) -> MeshHeader {
+    package func header(to target: Member?) -> MeshHeader {
         var header = MeshHeader(
-            minor: minor, cluster: bootstrapConfig?.cluster ?? .none, sender: identity?.id ?? .none,
+            minor: MeshHeader.minor(speaking: description.minor, to: target),
+            cluster: bootstrapConfig?.cluster ?? .none, sender: identity?.id ?? .none,
             generation: identity?.generation ?? 0, target: target?.id ?? .none,
             targetGeneration: target?.incarnation.generation ?? 0)
         header.roomMebibytes = memory.ownRoomMebibytes

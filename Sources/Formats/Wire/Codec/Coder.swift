@@ -131,6 +131,20 @@ public struct Coder {
         if isReading { position = end }
     }
 
+    /// Steps over fields that have a four-byte length prefix, and returns a reader for them, whose problems do not stop
+    /// this one. Nil if they lie beyond the end.
+    mutating func readSection() -> Coder? {
+        let count: Int = readCount(.fourBytes, limit: .max, smallest: 1)
+        guard problem == nil, let start = advance(count) else { return nil }
+        var section = Coder(
+            reading: UnsafeRawBufferPointer(rebasing: memory[start..<start + count]), skipsRest: skipsRest)
+        section.meshMinor = meshMinor
+        return section
+    }
+
+    /// Makes decoding fail if bytes are left, unless a later version may have appended them.
+    mutating func requireEnd() { if remaining > 0, !skipsRest { refuse(.trailing) } }
+
     /// Reads or writes `fields` behind a prefix with their total length, so that a later version can append more.
     mutating func nested(prefix: Prefix = .twoBytes, _ fields: (inout Coder) -> Void) {
         guard isReading else {
@@ -146,7 +160,7 @@ public struct Coder {
         let outerEnd = end
         end = position + count
         fields(&self)
-        if remaining > 0, !skipsRest { refuse(.trailing) }
+        requireEnd()
         skipRest()
         if problem == nil { end = outerEnd }
     }

@@ -44,6 +44,14 @@ public struct MeshHeader: Hashable, Sendable {
     }
 }
 
+extension MeshHeader {
+    /// The minor version in which a node that speaks `own` writes to `peer`, or to a seed if that is nil.
+    ///
+    /// It is the lower of the two, so that the peer gets exactly the layout of its release. An older reader can skip
+    /// only appended fields, and 2.9 has put some into the middle of a `put`.
+    package static func minor(speaking own: UInt8, to peer: Member?) -> UInt8 { min(own, peer?.minor ?? own) }
+}
+
 extension NodeID {
     /// The all-zero ID, which stands for no node or no cluster.
     public static let none = NodeID(high: 0, low: 0)

@@ -105,6 +105,8 @@ struct NodeFacts {
     var unknownNames: [String] = []
     /// The running seeds that do not accept this node's shared key.
     var refusingSeeds: [String] = []
+    /// The members that have recently sent a message that this node could not decode.
+    var undecodable: [(sender: String, problem: String)] = []
     var setup = SetupFacts()
     /// Milliseconds since this node bootstrapped a new cluster with a CURVE key file more than a day old, which
     /// suggests that an earlier cluster's disks are missing. Nil if that has not happened.

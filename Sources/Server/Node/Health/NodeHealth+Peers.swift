@@ -1,6 +1,6 @@
 internal import Codes
 
-/// The rules that say why a node cannot connect to its peers, whether or not it has joined them.
+/// The rules that say why a node cannot talk to its peers, whether or not it has joined them.
 extension NodeHealth {
     static let unknownNames = Rule(.namesUnknown) { facts in
         guard !facts.hasCoordinator, !facts.unknownNames.isEmpty else { return [] }
@@ -10,5 +10,11 @@ extension NodeHealth {
 
     static let otherSecret = Rule(.secretsDiffer) { facts in
         facts.refusingSeeds.map { ($0, "\($0) has a different cluster secret than \(facts.name)") }
+    }
+
+    static let undecodable = Rule(.messagesUndecodable) { facts in
+        facts.undecodable.map { sender, problem in
+            ("\(sender) to \(facts.name)", "\(facts.name) cannot decode some messages from \(sender) (\(problem))")
+        }
     }
 }

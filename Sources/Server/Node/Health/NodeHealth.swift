@@ -73,7 +73,7 @@ struct NodeHealth {
     static let rules: [Rule] = [
         weakSecret, wrongAddress, foreignVolume, unsetClock, doubledName,
         unknownNames,
-        otherSecret,
+        otherSecret, undecodable,
         Rule(.nodeSilent) { facts in
             // Compare by name: a node that restarted with an empty disk has a new ID, and must not be reported as
             // silent while its dead former identity is still a member.

@@ -29,10 +29,9 @@ final class MeshTransport {
     private let log: Logger
     private var isInsecure: Bool
     private let hasSharedKey: Bool
-    /// The minor version of the mesh protocol in which this node writes and reads.
-    private var meshMinor: UInt8
     private var outbox = MeshOutbox()
     private(set) var peers = MeshPeers()
+    private var undecodables = UndecodableMessages()
     private var pingTimes = PingTimes()
     private var secrets: SecretWatch?
     private var setup: SetupWatch?
@@ -50,12 +49,13 @@ final class MeshTransport {
         hasSharedKey = !settings.keys.sharedNodeKey.isEmpty
         secrets = mesh.flatMap { SecretWatch($0, settings, log: log) }
         setup = mesh.map { SetupWatch(core, $0) }
-        (isInsecure, meshMinor) = (settings.cluster.insecure, settings.cluster.meshProtocol.minor)
+        isInsecure = settings.cluster.insecure
     }
 
-    func use(_ settings: Settings) {
-        (isInsecure, meshMinor) = (settings.cluster.insecure, settings.cluster.meshProtocol.minor)
-    }
+    /// The highest minor version of the mesh protocol that this node speaks.
+    private var meshMinor: UInt8 { core.description.minor }
+
+    func use(_ settings: Settings) { isInsecure = settings.cluster.insecure }
 
     func close() { mesh?.close() }
 
@@ -76,7 +76,7 @@ final class MeshTransport {
     private func takeControlStep(of mesh: MeshPort, now: Moment) -> Int {
         mesh.receiveControl(budget: Self.controlStep) { message in
             switch MeshFrame.decodeControl(message.bytes, as: meshMinor) {
-            case .failure(let fault): complain(fault, about: message.name, now: now)
+            case .failure(let fault): complain(fault, about: message, now: now)
             case .success(let (header, control)):
                 guard isSender(message.name, header, control) else {
                     return noteImpostor(message.name, header, now: now)
@@ -99,11 +99,15 @@ final class MeshTransport {
         var bytes: Int = 0
         let taken: Int? = mesh?.receiveData(budget: count) { message in
             bytes += message.bytes.count
-            switch MeshFrame.decodeData(message.bytes, as: meshMinor) {
-            case .failure(let fault): complain(fault, about: message.name, now: now)
-            case .success(let (header, messages)):
+            switch MeshFrame.readData(message.bytes, as: meshMinor) {
+            case .failure(let fault): complain(fault, about: message, now: now)
+            case .success(let frame):
+                let header: MeshHeader = frame.header
                 guard isSender(message.name, header, nil) else { return noteImpostor(message.name, header, now: now) }
-                handle(header, messages)
+                if let fault = frame.faults.first {
+                    complain(fault, count: frame.faults.count, about: message, now: now)
+                }
+                handle(header, frame.messages)
             }
         }
         return ReadStep(cost: bytes, hasMore: taken == count)
@@ -142,8 +146,12 @@ final class MeshTransport {
             "dropped Raft message: sender is not a voter", ["member": .string(name)])
     }
 
-    private func complain(_ fault: WireFault, about name: String, now: Moment) {
-        undecodable += 1
+    private func complain(_ fault: WireFault, count: Int = 1, about message: MeshPort.Message, now: Moment) {
+        undecodable += UInt64(count)
+        // With a shared key, only the header names the sender.
+        let header: MeshHeader? = MeshFrame.header(of: message.bytes, as: meshMinor)
+        let name: String = header.map { self.name(of: $0, message) } ?? message.name
+        if core.member(named: name) != nil { undecodables.record(fault, from: name, now: now.bootMilliseconds) }
         guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
         // Log the code's advice only for `peerTooOld`. The advice of the other decoding errors is meant for producers.
         let text = fault.code == .peerTooOld ? "\(fault.code.meaning) \(fault.code.action)" : fault.detail
@@ -166,7 +174,7 @@ final class MeshTransport {
             setup?.sent(message, to: member, now: now.bootMilliseconds)
         case .seed("", let control):
             connect(control, control: control, data: nil, now: now)
-            let frame = MeshFrame.encode(message, core.header(to: nil, minor: meshMinor))
+            let frame = MeshFrame.encode(message, core.header(to: nil))
             guard mesh.sendControl(frame, to: control) == .sent else { return }
             // An unnamed seed may be a load balancer, which may have chosen this node or one that has not joined.
             // Reconnect, so that the next message may reach another.
@@ -176,7 +184,7 @@ final class MeshTransport {
             (name, addressee) = (seed, nil)
         case .duplicate(let duplicate): (name, addressee) = (connect(duplicate: duplicate, now: now), duplicate)
         }
-        let header = core.header(to: addressee, minor: meshMinor)
+        let header = core.header(to: addressee)
         _ = mesh.sendControl(MeshFrame.encode(message, header), to: name)
     }
 
@@ -193,7 +201,7 @@ final class MeshTransport {
     /// latest.
     func send(_ message: DataMessage, to member: Member, now: Moment) {
         guard let mesh, core.identity != nil, core.bootstrapConfig != nil, connect(member, now: now) else { return }
-        outbox.add(message, to: member, header: core.header(to: member, minor: meshMinor)) { member, bytes in
+        outbox.add(message, to: member, header: core.header(to: member)) { member, bytes in
             mesh.sendData(bytes, to: member.name) == .sent
         }
     }
@@ -293,6 +301,7 @@ final class MeshTransport {
     func addFacts(to facts: inout NodeFacts, now: Moment) {
         facts.unknownNames = mesh?.unknownNames(now: now.bootMilliseconds) ?? []
         setup?.addFacts(to: &facts.setup, now: now.bootMilliseconds)
+        facts.undecodable = undecodables.recent(now: now.bootMilliseconds)
         facts.refusingSeeds = secrets?.refusingSeeds ?? []
     }
 

@@ -50,6 +50,27 @@ import Wire
         #expect(controlFault(ping + [0]) == .malformed)
     }
 
+    @Test func anUndecodableMessageLeavesTheRestOfItsFrame() throws {
+        var inspection = MeshSamples.inspection
+        inspection.layout.alertLength = 200
+        let bad = Forward(request: 1, hops: 0, user: [], session: 1, content: .event(MeshSamples.publish, inspection))
+        let good = MeshSamples.data.map(\.message)
+        for position in 0...good.count {
+            var writer = DataFrameWriter(MeshSamples.header)
+            for message in good[..<position] + [.forward(bad)] + good[position...] { _ = writer.append(message) }
+            let frame = try MeshFrame.readData(writer.bytes, as: MeshHeader.minor).get()
+            #expect(frame.messages == good && frame.faults.map(\.field) == ["forward-event"])
+        }
+    }
+
+    @Test func aFrameThatIsCutShortKeepsItsWholeMessages() throws {
+        let messages = MeshSamples.data.map(\.message)
+        var writer = DataFrameWriter(MeshSamples.header)
+        for message in messages { _ = writer.append(message) }
+        let frame = try MeshFrame.readData(writer.bytes.dropLast(), as: MeshHeader.minor).get()
+        #expect(frame.messages == messages.dropLast() && frame.faults.count == 1)
+    }
+
     // MARK: Higher minor versions
 
     /// The same message from a peer of minor version 9 that appends `extra` to header, body and the frame.

@@ -53,6 +53,7 @@ import Wire
         (.volumeForeign, "n3", facts { $0.setup.foreignPeers = ["n3"] }),
         (.clockUnset, "n1", facts { $0.setup.isClockUnset = true }),
         (.secretsDiffer, "n2", facts { $0.refusingSeeds = ["n2"] }),
+        (.messagesUndecodable, "n2 to n1", facts { $0.undecodable = [("n2", "forward-event: too short")] }),
         (.namesUnknown, "n1", facts { ($0.unknownNames, $0.hasCoordinator) = (["n2", "n3"], false) }),
         (.nodeSilent, "n3", facts { $0.members[2].isHeard = false }),
         (.nodeFlapping, "n2", facts { $0.members[1].flapMilliseconds = 18_000 }),

@@ -46,30 +46,56 @@ public enum MeshFrame {
 
     // MARK: Data plane
 
-    /// Decodes a data-plane frame, as `DataFrameWriter` builds it, into its header and messages. `spoken` is the minor
-    /// version of the mesh protocol that this node speaks.
-    public static func decodeData(
-        _ bytes: [UInt8], as spoken: UInt8 = MeshHeader.minor
-    ) -> Result<(MeshHeader, [DataMessage]), WireFault> {
+    /// The contents of a data-plane frame.
+    package struct DataFrame {
+        package let header: MeshHeader
+        package fileprivate(set) var messages: [DataMessage] = []
+        /// What is wrong with each message that was left out.
+        package fileprivate(set) var faults: [WireFault] = []
+    }
+
+    /// Decodes a data-plane frame, as `DataFrameWriter` builds it. `spoken` is the minor version of the mesh protocol
+    /// that this node speaks. A message that cannot be decoded is left out, because the others belong to other callers
+    /// and shards. Only one whose length is wrong takes the rest of the frame with it.
+    package static func readData(_ bytes: [UInt8], as spoken: UInt8) -> Result<DataFrame, WireFault> {
         bytes.withUnsafeBytes { bytes in
             do throws(WireFault) {
                 var (header, coder) = try open(bytes, as: spoken)
-                var messages: [DataMessage] = []
+                var (frame, count): (DataFrame, Int) = (DataFrame(header: header), 0)
                 while coder.remaining > 0 {
-                    guard messages.count < messagesMax else {
-                        throw WireFault(.tooLarge, "more than \(messagesMax) messages")
-                    }
-                    if let message = try next(DataMessage.self, &coder) {
-                        messages.append(message)
-                    } else if header.minor <= spoken {
-                        throw WireFault(.unknownCommand, "unknown kind")
+                    guard count < messagesMax else { throw WireFault(.tooLarge, "more than \(messagesMax) messages") }
+                    count += 1
+                    do throws(WireFault) {
+                        if let message = try next(DataMessage.self, &coder) {
+                            frame.messages.append(message)
+                        } else if header.minor <= spoken {
+                            throw WireFault(.unknownCommand, "unknown kind")
+                        }
+                    } catch {
+                        frame.faults.append(error)
                     }
                 }
-                return .success((header, messages))
+                return .success(frame)
             } catch {
                 return .failure(error)
             }
         }
+    }
+
+    /// Decodes a data-plane frame into its header and messages. It fails if any message cannot be decoded.
+    public static func decodeData(
+        _ bytes: [UInt8], as spoken: UInt8 = MeshHeader.minor
+    ) -> Result<(MeshHeader, [DataMessage]), WireFault> {
+        readData(bytes, as: spoken).flatMap { frame in
+            frame.faults.first.map { .failure($0) } ?? .success((frame.header, frame.messages))
+        }
+    }
+
+    // MARK: Both planes
+
+    /// The header of a frame whose messages may be unreadable; nil if it is unreadable too.
+    package static func header(of bytes: [UInt8], as spoken: UInt8) -> MeshHeader? {
+        bytes.withUnsafeBytes { try? open($0, as: spoken).0 }
     }
 
     // MARK: Parts
@@ -87,12 +113,12 @@ public enum MeshFrame {
         _: Message.Type, _ coder: inout Coder
     ) throws(WireFault) -> Message? {
         let kind = MeshKind(rawValue: coder.read())
-        var message = kind.flatMap(Message.blank)
-        coder.nested(prefix: .fourBytes) { body in
-            message?.code(&body)
-            if message == nil { body.skipRest() }
-        }
-        if let problem = coder.problem { throw problem.fault(in: kind?.name ?? "frame") }
+        let name: StaticString = kind?.name ?? "frame"
+        guard var body = coder.readSection() else { throw CodingProblem.short.fault(in: name) }
+        guard var message = kind.flatMap(Message.blank) else { return nil }
+        message.code(&body)
+        body.requireEnd()
+        if let problem = body.problem { throw problem.fault(in: name) }
         return message
     }
 
