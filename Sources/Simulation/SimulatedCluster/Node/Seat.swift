@@ -34,6 +34,7 @@ struct Seat: Sendable {
     var hasTightTurns: Bool = false
     /// The node tells its peers that it has another bundle ID.
     var isOutlier: Bool = false
+    var meshMinor: UInt8 = MeshHeader.minor
 
     /// The apps by index; only the plan `budgets` has more than one.
     static let apps = ["shop", "store"]
@@ -63,9 +64,11 @@ struct Seat: Sendable {
     private var apps: [String] { plan == .budgets ? Self.apps : [Self.apps[0]] }
 
     private var description: NodeDescription {
-        NodeDescription(
+        var description = NodeDescription(
             name: Self.name(index), zone: zone, weight: Self.weight(index, of: nodes, plan),
             control: Self.control(index), data: Self.data(index), producers: "")
+        description.minor = meshMinor
+        return description
     }
 
     private var settings: NodeCoreSettings {

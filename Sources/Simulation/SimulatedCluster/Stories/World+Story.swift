@@ -182,6 +182,8 @@ extension World {
         var shorter: SimulationOptions = options
         (shorter.plan, shorter.chaosMilliseconds) = (scheme.plan, min(options.chaosMilliseconds, 20_000))
         shorter.splitThreshold = splitThreshold ?? .max
+        // An export is imported by its own release or a later one.
+        shorter.firstMeshMinor = MeshHeader.minor
         var next = World(seed: ~seed, options: shorter, imported: backup.partitionShards)
         next.agenda.postpone(by: time)
         next.options.chaosMilliseconds += time

@@ -22,6 +22,8 @@ package struct SimulationOptions: Sendable {
     package var hasAndroid: Bool?
     /// Whether the limits of a turn are so small that a world reaches them; nil lets the seed choose.
     package var hasTightTurns: Bool?
+    /// The minor version of the mesh protocol that nodes speak until they restart; nil lets the seed choose.
+    package var firstMeshMinor: UInt8?
     /// Whether nodes wait for late members and resume stalled copies.
     package var isPatient: Bool = true
     /// Gets a line for everything that happens; nil: none is made.

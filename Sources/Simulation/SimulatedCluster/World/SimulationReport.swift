@@ -60,6 +60,8 @@ package struct SimulationReport: Sendable {
     package var cuts = 0
     /// Messages between nodes.
     package var messages = 0
+    /// Data frames that arrived while the nodes spoke different versions of the mesh protocol.
+    package var mixedFrames: Int = 0
     /// Things that happened in the world.
     package var events = 0
     /// Length of the run in milliseconds of the world.

@@ -163,19 +163,20 @@ extension World {
         do {
             if parcel.plane == .control { try takeControl(parcel, at: to) } else { try takeData(parcel, at: to) }
         } catch {
-            fail(.responsesAreTrue, nodes[parcel.from], "has sent a frame that cannot be read: \(error)")
+            fail(.responsesAreTrue, nodes[parcel.from], "has sent a frame that \(to.name) cannot read: \(error)")
         }
     }
 
     private mutating func takeControl(_ parcel: Parcel, at node: SimulatedNode) throws {
-        let (header, message) = try MeshFrame.decodeControl(parcel.frame).get()
+        let (header, message) = try MeshFrame.decodeControl(parcel.frame, as: node.core.description.minor).get()
         guard node.core.isSender(Seat.name(parcel.from), of: message, header) else { return }
         checks.arrived(message, in: parcel, at: time)
         post(.control(message, header), to: node)
     }
 
     private mutating func takeData(_ parcel: Parcel, at node: SimulatedNode) throws {
-        let (header, messages) = try MeshFrame.decodeData(parcel.frame).get()
+        let (header, messages) = try MeshFrame.decodeData(parcel.frame, as: node.core.description.minor).get()
+        if versions.areMixed { report.mixedFrames += 1 }
         guard node.core.isSender(Seat.name(parcel.from), of: nil, header) else { return }
         for message in messages {
             if case .replication(let message) = message { trace(node, "<- n\(parcel.from + 1) \(message)") }

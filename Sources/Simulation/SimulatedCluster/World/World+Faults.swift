@@ -34,6 +34,10 @@ extension World {
                     .fault(fate(kind, dice.below(nodes.count))), at: dice.between(4_000, max(chaos - 2_000, 5_000)))
             }
         }
+        if !faults.isDisjoint(with: [.crashes, .restarts]), let (node, time) = versions.firstUpgrade(before: chaos / 4)
+        {
+            agenda.plan(.fault(.crash(node, downMilliseconds: 50)), at: time)
+        }
         if faults.contains(.aimed) { agenda.plan(.nemesis, at: 4_000) }
     }
 

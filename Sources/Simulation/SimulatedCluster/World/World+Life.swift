@@ -1,4 +1,5 @@
 internal import CarillonCluster
+internal import CarillonCoordination
 internal import CarillonDelivery
 internal import CarillonGateway
 internal import Wire
@@ -8,6 +9,7 @@ extension World {
     /// A node starts: its core reads the disk.
     mutating func start(_ node: SimulatedNode) {
         guard !node.isUp else { return }
+        if node.run > 0, hasEnrolledAll { versions.upgrade(node.index) }
         node.boot(seat(node.index, of: nodes.count), producers: producers, at: time, dice: &dice)
         trace(node, "starts, run \(node.run)")
         hash.mix(node.run)
@@ -22,6 +24,9 @@ extension World {
         }
         runTurn(node)
     }
+
+    /// Until then, upgraded nodes could raise the feature level without the others, which could never join.
+    private var hasEnrolledAll: Bool { nodes.contains { $0.core.state.present.count >= nodes.count } }
 
     /// A node dies, its connections break, and it starts again later.
     mutating func crash(_ node: SimulatedNode, downMilliseconds: Int64) {

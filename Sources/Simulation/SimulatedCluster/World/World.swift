@@ -25,6 +25,7 @@ struct World {
 
     var network: SimulatedNetwork
     var nodes: [SimulatedNode] = []
+    var versions: MeshVersions
     /// The cluster's seed of the shard hash, the same in every start's random bytes.
     let shardSeed: [UInt8]
     /// Shards that are placed: those of the names, the registry and a few empty ones. One seed in fifty places all.
@@ -95,6 +96,7 @@ struct World {
         self.options = options
         report = SimulationReport(seed: seed)
         network = SimulatedNetwork(nodes: nodes)
+        versions = MeshVersions(seed: seed, nodes: nodes, options: options)
         apple = AppleSide(seed: dice.next(), equalTimestampsAreShown: dice.chance(perMille: 500))
         var places: [String: Int] = [:]
         for index in 0..<nodes {
@@ -148,7 +150,7 @@ struct World {
             hasSmallPieces: report.seed % 5 == 2 || scheme.plan == .strain, renews: story?.renews == true,
             splitThreshold: splitThreshold,
             isRestored: story?.futures?.isRestored == true, isPatient: options.isPatient,
-            hasTightTurns: hasTightTurns, isOutlier: index == outlier(among: count))
+            hasTightTurns: hasTightTurns, isOutlier: index == outlier(among: count), meshMinor: versions[index])
     }
 
     /// True in half of the seeds. In the plan `strain` each item stands for hundreds, so no turn could keep up.

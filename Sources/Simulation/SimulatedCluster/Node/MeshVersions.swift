@@ -1,0 +1,32 @@
+internal import Wire
+
+/// Which minor version of the mesh protocol each node of a world speaks. In a quarter of the seeds, all start on that
+/// of an earlier release, and a node is upgraded when it restarts.
+struct MeshVersions {
+    /// The versions from which a rolling upgrade is supported.
+    static let earlier: [UInt8] = [8, 9]
+
+    private var minors: [UInt8]
+    private var dice: Dice
+
+    init(seed: UInt64, nodes: Int, options: SimulationOptions) {
+        // A separate generator keeps this choice from changing the other random numbers.
+        dice = Dice(seed: seed ^ 0x6a09_e667_bb67_ae85)
+        // A hunt needs its mutant's rule to be in force, and some wait for the newest feature level.
+        let isOld: Bool = dice.chance(perMille: 250) && options.mutant == nil
+        let drawn: UInt8 = isOld ? Self.earlier[dice.below(Self.earlier.count)] : MeshHeader.minor
+        minors = Array(repeating: options.firstMeshMinor ?? drawn, count: nodes)
+    }
+
+    subscript(node: Int) -> UInt8 { minors[node] }
+
+    var areMixed: Bool { Set(minors).count > 1 }
+
+    mutating func upgrade(_ node: Int) { minors[node] = MeshHeader.minor }
+
+    /// A quick restart early among the faults, so that the versions mix. Nil if no node needs an upgrade.
+    mutating func firstUpgrade(before time: Int64) -> (node: Int, at: Int64)? {
+        guard minors.contains(where: { $0 < MeshHeader.minor }) else { return nil }
+        return (dice.below(minors.count), dice.between(4_000, max(time, 5_000)))
+    }
+}

@@ -1,0 +1,22 @@
+import Testing
+import Wire
+
+@testable import CarillonSimulatedCluster
+
+/// Clusters that start on an earlier mesh version, and are upgraded node by node.
+@Suite struct MixedVersionTests {
+    @Test(arguments: MeshVersions.earlier) func putsCrossVersions(minor: UInt8) {
+        var options = SimulationOptions()
+        (options.nodes, options.plan, options.faults, options.firstMeshMinor) = (3, .polling, .restarts, minor)
+        var world = World(seed: 1, options: options)
+        world.advance(to: 25_000)
+        #expect(world.violation?.text == nil)
+        #expect(world.report.mixedFrames > 100 && world.report.starts > 0)
+    }
+
+    @Test func someSeedsStartOnEachEarlierVersion() {
+        let first = (1...200).map { MeshVersions(seed: $0, nodes: 3, options: SimulationOptions())[0] }
+        #expect(Set(first) == Set(MeshVersions.earlier + [MeshHeader.minor]))
+        #expect((130...170).contains(first.count { $0 == MeshHeader.minor }))
+    }
+}
