@@ -111,7 +111,7 @@ import Foundation
     var settings: PhoneSettings {
         PhoneSettings(
             osVersion: "\(handset.version).4.0", language: "en", environment: .production,
-            activitiesEnabled: handset.isEnabled, frequentUpdates: true)
+            activitiesEnabled: handset.isEnabled, frequentUpdates: handset.hasFrequentUpdates)
     }
 
     func random(in range: ClosedRange<Double>) -> Double {

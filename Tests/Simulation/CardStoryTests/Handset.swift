@@ -38,6 +38,8 @@ import Foundation
     static let lifetime = 8 * Time.hour
     private static let cardsMax = 5
     private static let startsPerHour = 13
+    /// Without frequent updates, a phone takes this many updates of priority 10 at once, and as many an hour.
+    private static let smallBudget: Int64 = 20
     /// For how long an idle phone holds a priority-5 push, which the next one replaces.
     private static let idleDelay = Time.second
 
@@ -46,6 +48,9 @@ import Foundation
     var onEvent: (Event) -> Void = { _ in }
     var isOnline = true
     var isLocked = false
+    var hasFrequentUpdates = true
+    /// Each card, alert and end that it has shown.
+    private(set) var arrivals: [String] = []
     private(set) var isEnabled = true
     private(set) var isAllowed = false
     private(set) var startToken = ""
@@ -60,6 +65,7 @@ import Foundation
     /// The runs whose ended cards have made room for a start.
     private var cleared: Set<Int> = []
     private var heldPush: Push?
+    private var budgetFullAt: Int64 = 0
     private let isIdle: Bool
     private let timeline: Timeline
 
@@ -88,6 +94,9 @@ import Foundation
 
     func receive(_ push: Push) {
         if push.address == startToken { return start(push) }
+        if push.priority == 10, !cards(at: push.address).isEmpty, !spendBudget() {
+            return timeline.trace("phone \(index) has no budget for the push to \(push.address)")
+        }
         if isLocked, push.priority == 5, push.alert == nil {
             for card in cards(at: push.address) { card.skippedAt = timeline.now }
             return
@@ -105,14 +114,26 @@ import Foundation
         heldPush = kept
     }
 
+    private func spendBudget() -> Bool {
+        guard !hasFrequentUpdates else { return true }
+        let fullAt = max(budgetFullAt, timeline.now) + Time.hour / Self.smallBudget
+        guard fullAt <= timeline.now + Time.hour else { return false }
+        budgetFullAt = fullAt
+        return true
+    }
+
     private func apply(_ push: Push) {
         var isShown = push.address == ordinaryToken
         for card in cards(at: push.address) {
-            let content = push.content
-            isShown =
+            let (content, isEnd) = (push.content, push.content.event == "end")
+            guard
                 change(
-                    card, to: content.state?.number, timestamp: content.timestamp ?? 0, isEnd: content.event == "end",
-                    dismissalDate: content.dismissalDate) || isShown
+                    card, to: content.state?.number, timestamp: content.timestamp ?? 0, isEnd: isEnd,
+                    dismissalDate: content.dismissalDate)
+            else { continue }
+            isShown = true
+            if push.alert != nil { arrivals.append("phone \(index) rings for state \(card.number) of run \(card.run)") }
+            if isEnd { arrivals.append("phone \(index) ends run \(card.run)") }
         }
         if isShown, push.alert != nil { onEvent(.alert(push)) }
     }
@@ -136,6 +157,7 @@ import Foundation
         card.delay = timeline.now - push.acceptedAt
         if card.channel == nil, isAllowed { card.token = issueToken() }
         cards.append(card)
+        arrivals.append("phone \(index) starts run \(card.run)")
         timeline.trace("phone \(index) shows \(card.id) of run \(card.run), token \(card.token ?? "-")")
         timeline.after(Self.lifetime) { [self] in
             card.hasExpired = card.state == .running

@@ -129,5 +129,7 @@ struct Tally: CustomStringConvertible {
         count(excuse)
     }
 
-    func fail(_ text: String) { timeline.fail("phone \(phone) \(text)") }
+    var isPresent = true
+
+    func fail(_ text: String) { if isPresent { timeline.fail("phone \(phone) \(text)") } }
 }

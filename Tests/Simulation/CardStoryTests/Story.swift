@@ -17,6 +17,11 @@ struct Story: Equatable {
         case idlePhones = "phones are idle"
         /// No priority-5 push applies, and the nodes have `repeat_priority_5`.
         case lockedPhones = "phones are locked"
+        case repeats = "the nodes repeat priority 5"
+        /// The phones have a small budget for priority 10.
+        case infrequentUpdates = "frequent updates are off"
+        /// The nodes learn neither that setting nor the phones' lists of cards.
+        case bareReports = "phones report only tokens"
         case channelStartsDoNotWake = "channel starts do not wake the app"
         case shortDeviceIDs = "device IDs are short"
         case threeNodes = "three nodes"

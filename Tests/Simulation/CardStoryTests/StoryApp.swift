@@ -95,6 +95,15 @@ import Foundation
             ?? zip(body.then ?? [], response.followers).first { $0.body.cards != nil && $1.status == 200 }?.0.body.cards
     }
 
+    private static func withoutSettingsAndCards(_ body: Data) -> Data {
+        func bare(_ value: Any) -> Any {
+            if let list = value as? [Any] { return list.map(bare) }
+            guard let object = value as? [String: Any] else { return value }
+            return object.filter { !["frequent_updates", "cards"].contains($0.key) }.mapValues(bare)
+        }
+        return (try? JSONSerialization.data(withJSONObject: bare(JSONSerialization.jsonObject(with: body)))) ?? body
+    }
+
     private func send(_ request: CarillonRequest, reply: @escaping AppProcess.Reply) {
         reportCount += 1
         guard handset.isOnline else { return timeline.after(5) { reply(.failure(URLError(.notConnectedToInternet))) } }
@@ -105,7 +114,8 @@ import Foundation
         }
         cachedUser = request.user
         let target = "/v1/apps/\(StoryNode.app)/\(request.path)"
-        let message = HTTPRequest(method: request.method, target: target, body: Array(request.body ?? Data()))
+        let sent = story.traits.contains(.bareReports) ? request.body.map(Self.withoutSettingsAndCards) : request.body
+        let message = HTTPRequest(method: request.method, target: target, body: Array(sent ?? Data()))
         timeline.after(timeline.draw(20...300)) { [self] in
             let arrivedAt = timeline.now
             node.serve(message, of: claims) { [self] response in

@@ -11,6 +11,8 @@ import CarillonPrimitives
         /// The size of the shards' rows whenever nothing happened.
         var storedBytes: [Int] = []
         var hadFullPhone = false
+        /// Each card, alert and end that an iPhone has shown.
+        var arrivals: Set<String> = []
 
         /// The failure without its numbers and time.
         var failureKind: String? { failure.map { $0.split(separator: ", at ")[0].filter { !$0.isNumber } } }
@@ -22,8 +24,10 @@ import CarillonPrimitives
     private let holders: [any PhoneHolder]
     private let handsets: [Handset]
 
-    static func play(_ story: Story, isTraced: Bool = false) async -> Outcome {
+    /// - Parameter isRefereed: False plays to the end whatever the phones show, for a caller that compares `arrivals`.
+    static func play(_ story: Story, isTraced: Bool = false, isRefereed: Bool = true) async -> Outcome {
         let run = StoryRun(story, isTraced: isTraced)
+        for holder in run.holders { holder.inspector.referee.isPresent = isRefereed }
         run.timeline.trace("\(story)")
         var outcome = Outcome()
         await run.startNode()
@@ -42,6 +46,7 @@ import CarillonPrimitives
         outcome.tally.checked[.entries] = run.backend.entryCount
         for holder in run.holders { outcome.tally.add(holder.inspector.referee.tally) }
         outcome.hadFullPhone = run.handsets.contains(where: \.wasFull)
+        outcome.arrivals = Set(run.handsets.flatMap(\.arrivals))
         await run.close()
         return outcome
     }
@@ -51,12 +56,15 @@ import CarillonPrimitives
         let names = story.steps.compactMap { if case .backend(let name, _) = $0.action { name } else { nil } }
         let node = StoryNode(
             timeline, activities: Set(names), splitThreshold: story.splitThreshold, nodeCount: story.nodeCount,
-            repeatsPriority5: story.traits.contains(.lockedPhones))
+            repeatsPriority5: !story.traits.isDisjoint(with: [.lockedPhones, .repeats]))
         let backend = StoryBackend(timeline, node, polls: story.traits.contains(.polling))
         let handsets = story.phones.enumerated().map {
             Handset(timeline, index: $0, version: $1, isIdle: story.traits.contains(.idlePhones))
         }
-        for handset in handsets { handset.isLocked = story.traits.contains(.lockedPhones) }
+        for handset in handsets {
+            handset.isLocked = story.traits.contains(.lockedPhones)
+            handset.hasFrequentUpdates = !story.traits.contains(.infrequentUpdates)
+        }
         let holders: [any PhoneHolder] = handsets.map {
             guard $0.version == Story.android else { return Holder(timeline, story, $0, backend) }
             return AndroidHolder(timeline, story, index: $0.index, backend)

@@ -40,13 +40,14 @@ extension BudgetSettings: SettingsSection {
             """
             Events of priority 10 that a channel or activity may send in an hour. Beyond that, plain updates go at \
             priority 5. Alerts, important events, starts and ends are never demoted. Devices with frequent updates off \
-            get a quarter of it. 0 turns demotion off.
+            get a quarter of it. A new owner counts from zero. 0 turns demotion off.
             """),
         .boolean(
             "repeat_priority_5", \.repeatsPriority5,
             """
-            Repeat a state of priority 5 at priority 10 to channels and to a phone's only card, up to 27 times an \
-            hour, because a locked iPhone may hold it back. New installations turn it on.
+            Repeat a state of priority 5 at priority 10 to channels and to a phone's only card, because a locked \
+            iPhone may hold it back. That is up to 27 times an hour, and less often for phones that may have \
+            frequent updates off. A new owner counts from zero. New installations turn it on.
             """),
     ]
 

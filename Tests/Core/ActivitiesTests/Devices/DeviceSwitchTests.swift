@@ -27,7 +27,6 @@ import Wire
             #expect(table.cardFields(of: candidate)?.cards ?? [] == profile.cards)
             #expect(table.cardFields(of: candidate)?.cardsReportedAt ?? 0 == profile.cardsReportedAt)
             #expect(candidate.activitiesEnabled == enabled)
-            #expect(candidate.frequentUpdates == frequent)
         }
     }
 }

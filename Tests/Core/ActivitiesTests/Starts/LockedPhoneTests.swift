@@ -8,18 +8,19 @@ import Wire
 
 @testable import CarillonOwner
 
-/// `repeat_priority_5`. Ann and Bob have one card each, and Bob has turned frequent updates off.
+/// `repeat_priority_5`. Ann has frequent updates on, Bob has them off, and Cy's phone has not said.
 @Suite struct LockedPhoneTests {
-    private func stadium(repeats: Bool = true, onChannel: Bool = false) -> Stadium {
+    private func stadium(repeats: Bool = true, onChannel: Bool = false, fans: [String] = ["ann", "bob"]) -> Stadium {
         var (settings, admission) = (OwnerSettings(apps: ["shop"]), AdmissionSettings())
         settings.repeatsPriority5 = repeats
         admission.priority10PerHour = 4
         var stadium = Stadium(driver: CoreDriver(settings: settings, admission: admission))
-        var bob = Stadium.fan("bob")
-        bob.traits.frequentUpdates = false
-        stadium.add([Stadium.fan("ann"), bob])
-        if onChannel { stadium.deliver(Stadium.start()) } else { stadium.reportToken(of: "ann") }
-        stadium.reportToken(of: "bob")
+        for name in fans {
+            var fan = Stadium.fan(name)
+            fan.traits.frequentUpdates = ["ann": true, "bob": false][name]
+            stadium.add([fan])
+        }
+        if onChannel { stadium.deliver(Stadium.start()) } else { for name in fans { stadium.reportToken(of: name) } }
         for pause in [60_000, 600_000, Stadium.hour] { stadium.run(after: pause) }
         return stadium
     }
@@ -39,12 +40,12 @@ import Wire
         stadium.deliver(update("1"))
         for pause in [15_000, 600_000] as [Int64] { stadium.run(after: pause) }
         #expect(priorities(stadium, onChannel ? "Q0g=" : "tann") == (repeats ? [5, 10] : [5]))
-        #expect(priorities(stadium, "tbob") == [5])
+        #expect(priorities(stadium, "tbob") == (onChannel ? [] : [5]))
     }
 
-    @Test(arguments: [false, true]) func aPhoneWithASmallBudgetStaysOffTheChannel(repeats: Bool) {
+    @Test(arguments: [false, true]) func aPhoneWithASmallBudgetStaysOnTheChannel(repeats: Bool) {
         let onChannel = stadium(repeats: repeats, onChannel: true).starts.filter { $0.has("input-push-channel") }
-        #expect(onChannel.map(\.address).sorted() == (repeats ? ["ann"] : ["ann", "bob"]))
+        #expect(onChannel.map(\.address).sorted() == ["ann", "bob"])
     }
 
     @Test(arguments: [false, true]) func whyNotesAPhoneThatGetsNoRepeats(isFrequent: Bool) {
@@ -59,8 +60,7 @@ import Wire
         }
     }
 
-    @Test func repeatsAreFewAndDemoteNothing() {
-        var stadium = stadium()
+    private func playBusyHour(_ stadium: inout Stadium) {
         for number in 0..<350 {
             stadium.publish(update("\(number)"))
             for _ in 0..<2 {
@@ -68,6 +68,27 @@ import Wire
                 stadium.wait(5_000)
             }
         }
+    }
+
+    @Test(arguments: [(["ann"], 20...27), (["ann", "bob"], 5...6), (["ann", "cy"], 5...6)])
+    func aChannelGetsFewRepeatsUnlessAllItsPhonesHaveRoom(fans: [String], repeats: ClosedRange<Int>) {
+        var stadium = stadium(onChannel: true, fans: fans)
+        playBusyHour(&stadium)
+        #expect(repeats.contains(priorities(stadium, "Q0g=").count { $0 == 10 }))
+    }
+
+    @Test func anUnknownPhoneGetsFewRepeatsAndInTheEndTheLatestState() {
+        var stadium = stadium(fans: ["ann", "cy"])
+        playBusyHour(&stadium)
+        #expect((8...10).contains(priorities(stadium, "tcy").count { $0 == 10 }))
+        for _ in 0..<15 { stadium.run(after: 60_000) }
+        let last = stadium.arrived.last { $0.address == "tcy" }
+        #expect(last?.has("state-u349") == true && last?.item.priority == 10)
+    }
+
+    @Test func repeatsAreFewAndDemoteNothing() {
+        var stadium = stadium()
+        playBusyHour(&stadium)
         #expect((20...27).contains(priorities(stadium, "tann").count { $0 == 10 }))
         for number in 0..<4 { stadium.deliver(update("urgent\(number)", priority: 10)) }
         #expect(priorities(stadium, "tann").suffix(4) == [10, 10, 10, 10])

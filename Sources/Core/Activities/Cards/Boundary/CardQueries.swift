@@ -8,6 +8,9 @@ import Wire
 
 /// Read-only access to cards for higher layers.
 package struct CardQueries {
+    /// The most devices that `hasFrequentChannels` examines.
+    private static let examinedMax: Int = 1_000
+
     let registry: DeviceRegistry
     let records: StartRecords
     let index: AudienceIndex
@@ -17,6 +20,17 @@ package struct CardQueries {
 
     /// How many devices were sent a start and have yet to register an update token.
     package var pendingCount: Int { records.awaitedCount }
+
+    /// Whether every phone on the activity's automatic channels has reported that frequent updates are on. False for an
+    /// audience that is split or too large to examine, in which some phone is likely to have them off.
+    package func hasFrequentChannels(_ keyState: KeyState) -> Bool {
+        guard keyState.share == nil, let ledger = records[keyState]?.ledger, ledger.count <= Self.examinedMax else {
+            return false
+        }
+        let followers: [DeviceName] = ledger.indices.filter { ledger.record(at: $0).isOnChannel }.map(ledger.device)
+        return !followers.isEmpty
+            && followers.allSatisfy { registry.table.hasFrequentUpdates(($0.user[...], $0.device[...]), app: $0.app) }
+    }
 
     /// The shards that have starts in the lanes.
     package var busyShards: [UInt16] { sender.shards }

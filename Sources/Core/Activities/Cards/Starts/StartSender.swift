@@ -72,10 +72,6 @@ final class StartSender {
             let hasChannels: Bool = !settings.isInOtherEnvironment(choice.token.destination)
             var variant = composer.variant(
                 for: choice.device, token: choice.token, hasChannels: hasChannels, isMuted: choice.isMuted)
-            // A channel's repeats at priority 10 cannot leave out a phone with a small budget.
-            if settings.repeatsPriority5, choice.device.frequentUpdates == false, case .channel = variant.subscription {
-                variant.subscription = .token
-            }
             variant.adapt(to: choice, after: plan.ledger.card(at: choice.ordinal), identifies: policy != nil)
             if isSilenced { (variant.isQuiet, variant.alert) = (true, nil) }
             groups.change(variant, from: []) { $0.append(choice) }

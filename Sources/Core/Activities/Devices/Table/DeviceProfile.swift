@@ -133,7 +133,7 @@ package struct DeviceProfile: Hashable, Sendable {
         let switches: UInt8 = topicsEnd < bytes.count ? bytes[topicsEnd] : 0
         let candidate = StartCandidate()
         (candidate.osMajor, candidate.language) = (major(of: bytes[version]), Array(bytes[language]))
-        (candidate.activitiesEnabled, candidate.frequentUpdates) = (flag(in: switches), flag(in: switches >> 2))
+        candidate.activitiesEnabled = flag(in: switches)
         candidate.hasCardFields = topicsEnd + 1 < bytes.count
         return candidate
     }

@@ -7,7 +7,6 @@ package final class StartCandidate {
     package var osMajor: UInt8?
     package var language: [UInt8] = []
     package var activitiesEnabled: Bool?
-    package internal(set) var frequentUpdates: Bool?
     /// Whether the profile may have a list of cards, mutes, ended topics or former names.
     var hasCardFields: Bool = false
     /// The device's slot, which saves further lookups by name.

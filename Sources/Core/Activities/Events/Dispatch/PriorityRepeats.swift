@@ -10,13 +10,14 @@ import CarillonRows
 /// also serves channels and phones with one card, because a locked phone may hold back any such push.
 ///
 /// The pause before a repeat grows with each one in the key's hour. A quiet activity is thus repaired within seconds,
-/// and a busy one needs at most 27 repeats an hour. Times are in milliseconds since boot.
+/// and a busy one needs at most 27 repeats an hour. Phones that are not known to have frequent updates get fewer (see
+/// `RepeatAllowance`). Times are in milliseconds since boot.
 package final class PriorityRepeats {
     /// Why a subscriber gets a repeat.
     private enum Need {
-        /// The repeat counts against the device's hourly allowance.
+        /// The repeat counts against the device's `PriorityAllowance`.
         case severalCards(TokenEntry)
-        /// The repeat does not count, so that it cannot cause the demotion of an update.
+        /// The repeat does not count there, so that it cannot cause the demotion of an update.
         case lockedPhone
     }
 
@@ -36,6 +37,7 @@ package final class PriorityRepeats {
     private var checks = TimeLine<KeyState>()
     /// Loaded keys that may need a repeat. They are examined once this node has received the device registry.
     private var adopted: [KeyState] = []
+    private var allowance = RepeatAllowance()
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -93,7 +95,8 @@ package final class PriorityRepeats {
         adopted.append(keyState)
     }
 
-    package func sendDue() {
+    /// - Parameter hasFrequentChannels: Whether every phone on the key's channels is known to have frequent updates.
+    package func sendDue(hasFrequentChannels: (KeyState) -> Bool) {
         if context.knowsDevices, !adopted.isEmpty { watchAdopted() }
         var left: Int = context.settings.subscribersPerTurn
         for _ in 0..<context.settings.releasesPerTurn {
@@ -103,7 +106,7 @@ package final class PriorityRepeats {
                 state.originalSequence == originalSequence, !state.isExpired(now: context.now)
             else { continue }
             left -= keyState.subscribers.count(of: state.record.instance)
-            if repeatState(state, of: keyState) { continue }
+            if repeatState(state, of: keyState, hasFrequentChannels) { continue }
             offered.updateValue(originalSequence, forKey: keyState)
             scheduleCheck(of: keyState)
         }
@@ -122,24 +125,34 @@ package final class PriorityRepeats {
 
     /// Has the state offered again, at priority 10, to those that need that. Returns false if some have to wait,
     /// because the first push is unfinished, their hourly allowance is used up, or the shard is moving.
-    private func repeatState(_ state: StoredEvent, of keyState: KeyState) -> Bool {
+    private func repeatState(_ state: StoredEvent, of keyState: KeyState, _ hasFrequentChannels: (KeyState) -> Bool)
+        -> Bool
+    {
         // Until the event is settled, a second offer would count in its receipt.
         guard state.isSettled, context.shards.releases(keyState.shard), !context.isAppPaused(keyState) else {
             return false
         }
         let spending: PriorityAllowance.Spending = scheduler.priorities.spending(of: keyState, now: now)
         var (isComplete, repeats, isCharged): (Bool, Bool, Bool) = (true, false, false)
+        // All that share the key's allowance get their repeat for one charge.
+        lazy var keyHasRoom: Bool = allowance.take(from: .key(keyState.keyHandles.first), now: now)
+        func takeRoom(for subscriber: Subscriber, _ need: Need) -> Bool {
+            if case .severalCards(let token) = need { return spending.room(for: token, in: registry.table) > 0 }
+            guard let token = subscriber as? TokenEntry else { return hasFrequentChannels(keyState) || keyHasRoom }
+            let (parts, app) = (token.deviceParts, token.destination.app)
+            if parts.device.isEmpty { return keyHasRoom }
+            return registry.table.hasFrequentUpdates(parts, app: app)
+                || allowance.take(from: .device(DeviceTable.wideHash(app, parts.user, parts.device)), now: now)
+        }
         for subscriber in keyState.audience(of: state) {
             guard let need = need(of: subscriber) else { continue }
-            let payer: TokenEntry? = if case .severalCards(let token) = need { token } else { nil }
-            let hasRoom: Bool = payer.map { spending.room(for: $0, in: registry.table) > 0 } ?? true
-            guard hasRoom, !subscriber.lacks(state) else {
+            guard !subscriber.lacks(state), takeRoom(for: subscriber, need) else {
                 isComplete = false
                 continue
             }
             keyState.oweAgain(state, to: subscriber, now: context.now)
             repeats = true
-            isCharged = isCharged || payer != nil
+            if case .severalCards = need { isCharged = true }
         }
         if repeats { scheduler.requestRepeat(keyState, isCharged: isCharged) }
         return isComplete
