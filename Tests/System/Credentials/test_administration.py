@@ -76,6 +76,24 @@ class AdministrationTests(unittest.TestCase):
         self.addCleanup((self.files / "away").rename, self.files / "token")
         self.assertEqual(self.laptop("reload").stderr.count("its value stays valid"), 1)
 
+    def test_a_rejected_reload_changes_no_token(self):
+        member, old = self.members[0], (self.files / "token").read_text().strip()
+        first, second = secrets.token_hex(32), secrets.token_hex(32)
+        # A directory in the way fails the last write of the new token, as a full volume would.
+        obstacle = member.directory / "data/token.part"
+        obstacle.mkdir()
+        try:
+            (self.files / "token").write_text(first)
+            (self.files / "next").write_text(second)
+            self.assertNotEqual(member.attempt("reload").returncode, 0)
+            self.assertEqual([member.call(TOKEN, token) for token in (old, first, second)], [202, 401, 401])
+        finally:
+            obstacle.rmdir()
+            (self.files / "token").write_text(old)
+            (self.files / "next").unlink()
+        self.laptop("reload")
+        self.assertEqual([member.call(TOKEN, token) for token in (old, first, second)], [202, 401, 401])
+
     def test_a_reload_warns_of_quotes_in_a_new_token(self):
         (self.files / "next").write_text(f'"{secrets.token_hex(32)}"')
         self.addCleanup((self.files / "next").unlink)

@@ -13,6 +13,8 @@ struct NextCredentials {
 
     let secret: ClusterSecret?
     private var given: GivenCredentials
+    /// Those whose files a rejected reload could not put back. The next reload stores them, changed or not.
+    private var unsettled: Set<ContainerCredential> = []
     private let variables: ContainerVariables
     private let keys: KeySettings
     private let volume: VolumeCredentials
@@ -43,28 +45,50 @@ struct NextCredentials {
             try volume.unconfirmed().map(question) + volume.derived().map(questionOnNext).compactMap { $0 }
         let admins = Set<String>(given.first.keys.compactMap(\.admin))
         return NodeCredentials(seconds: try seconds(values()), unconfirmed: unconfirmed, sharedAdmins: admins) {
-            settings, node throws(Fault) in
-            try running.withLock { own in Result { () throws(Fault) in try own.reread(settings, for: node) } }.get()
+            settings, node, confirm throws(Fault) in
+            try running.withLock { own in
+                Result { () throws(Fault) in try own.reread(settings, for: node, confirm) }
+            }.get()
         }
     }
 
     /// Stores only what has changed, so that a reload does not undo a revocation on the volume.
-    private mutating func reread(_ settings: Settings, for node: NodeCredentials?) throws(Fault)
-        -> NodeCredentials.Changes
-    {
+    private mutating func reread(
+        _ settings: Settings, for node: NodeCredentials?, _ confirm: () throws(Fault) -> Void
+    ) throws(Fault) -> NodeCredentials.Changes {
         let current: GivenCredentials = try given.reread(settings, variables)
         let warnings: [Fault] = current.missingFiles(variables) + SetupMistakes(variables).fileWarnings
         let changes: NodeCredentials.Changes = (current.changes(since: given), warnings)
-        guard let node, !changes.variables.isEmpty else { return changes }
+        guard let node, !changes.variables.isEmpty || !unsettled.isEmpty else { return changes }
+        let changed: Set<ContainerCredential> = unsettled.union(
+            [given, current].flatMap(\.first.keys).filter { given.first[$0] != current.first[$0] })
+        let (former, formerSeconds): (GivenCredentials, NodeCredentials.Seconds) = (given, try seconds(values()))
+        let snapshot: VolumeSnapshot = try volume.snapshot(of: changed)
+        do throws(Fault) {
+            try apply(current, storing: changed, to: node)
+            try confirm()
+        } catch {
+            // A rejected reload changes nothing.
+            given = former
+            if !snapshot.restore() { unsettled = changed }
+            try node.use(formerSeconds)
+            throw error
+        }
+        unsettled = []
+        return changes
+    }
+
+    private mutating func apply(
+        _ current: GivenCredentials, storing changed: Set<ContainerCredential>, to node: NodeCredentials
+    ) throws(Fault) {
         // A value that moves between first and second must be accepted at every moment.
         try node.use(seconds(values() + current.second.map { ($0.key, $0.value) }))
-        try volume.replace(current.first.filter { given.first[$0.key] != $0.value })
-        for credential in given.first.keys where current.first[credential] == nil {
+        try volume.replace(current.first.filter { changed.contains($0.key) })
+        for credential in changed where current.first[credential] == nil {
             try FurtherCredentials.revoke(credential, keys)
         }
         given = current
         try node.use(seconds(values()))
-        return changes
     }
 
     private func seconds(_ values: [(ContainerCredential, String)]) throws(Fault) -> NodeCredentials.Seconds {

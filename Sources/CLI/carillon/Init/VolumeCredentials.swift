@@ -79,6 +79,22 @@ struct VolumeCredentials {
         for (credential, text) in given { try store(text, as: credential, until: Self.lastingTokenEnd) }
     }
 
+    /// The files that replacing or revoking these credentials would change.
+    func snapshot(of credentials: some Sequence<ContainerCredential>) throws(Fault) -> VolumeSnapshot {
+        try VolumeSnapshot(of: credentials.flatMap(files))
+    }
+
+    private func files(of credential: ContainerCredential) -> [(path: String, mode: UInt32)] {
+        let own: (path: String, mode: UInt32) = (place.path(credential.file), 0o600)
+        switch credential.kind {
+        case .httpToken(let role, let owner, _): return [own, (tokenFile(role, owner).path, 0o644)]
+        case .phoneSecret: return [own]
+        case .producerKey:
+            let owner: String = credential.keyOwner
+            return [own, (keys.secretFile(.producer, owner), 0o600), (keys.publicFile(.producer, owner), 0o644)]
+        }
+    }
+
     /// The credentials that follow the cluster secret.
     func derived() throws(Fault) -> [ContainerCredential] {
         let listed: [Substring] = try record.read()?.split(separator: "\n") ?? []

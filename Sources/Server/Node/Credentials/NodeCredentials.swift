@@ -42,8 +42,11 @@ package final class NodeCredentials: Sendable {
     /// The variables whose values have changed, and the files that could not take effect.
     package typealias Changes = (variables: [String], warnings: [Fault])
 
-    /// Reads the credentials' files again. With a `node`, it also applies them.
-    package typealias Reread = @Sendable (Settings, _ node: NodeCredentials?) throws(Unconfirmed.Failure) -> Changes
+    /// Reads the credentials' files again. With a `node`, it also applies any changes and then calls `confirm`. If
+    /// anything fails, they are undone.
+    package typealias Reread =
+        @Sendable (Settings, _ node: NodeCredentials?, _ confirm: () throws(Unconfirmed.Failure) -> Void)
+        throws(Unconfirmed.Failure) -> Changes
 
     let gate: CredentialGate
     let reread: Reread
@@ -54,7 +57,7 @@ package final class NodeCredentials: Sendable {
 
     package init(
         seconds: Seconds = Seconds(), unconfirmed: [Unconfirmed] = [], sharedAdmins: Set<String> = [],
-        reread: @escaping Reread = { _, _ in ([], []) }
+        reread: @escaping Reread = { _, _, _ in ([], []) }
     ) {
         gate = CredentialGate(nextTokens: seconds.tokens, nextPhoneKeys: seconds.phoneKeys)
         curve = Lock((seconds.keys, nil))

@@ -65,14 +65,14 @@ struct ConfigurationReader: Sendable {
                 guard report.isTaken else { return nil }
                 let schemas = try AppSchemas(change.settings)
                 var phoneKeys = try PhoneKeys(change.settings, node: nodeName)
-                let rotated: NodeCredentials.Changes =
-                    try credentials.reread(loaded.settings, report.isTrial ? nil : credentials)
-                report.changed += rotated.variables
-                report.warnings += rotated.warnings
-                if !rotated.variables.isEmpty {
+                let node: NodeCredentials? = report.isTrial ? nil : credentials
+                let rotated: NodeCredentials.Changes = try credentials.reread(loaded.settings, node) {
+                    () throws(Fault) in
                     filesNow = StartFiles(appsOf: change.settings)
                     phoneKeys = try PhoneKeys(change.settings, node: nodeName)
                 }
+                report.changed += rotated.variables
+                report.warnings += rotated.warnings
                 return Reading(
                     appsBefore: running.apps.count, change: change, schemas: schemas, keys: keys,
                     appFiles: filesNow.keeping(heldKeys, of: filesBefore), phoneKeys: phoneKeys)
