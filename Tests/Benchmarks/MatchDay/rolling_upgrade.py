@@ -154,13 +154,11 @@ def main(old: Path, new: Path) -> None:
         started = [record.starts[number] for number in (*FANS, *riders)]
         check(set(started) == {1}, f"each of {len(started)} iPhones was started once")
 
-        if has_reset(nodes, old):
-            return
         nodes.binary = new
         replace(nodes, "n3", old)
-        wait_for("0.8 to exit", lambda: "n3" not in nodes.pids)
+        wait_for("the old release to exit", lambda: "n3" not in nodes.pids)
         match.score()
-        print("ok: 0.8 refuses to start on the upgraded node, and the cluster still delivers")
+        print("ok: the old release refuses to start on the upgraded node, and the cluster still delivers")
 
 
 if __name__ == "__main__":
