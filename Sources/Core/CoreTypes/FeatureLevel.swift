@@ -90,6 +90,8 @@ extension FeatureLevel {
         case raisedLimits
         /// Starts with `replace`.
         case replacingStarts
+        /// Storing which run an admin has reset.
+        case resetRuns
         /// Storing `stale_from_event` with a scheduled start.
         case staleDateOrigins
         case timelines
@@ -115,6 +117,7 @@ extension FeatureLevel {
             case .channelOrigins, .keptFacts, .longEvents, .openings, .timelineOptions: .release06
             case .incidentCommands, .put, .staleDateOrigins: .release08
             case .putRepairs: .release09
+            case .resetRuns: .release010
             case .fullPhones, .guestErasure, .partitionParity, .replacingStarts, .timelines, .waitTimes: .release05
             }
         }

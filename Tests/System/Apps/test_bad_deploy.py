@@ -69,6 +69,14 @@ class BadDeployTests(unittest.TestCase):
         start["alert"] = {"title": "Go"}
         later = int(time.time() + 3600) * 1000
         cluster.call(f"POST {APP}/activities/later/events?user=u&not_before_ms={later}", {"aps": start}, "start")
+        token = cluster.control("add-devices", count=1, app="com.example.cricket", tokens="activity")["tokens"][0]
+        cluster.call(f"POST {APP}/activities/late-bus/tokens", {"token": token})
+        cluster.call(f"POST {APP}/activities/late-bus/events", {"aps": {"event": "update", "content-state": {}}}, "u")
+        reset = cluster.attempt("activity reset --prefix late --remove --yes")
+        self.assertIn("skips 1 with a scheduled start (later)", reset.stderr)
+        self.assertIn("1 whose backend publishes events (late-bus)", reset.stderr)
+        self.assertIn("Reset 1 activity", reset.stdout)
+        cluster.run("activity forget late-bus --yes")
         cluster.call(f"POST {APP}/activities/later/schedule/cancel", {})
         shown = cluster.call(f"GET {APP}/activities/later")
         self.assertEqual((shown["state"], shown["is_cancelled"]), ("live", True))

@@ -1,4 +1,5 @@
 internal import CarillonClient
+internal import CarillonTerminal
 internal import Codes
 internal import Wire
 
@@ -23,6 +24,11 @@ struct ActivitySelection: Sendable {
         } while entries.count < limit && cursor != nil
         return ActivityList(entries, next: cursor)
     }
+}
+
+extension [String] {
+    /// The first five names, as a command lists what it would change.
+    var sample: String { Printable.text(prefix(5).joined(separator: ", ") + (count > 5 ? ", …" : "")) }
 }
 
 /// A number of activities and of their cards.

@@ -12,6 +12,8 @@ enum IncidentCommands {
         let operation: ActivityOperation
         let verb, doing, done, advice: String
         let applies: (ActivityList.Entry) -> Bool
+        /// Splits the selection into what is changed and the notes on it.
+        var review: ([ActivityList.Entry]) -> (chosen: [ActivityList.Entry], notes: [String]) = { ($0, []) }
     }
 
     private static let namesShown: Int = 5
@@ -39,7 +41,8 @@ enum IncidentCommands {
         details: """
             Forgets what refuses a backend's calls: the revision, the runs that have ended, and recent IDs. It sends \
             nothing, and the cards stay. Select activities by name, or by --prefix and --topic. Those two skip what \
-            the backend itself has ended, so that a late call cannot bring it back.
+            the backend itself has ended, so that a late call cannot bring it back. With --remove they also skip \
+            activities with a scheduled start, which a reset by name drops.
             """,
         arguments: [CommandArgument("NAME", "Activity names.", optional: true, repeated: true)],
         options: [
@@ -65,18 +68,44 @@ enum IncidentCommands {
     static func reset(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let removes: Bool = invocation.flag("remove")
         let skipsEnded: Bool = invocation.arguments("NAME").isEmpty
-        let change = Change(
+        var change = Change(
             operation: .resetActivity(removesCards: removes, skipsEnded: skipsEnded),
             verb: removes ? "reset and remove" : "reset", doing: "Resetting", done: "Reset",
             advice: removes ? "The next `put` starts new cards." : "The next `put` decides what the cards show."
         ) { !skipsEnded || $0.status != ActivityList.Status.ended.rawValue || $0.isCutShort }
+        if removes { change.review = { reviewRemoval(of: $0, isSelection: skipsEnded) } }
         return try run(change, program, invocation)
+    }
+
+    /// Names what no `put` brings back after a removal. A selection leaves scheduled starts alone.
+    private static func reviewRemoval(of entries: [ActivityList.Entry], isSelection: Bool)
+        -> (chosen: [ActivityList.Entry], notes: [String])
+    {
+        let scheduled: [String] = entries.filter { $0.scheduledCount > 0 }.map(\.activity)
+        let chosen: [ActivityList.Entry] = entries.filter { !isSelection || $0.scheduledCount == 0 }
+        let published: [String] = chosen.filter { $0.usesEvents && $0.cardCount > 0 }.map(\.activity)
+        var notes: [String] = []
+        if !scheduled.isEmpty {
+            let names: String = "\(scheduled.count) with a scheduled start (\(scheduled.sample))"
+            notes.append(
+                isSelection
+                    ? "This skips \(names), which no `put` would bring back. To drop one, reset it by name."
+                    : "This includes \(names), which is dropped. No `put` brings it back.")
+        }
+        if !published.isEmpty {
+            notes.append(
+                "This removes the cards of \(published.count) whose backend publishes events (\(published.sample)). "
+                    + "They return only if it publishes a new start.")
+        }
+        return (chosen, notes)
     }
 
     private static func run(_ change: Change, _ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus
     {
         let app: String = try program.app(invocation)
-        let chosen: [ActivityList.Entry] = try select(in: app, for: change, program, invocation).filter(change.applies)
+        let (chosen, notes): ([ActivityList.Entry], [String]) = change.review(
+            try select(in: app, for: change, program, invocation).filter(change.applies))
+        for note in notes { program.console.say(note) }
         let names: [String] = chosen.map(\.activity)
         let sample: String = names.prefix(namesShown).joined(separator: ", ") + (names.count > namesShown ? ", …" : "")
         let plan: String =

@@ -93,6 +93,7 @@ extension Schema {
             "ends_at_ms": endsAt, "lost_count": .integer, "lost": .list(lostPlan), "is_channel": .flag,
             "card_count": .integer, "is_cancelled": .flag, "is_held": .flag, "held_start_count": .integer,
             "is_cut_short": .flag.meaning("An admin or the automatic end has ended it, and its backend has not."),
+            "uses_events": .flag.meaning("Its backend publishes events, and does not call `put`."),
             "not_applied": .anyObject.meaning("Why the latest `put` or `end` was not carried out as stated."),
         ])
     static let activityPage: Schema = .object("ActivityPage", ["activities": .list(listed), "next": next])

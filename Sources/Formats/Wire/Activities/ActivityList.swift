@@ -48,6 +48,8 @@ public struct ActivityList: Hashable, Sendable {
         public package(set) var heldStartCount: Int = 0
         /// Whether an admin or the automatic end has ended a run that its backend may still think open.
         package var isCutShort: Bool = false
+        /// Whether events other than `put` serve its latest run, so that no `put` will bring removed cards back.
+        package var usesEvents: Bool = false
         package var dispute: Dispute?
 
         package init(activity: String, instance: UInt32, status: String) {
@@ -67,6 +69,7 @@ public struct ActivityList: Hashable, Sendable {
             (cardCount, heldStartCount) = (max(tokenCount, json.number("card_count")), json.number("held_start_count"))
             (isCancelled, isHeld) = (json["is_cancelled"]?.bool == true, json["is_held"]?.bool == true)
             isCutShort = json["is_cut_short"]?.bool == true
+            usesEvents = json["uses_events"]?.bool == true
             dispute = json["not_applied"].flatMap { Dispute($0) }
         }
 
@@ -87,6 +90,7 @@ public struct ActivityList: Hashable, Sendable {
             if isHeld { members.append(.init("is_held", .bool(true))) }
             if heldStartCount > 0 { members.append(.init("held_start_count", .count(heldStartCount))) }
             if isCutShort { members.append(.init("is_cut_short", .bool(true))) }
+            if usesEvents { members.append(.init("uses_events", .bool(true))) }
             if let dispute { members.append(.init("not_applied", dispute.json)) }
             return .object(members)
         }

@@ -29,6 +29,8 @@ package struct RunMemory: LineCoded, Hashable, Sendable {
     package var pastRuns: [UInt64] = []
     /// The runs that another has followed before their backend ended them. Their calls are no stragglers.
     package var replacedRuns: [UInt64] = []
+    /// The `run` that was over when an admin reset it. If it reopens, its alerts stay used up.
+    package var resetRun: UInt64 = 0
     /// These three are of the previous call. Any event that is not from `put` or a timeline clears `content`.
     package var content: UInt64 = 0
     package var alert: UInt64 = 0
@@ -57,6 +59,9 @@ package struct RunMemory: LineCoded, Hashable, Sendable {
         coder.hash("run_hash", &run)
         coder.hashes("past_runs", &pastRuns, atMost: Self.pastRunsMax)
         coder.hashes("replaced_runs", &replacedRuns, atMost: Self.pastRunsMax)
+        var resetRuns: [UInt64] = resetRun == 0 ? [] : [resetRun]
+        coder.hashes("reset_runs", &resetRuns, atMost: 1)
+        resetRun = resetRuns.first ?? 0
         coder.hash("content_hash", &content)
         coder.hash("alert_hash", &alert)
         coder.hash("audience_hash", &audience)

@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import LiveActivity
 import Testing
 import Wire
 
@@ -99,6 +100,44 @@ import Wire
         try poller.reset(removes: removes)
         #expect(try poller.put(2, run, Poller.anna, Poller.alert("Go"), #""alert_id":"a""#) == "opened")
         #expect(poller.pushes().contains("1 start 2 Go") == removes)
+    }
+
+    @Test(arguments: ["end", "remove"], [9, 10]) func onlyAnotherRunRingsAgain(repair: String, next: Int) throws {
+        let alert = Poller.alert("Go") + #","alert_id":"a""#
+        try poller.put(1, run, Poller.anna, alert)
+        #expect(poller.pushes().contains("1 start 1 Go"))
+        if repair == "end" { try poller.endAll(removes: true) }
+        for _ in 0..<2 { try poller.reset(removes: repair == "remove") }
+        poller.cluster.moveAll()
+        #expect(try poller.put(1, #""run":\#(next)"#, Poller.anna, alert) == "opened")
+        #expect(poller.pushes().last == (next == 9 ? "1 start 1" : "1 start 1 Go"))
+    }
+
+    @Test func anAlertThatAPauseHeldBackRingsAfterARemoval() throws {
+        let alert = Poller.alert("Go") + #","alert_id":"a""#
+        try poller.pause()
+        try poller.put(1, run, Poller.anna, alert)
+        try poller.reset(removes: true)
+        try poller.resume()
+        #expect(try poller.put(1, run, Poller.anna, alert) == "opened" && poller.pushes().last == "1 start 1 Go")
+    }
+
+    @Test(arguments: [false, true]) func anEndOfAnEarlierRunDoesNotCloseTheCurrentOne(removes: Bool) throws {
+        try poller.put(1, #""run":8"#, Poller.anna)
+        try poller.put(2, run, Poller.anna)
+        #expect(try poller.put(1, #""run":8"#, Poller.anna) == "refused: ended")
+        try poller.end(#""run":8"#)
+        try poller.reset(removes: removes, skipsEnded: true)
+        #expect(try poller.put(3, run, Poller.anna) == (removes ? "opened" : "updated"))
+        #expect(try poller.put(1, #""run":8"#, Poller.anna) == "refused: ended")
+    }
+
+    @Test(arguments: [false, true]) func aSelectionsRemovalSparesAScheduledStart(skipsEnded: Bool) throws {
+        try poller.cluster.publish("start", #","user":"u1","not_before_ms":1789000030000"#)
+        #expect(try poller.list(#""status":"scheduled""#).map(\.usesEvents) == [true])
+        #expect(try (poller.reset(removes: true, skipsEnded: skipsEnded) == "ended") == skipsEnded)
+        poller.wait(seconds: 40)
+        #expect(poller.cluster.takePushes(.start).count == (skipsEnded ? 1 : 0))
     }
 
     @Test func anEndAfterARemovalKeepsLateCallsOut() throws {

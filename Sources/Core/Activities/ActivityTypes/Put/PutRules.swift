@@ -21,7 +21,7 @@ package struct PutRules {
     package enum Succession: Equatable {
         /// It is over already, or there was none.
         case follows
-        /// It has lapsed, and goes on with new cards.
+        /// It has lapsed or was reset, and goes on with new cards.
         case resumes
         /// It is open, and its cards are removed.
         case replaces
@@ -96,6 +96,7 @@ package struct PutRules {
         if namesOtherRun || !run.isOpen, timelineEnd ?? .max <= now {
             return .refuse(PutRefusal(Fault(.ended, "the timeline's end has passed, so the call opens no run"), nil))
         }
+        if call.run != 0, call.run == memory.resetRun, !run.isOpen { return .open(.resumes) }
         if namesOtherRun {
             // The former run's users must not see a run that is meant for others.
             let isForOthers: Bool = call.audience != 0 && memory.audience != 0 && call.audience != memory.audience

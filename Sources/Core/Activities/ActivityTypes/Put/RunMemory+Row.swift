@@ -2,8 +2,10 @@ package import Wire
 
 /// The stored form of a `RunMemory`.
 extension RunMemory {
-    /// Only a memory with `replacedRuns` has this version. Others have version 1, which release 0.8 reads.
-    package static let layoutVersion: UInt8 = 2
+    package static let layoutVersion: UInt8 = 3
+
+    /// The lowest version that holds this memory. Release 0.8 reads version 1, and 0.9 reads version 2.
+    private var neededVersion: UInt8 { resetRun != 0 ? 3 : replacedRuns.isEmpty ? 1 : 2 }
 
     /// Decodes the value of a row; nil if it is malformed.
     package init?(stored value: ArraySlice<UInt8>) {
@@ -18,7 +20,7 @@ extension RunMemory {
     }
 
     private mutating func code(row coder: inout Coder) {
-        let version: UInt8 = coder.coded(replacedRuns.isEmpty ? 1 : Self.layoutVersion)
+        let version: UInt8 = coder.coded(neededVersion)
         coder.require((1...Self.layoutVersion).contains(version))
         coder.field(&instance)
         coder.require(instance > 0)
@@ -39,8 +41,9 @@ extension RunMemory {
             $1.time(&$0.at)
         }
         coder.list(&alertIDs, limit: Self.alertIDsMax, smallest: 8, prefix: .oneByte, blank: 0) { $1.field(&$0) }
-        guard version == Self.layoutVersion else { return }
+        guard version >= 2 else { return }
         coder.list(&replacedRuns, limit: Self.pastRunsMax, smallest: 8, prefix: .oneByte, blank: 0) { $1.field(&$0) }
-        coder.require(!replacedRuns.isEmpty)
+        if version >= 3 { coder.field(&resetRun) }
+        coder.require(version == neededVersion)
     }
 }

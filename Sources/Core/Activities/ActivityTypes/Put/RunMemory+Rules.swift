@@ -20,8 +20,8 @@ extension RunMemory {
         return next
     }
 
-    /// The memory with which a run goes on in `instance` after its automatic end. Its cards are gone, but its users
-    /// have had its alerts.
+    /// The memory with which a run goes on in `instance` after its automatic end or a reset. Its cards are gone, but
+    /// its users have had its alerts.
     package func forResumedRun(in instance: UInt32) -> RunMemory {
         var next = RunMemory(instance: instance)
         (next.run, next.revision) = (run, revision)
@@ -48,7 +48,7 @@ extension RunMemory {
         pastRuns = keepsEndedRuns ? pastRuns.filter { !replacedRuns.contains($0) } : []
         (revision, replacedRuns) = (nil, [])
         guard hasEnded else { return }
-        run = 0
+        if run != 0 { (resetRun, run) = (run, 0) }
         allowReopening(now: now)
     }
 

@@ -72,6 +72,7 @@ package final class KeyWriter {
         var memory: RunMemory? = memory
         // Release 0.8 cannot read a row that has these.
         if !context.featureLevel.supports(.putRepairs) { memory?.replacedRuns = [] }
+        if !context.featureLevel.supports(.resetRuns) { memory?.resetRun = 0 }
         if let row = keyState.setRunMemory(memory) { context.buffer.write(keyState.shard, row) }
     }
 

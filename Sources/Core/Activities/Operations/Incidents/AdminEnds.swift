@@ -25,16 +25,21 @@ package struct AdminEnds {
         respond(to: input) { keyState throws(Fault) in try end(keyState, input) }
     }
 
-    /// Responds with the number of cards. With `skipsEnded`, it refuses as `ended` if the backend has ended the run.
+    /// Responds with the number of cards. With `skipsEnded`, it refuses as `ended` if the backend has ended the run,
+    /// or if a removal would drop a scheduled start, which no `put` brings back.
     package func reset(_ input: AdminEndInput, skipsEnded: Bool) {
         respond(to: input) { keyState throws(Fault) in
             guard keyState.newest != nil else { throw Fault(.unknownKey) }
             if skipsEnded, isEndedByBackend(keyState) { throw Fault(.ended) }
+            if skipsEnded, input.removesCards, cards.hasScheduledStart(keyState) {
+                throw Fault(.ended, "the activity has a scheduled start, which a removal would drop")
+            }
             if skipsEnded, keyState.hasUnappliedEnd {
                 // The backend is done with the name, so its stragglers must stay refused.
                 guard input.removesCards else { throw Fault(.ended) }
                 return try end(keyState, input)
             }
+            let losesAlert: Bool = input.removesCards && keyState.hasUnsentAlert
             if input.removesCards {
                 do throws(Fault) { try end(keyState, input) } catch { guard error.code == .ended else { throw error } }
             }
@@ -42,6 +47,8 @@ package struct AdminEnds {
             let run: PutRules.Run = keyState.latestRun(memory, now: context.now)
             let hasEnded: Bool = input.removesCards || !run.isOpen && run != .lapsed
             memory.reset(hasEnded: hasEnded, keepsEndedRuns: skipsEnded, now: context.now.wallMilliseconds)
+            // The removal has dropped an alert that never rang, so the next call's must.
+            if losesAlert { memory.resetRun = 0 }
             keyState.forgetCalls()
             keys.writer.touchRecord(keyState)
             keys.writer.write(runs: memory, of: keyState)

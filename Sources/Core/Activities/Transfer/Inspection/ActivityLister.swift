@@ -107,6 +107,7 @@ package final class ActivityLister {
         (entry.cardCount, entry.isCancelled) = (cards.census(of: keyState).cards, cards.isCancelled(keyState))
         (entry.isHeld, entry.heldStartCount) = (hasHeldEvent(keyState), heldStartCount(of: keyState))
         (entry.isCutShort, entry.dispute) = (keyState.isCutShort, keyState.dispute)
+        entry.usesEvents = !keyState.isChannel && keyState.newest != nil && !keyState.usesPut
         return entry
     }
 
