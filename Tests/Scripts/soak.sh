@@ -70,7 +70,7 @@ run() { # FIRST LAST OPTION...: prints what is broken among these seeds
 
 stage "soak: from seed $first"
 begun=$SECONDS next=$first round=0
-card_plans=(renewal lifecycle erasure transfer audiences futures polling)
+card_plans=(renewal lifecycle erasure transfer audiences futures polling channels)
 while [ -z "$minutes" ] || [ $((SECONDS - begun)) -lt $((minutes * 60)) ]; do
     count=10
     if [ -n "$seeds" ]; then

@@ -34,6 +34,8 @@ struct Seat: Sendable {
     var hasTightTurns: Bool = false
     /// The node tells its peers that it has another bundle ID.
     var isOutlier: Bool = false
+    /// Whether a story's producer has `makes_channels`.
+    var makesChannels: Bool = false
     var meshMinor: UInt8 = MeshHeader.minor
 
     /// The apps by index; only the plan `budgets` has more than one.
@@ -120,7 +122,7 @@ struct Seat: Sendable {
         case .limits: tightenLimits(&settings.core)
         case .memory: settings.core.activityKeepMilliseconds = World.keepMilliseconds
         case .futures: break
-        case .polling:
+        case .polling, .channels:
             settings.core.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 0)
             (settings.core.androidApps, settings.core.startsPerDeviceHourMax) = ([0], 1_000)
         case _ where plan.isStory:
@@ -162,7 +164,8 @@ struct Seat: Sendable {
                     devices: [user], starts: [user], topics: ["t\(producer.index)."])
             )
         }
-        let all = AccessControl.Grant(apps: ["*"], prefixes: [""], devices: [""], starts: [""])
+        let all = AccessControl.Grant(
+            apps: ["*"], prefixes: [""], devices: [""], starts: [""], makesChannels: makesChannels)
         let access =
             plan.isStory
             ? AccessControl(producers: [Self.user(0): all], admins: [Self.user(1): all], insecure: false)

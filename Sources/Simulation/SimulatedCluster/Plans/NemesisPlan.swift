@@ -62,11 +62,14 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     case strain
     /// Two replicas of a backend poll their data and call `put` and `end`, sometimes late. No seed draws it.
     case polling
+    /// Channels are created, deleted and created again, and runs for topics follow each other, while owners briefly
+    /// miss the coordinator's log.
+    case channels
 
     /// The plans that run a `Story` in the place of the usual producers.
     static let stories: [NemesisPlan] = [.renewal, .lifecycle, .erasure, .transfer]
 
-    var isStory: Bool { Self.stories.contains(self) || self == .futures || self == .polling }
+    var isStory: Bool { Self.stories.contains(self) || [.futures, .polling, .channels].contains(self) }
 
     /// Chooses a seed's plan from those possible with this number of nodes.
     static func drawn(seed: UInt64, nodes: Int) -> NemesisPlan {
@@ -75,6 +78,7 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
         guard dice.chance(perMille: 500) else {
             if nodes >= 3, seed > 100, seed % 10 == 4 { return .futures }
             if nodes >= 3, seed > 100, seed % 10 == 7 { return .strain }
+            if nodes >= 3, seed > 100, seed % 10 == 9 { return .channels }
             // Stories take seeds that have no other plan, so that recorded seeds keep theirs.
             return nodes >= 3 && seed % 5 == 1 ? stories[Int(seed / 5) % stories.count] : .none
         }
@@ -86,7 +90,7 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     var disturbing: FaultKinds {
         switch self {
         case .none, .clocks, .gaps, .tokens, .budgets, .times, .expiry, .pairs, .fallbacks, .limits, .memory,
-            .followers, .echoes, .audiences, .renewal, .lifecycle, .erasure, .transfer, .futures, .polling:
+            .followers, .echoes, .audiences, .renewal, .lifecycle, .erasure, .transfer, .futures, .polling, .channels:
             []
         case .votes, .tails, .voters, .fence, .moves, .drains, .losses, .disks, .links, .strain:
             [.cuts, .crashes, .restarts, .pauses, .stalls, .lostDisks, .failingDisks, .aimed]
@@ -103,7 +107,7 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
         case .votes, .tails, .voters, .fence, .gaps, .clocks, .disks, .links, .strain: 3
         case .drains, .echoes: 2
         case .none, .tokens, .budgets, .times, .expiry, .pairs, .fallbacks, .limits, .memory, .followers, .audiences,
-            .renewal, .lifecycle, .erasure, .transfer, .futures, .polling:
+            .renewal, .lifecycle, .erasure, .transfer, .futures, .polling, .channels:
             1
         }
     }

@@ -38,7 +38,7 @@ extension World {
         case .audiences: plotAudiences()
         case .limits: plotShortage()
         case .none, .budgets, .times, .expiry, .pairs, .memory, .followers, .renewal, .lifecycle, .erasure, .transfer,
-            .futures, .polling:
+            .futures, .polling, .channels:
             break
         }
     }

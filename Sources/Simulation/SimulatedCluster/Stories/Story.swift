@@ -34,6 +34,8 @@ final class Story {
     var futures: Futures?
     /// In the plan `polling`, it does so.
     var polling: Polling?
+    /// In the plan `channels`, it does so.
+    var channels: ChannelLives?
     private let backupAt: Int64
     private let otherEnvironmentOutage: Range<Int64>
     private let chaosMilliseconds: Int64

@@ -34,8 +34,11 @@ final class StoryClient {
             Call(message: message, isAdmin: isAdmin, expected: expected.map { [$0] } ?? [], completion: completion))
     }
 
-    func send(expecting codes: [Code], _ message: @escaping Message, completion: @escaping (GatewayMessage) -> Void) {
-        calls.append(Call(message: message, isAdmin: false, expected: codes, completion: completion))
+    func send(
+        isAdmin: Bool = false, expecting codes: [Code], _ message: @escaping Message,
+        completion: @escaping (GatewayMessage) -> Void
+    ) {
+        calls.append(Call(message: message, isAdmin: isAdmin, expected: codes, completion: completion))
     }
 
     /// Gives each request that is due a new sequence number, and returns those.

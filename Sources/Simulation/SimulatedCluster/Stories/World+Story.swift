@@ -21,6 +21,9 @@ extension World {
         } else if scheme.plan == .polling {
             story.polling = Polling(
                 seed: seed, chaosMilliseconds: options.chaosMilliseconds, client: story.client, apple: &apple)
+        } else if scheme.plan == .channels {
+            story.channels = ChannelLives(
+                seed: seed, chaosMilliseconds: options.chaosMilliseconds, client: story.client, apple: &apple)
         }
         plan(.story, after: 700)
     }
@@ -31,6 +34,8 @@ extension World {
         if !isHealed || nodes.contains(where: \.loop.isResting) { story.calmAt = time + 25_000 }
         if let polling = story.polling {
             if !story.isPaused { polling.step(now: time, isCalm: time > story.calmAt, apple: &apple) }
+        } else if let channels = story.channels {
+            step(channels)
         } else {
             story.step(shards: shards)
         }
@@ -99,6 +104,7 @@ extension World {
             return fail(.futuresAreKept, node, text)
         }
         if let text = story.polling?.deliver(push, apple: &apple) { return fail(.putsAreIdempotent, node, text) }
+        if let text = story.channels?.problem(with: push) { return fail(.channelsKeepTheirEvents, node, text) }
         storyChecks?.idlePhones.record(push, priority: accepted.item.priority)
         story.deliver(push, apple: &apple)
         if push.isStart { report.starts += 1 }
@@ -135,6 +141,7 @@ extension World {
         if let problem = storyChecks?.problemAtRest() { fail(problem.0, nil, problem.1) }
         if let futures = story.futures { checkAtRest(futures) }
         if let polling = story.polling { checkAtRest(polling) }
+        if let channels = story.channels { checkAtRest(channels) }
         story.isPaused = true
         wait(for: "a request") { story.client.isIdle }
         advance(to: time + Story.latencyMilliseconds)

@@ -84,6 +84,8 @@ package struct Violation: Hashable, Sendable {
         case pausesStopPushes = "I41"
         /// A node that alone started with other settings neither coordinates nor owns a shard that another can serve.
         case outliersOwnNothing = "I42"
+        /// A channel gets the acknowledged events of its own life or run, and neither another's nor an opening alert.
+        case channelsKeepTheirEvents = "I43"
         /// Nothing rings twice.
         case alertsOnce = "P5"
         /// A request is answered in the end.

@@ -150,7 +150,9 @@ struct World {
             hasSmallPieces: report.seed % 5 == 2 || scheme.plan == .strain, renews: story?.renews == true,
             splitThreshold: splitThreshold,
             isRestored: story?.futures?.isRestored == true, isPatient: options.isPatient,
-            hasTightTurns: hasTightTurns, isOutlier: index == outlier(among: count), meshMinor: versions[index])
+            hasTightTurns: hasTightTurns, isOutlier: index == outlier(among: count),
+            makesChannels: scheme.plan == .channels && ChannelLives.makesChannels(seed: seed),
+            meshMinor: versions[index])
     }
 
     /// True in half of the seeds. In the plan `strain` each item stands for hundreds, so no turn could keep up.
@@ -181,7 +183,10 @@ struct World {
     /// The key of a producer's name. Half of the first `names` keys are channels, and the push-to-start names follow.
     /// With two apps, every second pair belongs to the second app and reuses the names of the pair before.
     static func key(_ index: Int, of names: Int, _ plan: NemesisPlan) -> Key? {
-        if plan.isStory { return Key(app: Story.app, kind: .activity, name: StoryActivity.name(index)) }
+        if plan.isStory {
+            let isChannel: Bool = plan == .channels && index >= ChannelLives.topicCount
+            return Key(app: Story.app, kind: isChannel ? .channel : .activity, name: StoryActivity.name(index))
+        }
         let isChannel = index < names && index % 2 == 0
         let app = plan == .budgets ? index < names ? index / 2 % 2 : index % 2 : 0
         let name = index < names ? index - 2 * app : index
