@@ -94,12 +94,12 @@ import Wire
         #expect(try poller.put(2, run, #""revision":4"#) == "refused: ended")
     }
 
-    @Test(arguments: [false, true]) func afterTheAutomaticEndOnlyARemovalLetsTheAlertRingAgain(removes: Bool) throws {
+    @Test(arguments: [false, true]) func afterTheAutomaticEndTheRunsAlertStaysUsedUp(removes: Bool) throws {
         try poller.put(1, run, Poller.anna, Poller.alert("Go"), #""alert_id":"a","end_after_idle_s":10"#)
         poller.wait(seconds: 20)
         try poller.reset(removes: removes)
         #expect(try poller.put(2, run, Poller.anna, Poller.alert("Go"), #""alert_id":"a""#) == "opened")
-        #expect(poller.pushes().contains("1 start 2 Go") == removes)
+        #expect(poller.pushes().last == "1 start 2")
     }
 
     @Test(arguments: ["end", "remove"], [9, 10]) func onlyAnotherRunRingsAgain(repair: String, next: Int) throws {
