@@ -91,17 +91,17 @@ private struct FieldCensus {
 
     mutating func visit(_ value: Any, at path: String) {
         let mirror = Mirror(reflecting: value)
-        if let isFilled = Self.isFilled(leaf: value) { return note(isFilled, at: path) }
+        if let isFilled = Self.isFilled(leaf: value) { return record(isFilled, at: path) }
         switch mirror.displayStyle {
         case .optional, .collection:
-            note(!mirror.children.isEmpty, at: path)
+            record(!mirror.children.isEmpty, at: path)
             for child in mirror.children { visit(child.value, at: path) }
         default:
             for child in mirror.children { visit(child.value, at: path + "." + (child.label ?? "")) }
         }
     }
 
-    private mutating func note(_ isFilled: Bool, at path: String) { isSet[path] = isSet[path] == true || isFilled }
+    private mutating func record(_ isFilled: Bool, at path: String) { isSet[path] = isSet[path] == true || isFilled }
 
     /// Nil for a value that has fields of its own.
     private static func isFilled(leaf value: Any) -> Bool? {

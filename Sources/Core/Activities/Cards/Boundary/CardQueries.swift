@@ -29,7 +29,7 @@ package struct CardQueries {
         }
         let followers: [DeviceName] = ledger.indices.filter { ledger.record(at: $0).isOnChannel }.map(ledger.device)
         return !followers.isEmpty
-            && followers.allSatisfy { registry.table.hasFrequentUpdates(($0.user[...], $0.device[...]), app: $0.app) }
+            && followers.allSatisfy { registry.table.profileWithoutTopics(of: $0)?.traits.frequentUpdates == true }
     }
 
     /// The shards that have starts in the lanes.

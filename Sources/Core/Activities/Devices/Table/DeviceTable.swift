@@ -342,12 +342,6 @@ package final class DeviceTable {
         infrequent.contains(Self.wideHash(app, parts.user, parts.device))
     }
 
-    /// Whether the device has reported that frequent updates are on.
-    package func hasFrequentUpdates(_ parts: (user: ArraySlice<UInt8>, device: ArraySlice<UInt8>), app: UInt16) -> Bool
-    {
-        slot(app, parts.user, parts.device).flatMap(profileWithoutTopics)?.traits.frequentUpdates == true
-    }
-
     private func noteFrequency(isOff: Bool, _ key: RegistryKey, app: UInt16) {
         guard isOff || hasInfrequentDevices else { return }
         let hash: Int = Self.wideHash(app, key.bytes[key.user], key.bytes[key.device])
@@ -484,8 +478,7 @@ package final class DeviceTable {
         UInt32(truncatingIfNeeded: wideHash(app, user, device))
     }
 
-    /// A hash of a device's name that is wide enough to stand for it.
-    package static func wideHash(_ app: UInt16, _ user: ArraySlice<UInt8>, _ device: ArraySlice<UInt8>) -> Int {
+    private static func wideHash(_ app: UInt16, _ user: ArraySlice<UInt8>, _ device: ArraySlice<UInt8>) -> Int {
         var hasher = Hasher()
         DeviceName.hash(app, user, device, into: &hasher)
         return hasher.finalize()

@@ -4,6 +4,7 @@ import CarillonDevices
 package import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
+import Wire
 
 /// Repeats a state of priority 5 at priority 10 to the phones that list several running cards, because an idle phone
 /// applies only its last priority-5 push, whichever card that is for (Docs/APNs.md 5.1). With `repeat_priority_5`, it
@@ -16,7 +17,7 @@ package final class PriorityRepeats {
     /// Why a subscriber gets a repeat.
     private enum Need {
         /// The repeat counts against the device's `PriorityAllowance`.
-        case severalCards(TokenEntry)
+        case severalCards
         /// The repeat does not count there, so that it cannot cause the demotion of an update.
         case lockedPhone
     }
@@ -135,14 +136,19 @@ package final class PriorityRepeats {
         let spending: PriorityAllowance.Spending = scheduler.priorities.spending(of: keyState, now: now)
         var (isComplete, repeats, isCharged): (Bool, Bool, Bool) = (true, false, false)
         // All that share the key's allowance get their repeat for one charge.
-        lazy var keyHasRoom: Bool = allowance.take(from: .key(keyState.keyHandles.first), now: now)
+        lazy var keyHasRoom: Bool = allowance.charge(.key(keyState.keyHandles.first), now: now)
         func takeRoom(for subscriber: Subscriber, _ need: Need) -> Bool {
-            if case .severalCards(let token) = need { return spending.room(for: token, in: registry.table) > 0 }
             guard let token = subscriber as? TokenEntry else { return hasFrequentChannels(keyState) || keyHasRoom }
-            let (parts, app) = (token.deviceParts, token.destination.app)
-            if parts.device.isEmpty { return keyHasRoom }
-            return registry.table.hasFrequentUpdates(parts, app: app)
-                || allowance.take(from: .device(DeviceTable.wideHash(app, parts.user, parts.device)), now: now)
+            let device: DeviceName = token.row.deviceName(app: token.destination.app)
+            let isFrequent: Bool? = registry.table.profileWithoutTopics(of: device)?.traits.frequentUpdates
+            switch need {
+            case .severalCards:
+                guard spending.room(for: token, in: registry.table) > 0 else { return false }
+                return isFrequent != false || allowance.charge(.device(device.hashValue), now: now)
+            case .lockedPhone:
+                if device.device.isEmpty { return keyHasRoom }
+                return isFrequent == true || allowance.charge(.device(device.hashValue), now: now)
+            }
         }
         for subscriber in keyState.audience(of: state) {
             guard let need = need(of: subscriber) else { continue }
@@ -152,7 +158,7 @@ package final class PriorityRepeats {
             }
             keyState.oweAgain(state, to: subscriber, now: context.now)
             repeats = true
-            if case .severalCards = need { isCharged = true }
+            isCharged = isCharged || need == .severalCards
         }
         if repeats { scheduler.requestRepeat(keyState, isCharged: isCharged) }
         return isComplete
@@ -162,7 +168,7 @@ package final class PriorityRepeats {
         guard subscriber.hadLowPriority, subscriber.destination.provider == .apns else { return nil }
         if let token = subscriber as? TokenEntry {
             let app: UInt16 = token.destination.app
-            if registry.table.hasSeveralCards(token.deviceParts, app: app) { return .severalCards(token) }
+            if registry.table.hasSeveralCards(token.deviceParts, app: app) { return .severalCards }
             // Without frequent updates, the repeats alone could use up the phone's budget.
             if registry.table.hasInfrequentDevices, registry.table.isInfrequent(token.deviceParts, app: app) {
                 return nil

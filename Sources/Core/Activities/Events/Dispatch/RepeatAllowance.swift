@@ -28,7 +28,7 @@ struct RepeatAllowance {
     private var generationEnd: Int64 = .min
 
     /// Takes one repeat from the allowance. Returns false if none is left.
-    mutating func take(from payer: Payer, now: Int64) -> Bool {
+    mutating func charge(_ payer: Payer, now: Int64) -> Bool {
         if now >= generationEnd {
             (formerFullAt, fullAt, generationEnd) = (fullAt, LargeMap(), now + Self.generationMilliseconds)
         }
