@@ -140,4 +140,16 @@ import Testing
         #expect(try stadium.put(Self.call()) == "unchanged")
         #expect(stadium.started == ["ann", "ben"])
     }
+
+    @Test(arguments: [0, 500, 4_000] as [Int64], ["blue", "red"])
+    mutating func theNextRunsOpeningAlertTravelsOnlyInItsStart(pause: Int64, firstTopic: String) throws {
+        stadium.add([Stadium.fan("ben", topics: ["blue"])])
+        try stadium.put(#"{"state":{},"run":"a","topics":["\#(firstTopic)"],"attributes_type":"Score"}"#)
+        stadium.wait(pause)
+        stadium.arrived = []
+        try stadium.put(
+            #"{"state":{},"run":"b","topics":["red"],"attributes_type":"Score","alert":{"title":"Kick","body":"b"}}"#)
+        for _ in 0..<3 { stadium.run(after: 5_000) }
+        #expect(stadium.arrived.filter { $0.has("Kick") && !$0.item.quiet }.map(\.address) == ["ann"])
+    }
 }

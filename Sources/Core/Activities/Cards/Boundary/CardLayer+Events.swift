@@ -6,6 +6,7 @@ package import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 package import Codes
+import LiveActivity
 import Wire
 
 /// The checks and updates that cards need when an event is published or released.
@@ -154,6 +155,19 @@ extension CardLayer {
         guard let plan = records[keyState] else { return }
         channels.noteEnd(of: keyState, at: keyState.newest?.dueAtMilliseconds ?? .min)
         if plan.hasEnded(now: context.now) { reconciler.close(plan) }
+    }
+
+    /// Keeps the alert of the update that opens a run off the run's channels. All their cards come from later starts,
+    /// which have that alert. Call it before the event is released for the first time.
+    package func withholdOpeningAlert(of event: StoredEvent, _ keyState: KeyState) {
+        guard !keyState.subscribers.channels.isEmpty, event.record.layout.hasAlert, !event.isStart,
+            let first = records[keyState]?.anchor, first.options.isLasting,
+            first.storedEvent.originalSequence > event.originalSequence
+        else { return }
+        for channel in keyState.channels(of: event.record.instance)
+        where channel.instance == first.plan.instance && channel.lacks(event) {
+            channel.markSent(upTo: event.originalSequence)
+        }
     }
 
     /// Plans the repeats of an event on its instance's channels. Call it when the event is released for the first time.

@@ -52,7 +52,10 @@ package final class Releaser {
         if event.isEnd, event === keyState.newest { cards.noteEnd(of: keyState) }
         guard !event.isSettled else { return }
         let owesFallbacks: Bool = event.record.flags.contains(.fallback) && !keyState.hasIntent(for: event)
-        if !event.isReleased { cards.noteBroadcast(of: event, keyState) }
+        if !event.isReleased {
+            cards.withholdOpeningAlert(of: event, keyState)
+            cards.noteBroadcast(of: event, keyState)
+        }
         events.dispatcher.release(event, of: keyState, awaitsStart: cards.hasScheduledStart(keyState))
         if owesFallbacks { cards.beginFallbacks(of: event, keyState) }
         if event.isEnd { cards.settleIfEarly(event, keyState) }
