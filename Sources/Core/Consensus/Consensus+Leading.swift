@@ -103,6 +103,17 @@ extension Consensus {
         }
     }
 
+    /// Sends one member a heartbeat out of turn, whose response `hasApplied` can use.
+    package func sendHeartbeat(to member: NodeID, now: Int64) {
+        if role == .leader { sendHeartbeat(member, now) }
+    }
+
+    /// Whether `member` is known to have applied `index`, which was committed at `time`. Every later append carries that
+    /// commit, and a member that accepts one applies it as far as its log matches.
+    package func hasApplied(_ index: UInt64, on member: NodeID, committedBy time: Int64) -> Bool {
+        peers[member].map { $0.acceptedAt > time && $0.acceptedIndex >= index } ?? false
+    }
+
     /// Sends a member a heartbeat: an empty append at its next index, so that lost entries are detected.
     private func sendHeartbeat(_ member: NodeID, _ now: Int64) {
         guard var peer = peers[member] else { return }
@@ -187,6 +198,9 @@ extension Consensus {
             peer.rejected(hint: response.hint, round: Int64(response.round))
         } else {
             peer.agreed(upTo: response.matchIndex)
+            if Int64(response.round) >= peer.acceptedAt {
+                (peer.acceptedAt, peer.acceptedIndex) = (Int64(response.round), response.matchIndex)
+            }
         }
         peers[from] = peer
         if !response.isRejected { advanceCommit(now) }

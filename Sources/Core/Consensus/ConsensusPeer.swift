@@ -30,6 +30,9 @@ struct ConsensusPeer: Hashable, Sendable {
     var commitIndexSent: UInt64 = 0
     /// When the leader sent the newest append that the member has responded to; nil if there is none in this term.
     var heardAt: Int64?
+    /// The same for the newest append that it has accepted, and up to which index that showed its log to match.
+    var acceptedAt: Int64 = .min
+    var acceptedIndex: UInt64 = 0
     /// The snapshot that is being sent. It stays the same when a newer one is made meanwhile.
     var snapshot: ConsensusSnapshot?
     /// How many bytes of the snapshot the member has received.

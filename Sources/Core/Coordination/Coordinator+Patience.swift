@@ -27,7 +27,7 @@ extension Coordinator {
     }
 
     /// When every lease that the member may have, from any coordinator, is over.
-    func lastLeaseEnd(of node: NodeID) -> Int64 { max(leases[node]?.until ?? .min, formerLeasesEnd) }
+    package func lastLeaseEnd(of node: NodeID) -> Int64 { max(leases[node]?.until ?? .min, formerLeasesEnd) }
 
     /// A lease is renewed at least three times in its period, so a dead node's last message is older than this when its
     /// lease ends.

@@ -59,15 +59,20 @@ extension Gateway {
         switch request.caller {
         case .session(let serial):
             guard let session = sessions[serial] else { return }
+            var response: Response = response
             if case .publish = request.kind {
+                if response.refusal == Code.unknownChannel.slug,
+                    settings.access.makesChannels(user: session.user, role: session.role)
+                {
+                    response = .message(.nack(NewChannels.deletedMeanwhile(sequence: request.sequence)))
+                }
                 if settings.mutant != .creditKept { session.credit.notePublishResponse() }
                 effects.append(.served(takenAtNanoseconds: request.takenAtNanoseconds))
             } else {
                 session.credit.noteRequestResponse()
             }
             logResponse(response, to: request, of: session)
-            let response = warn(of: request.warnings, in: response)
-            effects.append(.response(response, to: session.connection))
+            effects.append(.response(warn(of: request.warnings, in: response), to: session.connection))
             closeIfDone(session)
         case .peer(let call): sendToPeer(call, response)
         case .joint(let joint, let half):

@@ -17,43 +17,55 @@ final class ChannelService {
     private let bridge: OwnerBridge
 
     private var controller: ChannelController
+    private let replies: ChannelReplies
     private var earlyEvents = EarlyEvents()
     /// Whether this node is the coordinator.
     private var isLeading: Bool = false
 
-    init(_ settings: NodeCoreSettings, _ owner: OwnerCore, _ log: ClusterLog, _ outbox: Outbox, _ bridge: OwnerBridge) {
+    init(
+        _ settings: NodeCoreSettings, _ me: NodeID, _ owner: OwnerCore, _ log: ClusterLog, _ outbox: Outbox,
+        _ bridge: OwnerBridge
+    ) {
         self.settings = settings
         self.owner = owner
         self.log = log
         self.outbox = outbox
         self.bridge = bridge
         controller = ChannelController(settings: settings.core)
+        replies = ChannelReplies(me, log, outbox)
     }
 
     var nextDeadline: Int64? { controller.nextDeadline }
+    var repliesDeadline: Int64? { replies.nextDeadline }
     var earlyEventsDeadline: Int64? { earlyEvents.nextDeadline }
 
     // MARK: On the coordinator
 
-    func lead() {
+    func lead(with coordinator: Coordinator?) {
         isLeading = true
+        replies.lead(with: coordinator)
         controller.lead(log.state.channels, appIndex: owner.appIndex)
         if log.consensus?.isTransferring == true { pause(dropping: []) }
     }
 
     func stepDown() {
         isLeading = false
+        replies.stepDown()
         outbox.collect { controller.stepDown(into: &$0) }
     }
 
     /// Emits the replies and APNs requests that were waiting for log entries up to `index`.
-    func applied(upTo index: UInt64) { outbox.collect { controller.applied(upTo: index, into: &$0) } }
+    func applied(upTo index: UInt64, now: Moment) { emit(now: now) { controller.applied(upTo: index, into: &$0) } }
+
+    /// Emits the replies whose owners have confirmed. Call it after consensus has handled a message.
+    func releaseReplies(now: Moment) { replies.releaseConfirmed(now: now.bootMilliseconds) }
 
     /// Starts the channel operations that are due.
     func advance(now: Moment) {
         resumeChannels()
         controller.advance(now: now.bootMilliseconds, isLeading: isLeading)
         carryOutChannels(now: now)
+        replies.askOwners(now: now.bootMilliseconds)
     }
 
     func channel(_ request: ChannelInput, now: Moment) {
@@ -61,6 +73,7 @@ final class ChannelService {
             if let origin = request.origin { outbox.emit(ChannelController.moved(origin)) }
             return
         }
+        replies.expect(request)
         carryOutChannels(now: now)
     }
 
@@ -85,9 +98,9 @@ final class ChannelService {
                     return pause(dropping: wanted[position...])
                 }
             case .manage(let intent, let app, let operation):
-                emitWhenApplied(.manage(intent: intent, app: app, operation))
+                emitWhenApplied(.manage(intent: intent, app: app, operation), now: now)
             case .response(let origin, let reply):
-                emitWhenApplied(.reply(origin: origin, reply))
+                emitWhenApplied(.reply(origin: origin, reply), now: now)
             case .changed: break
             case .notice(let notice): outbox.emit(.notice(notice))
             }
@@ -95,11 +108,18 @@ final class ChannelService {
     }
 
     private func pause(dropping rest: ArraySlice<ChannelCatalogue.Effect>) {
+        replies.forgetRequests()
         outbox.collect { controller.pause(untilApplied: log.consensus?.lastIndex ?? 0, dropping: rest, into: &$0) }
     }
 
-    private func emitWhenApplied(_ effect: NodeEffect) {
-        outbox.collect { controller.after(effect, applied: log.stateIndex, into: &$0) }
+    private func emitWhenApplied(_ effect: NodeEffect, now: Moment) {
+        emit(now: now) { controller.after(effect, applied: log.stateIndex, into: &$0) }
+    }
+
+    private func emit(now: Moment, _ collect: (inout [NodeEffect]) -> Void) {
+        var effects: [NodeEffect] = []
+        collect(&effects)
+        for effect in effects { replies.emit(effect, now: now.bootMilliseconds) }
     }
 
     /// Proposes channel rows to the log as one entry; false if the log rejects it.

@@ -50,7 +50,7 @@ final class NodeRun {
         let transport = PartitionTransport(me, owner, membership, log, peers)
         let bridge = OwnerBridge(settings, owner, shards, log, outbox, peers, transport)
         health = DegradationMonitor(settings, membership, shards, log, outbox, lease, links, bridge)
-        channels = ChannelService(settings, owner, log, outbox, bridge)
+        channels = ChannelService(settings, me, owner, log, outbox, bridge)
         outlines = OutlineExchange(settings.outline, me, membership, log, peers)
         leadership = Leadership(me, membership, shards, log, outbox, peers, lease, health, channels, outlines)
         handoff = Handoff(settings, me, owner, membership, shards, log, lease, health, bridge, peers)

@@ -86,7 +86,7 @@ final class Leadership {
         lease.hurry()
         if isOutlier { resignAt = .min }
         resignIfOutlier(now: now)
-        channels.lead()
+        channels.lead(with: coordinator)
     }
 
     func coordinate(now: Moment) {

@@ -59,6 +59,7 @@ final class LogApplier {
             }
         }
         leadership.watchRole(now: now)
+        channels.releaseReplies(now: now)
     }
 
     /// Tells membership and the shards which nodes the log has removed. Once this node has had a lease, which shows
@@ -88,7 +89,7 @@ final class LogApplier {
             for change in changes { applyChange(change, before, now: now) }
             countMembers()
         }
-        channels.applied(upTo: entry.index)
+        channels.applied(upTo: entry.index, now: now)
         log.compactLog(upTo: entry.index)
     }
 
@@ -151,7 +152,7 @@ final class LogApplier {
         }) {
             channels.showChannel(key, now: now)
         }
-        channels.applied(upTo: index)
+        channels.applied(upTo: index, now: now)
     }
 
     private func place(_ shard: UInt16, before: ShardEntry, now: Moment) {

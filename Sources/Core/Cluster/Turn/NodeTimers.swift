@@ -72,6 +72,7 @@ final class NodeTimers {
     func forEachDeadline(_ consider: (StaticString, Int64?) -> Void) {
         consider("coordinator", leadership.coordinator?.nextDeadline)
         consider("channels", channels.nextDeadline)
+        consider("channel replies", channels.repliesDeadline)
         consider("early events", channels.earlyEventsDeadline)
         consider("disk", outbox.disk.nextDeadline)
         consider("disk watch", health.diskWatch.nextDeadline)

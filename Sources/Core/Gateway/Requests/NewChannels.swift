@@ -26,6 +26,8 @@ struct NewChannels {
     private struct Channel {
         var events: [Waiting] = []
         let until: Int64
+        /// Whether the coordinator has confirmed the channel, which it does once the name's owner knows it.
+        var isConfirmed: Bool = false
         /// Why the channel could not be created.
         var refusal: Nack?
     }
@@ -53,14 +55,19 @@ struct NewChannels {
     /// Handles the response to the request that creates a channel, and stores it if it is a refusal. After a success,
     /// the events still wait until this node knows the channel (`NodeCore.hasChannel`).
     mutating func answered(_ key: Key, _ response: GatewayMessage) {
-        if case .nack(let nack) = response { channels[key]?.refusal = nack }
+        // The channel exists with another storage policy, which an event does not choose.
+        if case .nack(let nack) = response, nack.known != .badField {
+            channels[key]?.refusal = nack
+        } else {
+            channels[key]?.isConfirmed = true
+        }
     }
 
     /// Removes and returns the events whose wait is over. `refusal` is nil if their channel now exists.
     mutating func takeDone(now: Int64, _ isMade: (Key) -> Bool) -> [(events: [Waiting], refusal: Nack?)] {
         var done: [(events: [Waiting], refusal: Nack?)] = []
         for (key, channel) in channels {
-            let isThere = isMade(key)
+            let isThere = channel.isConfirmed && isMade(key)
             guard isThere || channel.refusal != nil || channel.until <= now else { continue }
             channels[key] = nil
             for event in channel.events {
@@ -74,6 +81,13 @@ struct NewChannels {
             done.append((channel.events, isThere ? nil : channel.refusal ?? late))
         }
         return done
+    }
+
+    /// The refusal of an event whose channel its gateway still knew, but its owner no longer did. A retry creates it.
+    static func deletedMeanwhile(sequence: Int64?) -> Nack {
+        Nack(
+            .channelFailed, sequence: sequence, detail: "the channel has just been deleted; a retry creates it again",
+            retryMilliseconds: retryMilliseconds)
     }
 
     private static let retryMilliseconds: Int64 = 1_000
