@@ -47,6 +47,8 @@ extension FeatureLevel {
         case audiences
         /// Keeping a `CardRecord` for each card on a device, and renewing cards before the eight-hour limit.
         case cards
+        /// Pages of start records that say which of its activity's channels each card follows.
+        case cardChannels
         /// Statuses in a phone's list of its cards; muting, ending or restarting a single card; a device's former
         /// names.
         case cardControl
@@ -118,6 +120,7 @@ extension FeatureLevel {
             case .incidentCommands, .put, .staleDateOrigins: .release08
             case .putRepairs: .release09
             case .resetRuns: .release010
+            case .cardChannels: .release010
             case .fullPhones, .guestErasure, .partitionParity, .replacingStarts, .timelines, .waitTimes: .release05
             }
         }

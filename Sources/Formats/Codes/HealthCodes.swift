@@ -326,7 +326,7 @@ extension Code {
         shardsLost, copiesMissing, copiesFew, zoneShared,
         statesLate, destinationsLate, apnsCutOff, apnsServesNothing, budgetShort, connectionReplaced, tokensRefused,
         tokensDied, eventsRefused, eventRefused, statesMissed, startsSilent, otherEnvironmentFailing, fcmFailing,
-        channelsMissing, channelsReplaced, channelsUnmanaged,
+        channelsMissing, channelsReplaced, channelsUnmanaged, cardsFrozen,
         directoryGone, databaseDamaged, diskFailing,
         clockWrong, descriptorsRunOut, descriptorsShort, keysUnreadable, diskFilling,
         tokenEnds, diskSlow, rowsSpoilt, clusterRefounded, dataGivenUp, restoredStart, fileRefused,

@@ -280,6 +280,7 @@ extension Code {
         dismissed, shardMoves, producerLimit, reusedID, noCoordinator, outOfResources, audienceIgnored,
         inputPushChannelUnknown, channelOtherEnvironment, memoryLimit, upgradeIncomplete, activityReopened,
         tooLargeForFCM, startWithoutLink, timelineInPast, timelineInPayload, scheduleDropped, noDevices,
+        cardsNotReached,
         ownChannelNotReached, idOfEarlierRun, alertBlank, fallbackUnreachable, fitsNoType, attributesChanged,
         notRenewed, noAttributesType, noAudience, pushesPaused, notApplied, tokenWithoutDevice, ignoredKeyNested,
     ]

@@ -188,6 +188,9 @@ package struct CoreDriver {
         send(.unregister(input, end: end))
     }
 
+    /// Has later restarts find this entry in the catalog.
+    package mutating func remember(_ entry: ChannelEntry, as key: Key) { channels[key] = entry }
+
     /// Without `isSeen`, the core learns of the channel only at its next start.
     package mutating func makeChannel(
         _ key: Key = channel(), id: String = "CH1", policy: StoragePolicy = .mostRecent, createdAt: Int64 = 0,

@@ -66,6 +66,29 @@ import Wire
         expect(why(card: ["reason": "scheduled"], device: ["activities_enabled": false]), isWell: false, "turned off")
     }
 
+    @Test func onlyTheUserOfAFrozenCardHearsOfTheLostChannel() {
+        let cards: JSONValue = ["cause": "channel-lost", "count": 200, "repair": "reset-remove"]
+        let key: JSONValue = [
+            "is_channel_lost": true, "frozen": [cards], "outcome": "failed", "reason": "ChannelNotRegistered",
+        ]
+        let later: Answer = why(card: ["reason": "shown", "is_on_channel": true], key: key)
+        #expect(later.isWell && !later.text.contains("lost"), "\(later.text)")
+        let earlier: Answer = why(
+            card: ["reason": "shown", "is_on_channel": true, "frozen_by": "channel-lost"], key: key)
+        expect(earlier, isWell: false, "The card of match no longer changes")
+        #expect(earlier.text.contains("`carillon card restart --user ann --device new match`"))
+    }
+
+    @Test func anEndThatMissedCardsIsAProblemOnceTheyAreFrozen() {
+        let ended: JSONValue = ["kind": "activity", "event": "end", "on_channel": 0, "start_counts": ["overdue": 3]]
+        let slow: Answer = why(["names": [match(ended)]])
+        #expect(slow.isWell && slow.text.contains("3 cards had no update token"), "\(slow.text)")
+        let frozen: JSONValue = ["frozen": [["cause": "no-update-token", "count": 3, "repair": "too-late"]]]
+        expect(why(["names": [match(merged(ended, frozen))]]), isWell: false, "3 cards of match no longer change and")
+        let card: JSONValue = ["reason": "activity-ended", "frozen_by": "no-update-token"]
+        expect(why(card: card, key: merged(ended, frozen)), isWell: false, "missed the end")
+    }
+
     @Test func aChannelCardIsCertainOnlyIfThePhoneListsIt() {
         expect(why(card: ["reason": "shown", "is_on_channel": true]), isWell: true, "the card is unconfirmed")
         let listed: JSONValue = ["reason": "shown", "is_on_channel": true, "reported_at_ms": 1]

@@ -19,7 +19,7 @@ NOT_MET = {
     "malformed", "unsupported-version", "unknown-command", "connection-refused", "client-closed", "bad-endpoint",
     "channel-other-environment", "timeline-in-payload",
 }
-NEEDS_ANOTHER_APP = {"start-without-link", "fits-no-type", "not-renewed"}
+NEEDS_ANOTHER_APP = {"start-without-link", "fits-no-type", "not-renewed", "cards-not-reached"}
 # The variants run side by side, so they share one pause.
 PAUSE = threading.Barrier(len(VARIANTS), lambda: nodes.run("app pause cricket"), timeout=120)
 RESUME = threading.Barrier(len(VARIANTS), lambda: nodes.run("app resume cricket"), timeout=120)

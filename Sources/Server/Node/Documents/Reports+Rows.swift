@@ -44,7 +44,7 @@ extension KeyDetails {
         (isChannelLost, noChannelReason) = (diagnosis.hasLostChannel, diagnosis.noChannel?.rawValue)
         idOfEarlierRun = diagnosis.silencedEventID.map { String(decoding: $0, as: UTF8.self) }
         (staleAt, timeline) = (diagnosis.staleAt, diagnosis.timeline)
-        notes = diagnosis.doubts.map(\.rawValue)
+        (notes, frozen) = (diagnosis.doubts.map(\.rawValue), diagnosis.frozen)
         priority10Count = Int64(diagnosis.priorityUse.count)
         priority10PerHour = diagnosis.priorityUse.limit.map { Int64($0) }
     }
@@ -97,6 +97,7 @@ extension CardReport {
         holder = RecipientReport(card.device)
         (reason, generation) = (card.explanation.reason.rawValue, Int64(clamping: card.explanation.generation))
         (isOnChannel, isMuted) = (card.explanation.isOnChannel, card.explanation.isMuted)
+        frozenBy = card.explanation.frozenBy?.rawValue
         (nextAt, reportedAt) = (card.explanation.nextAt, card.explanation.reportedAt)
         (staleAt, cancelledAt) = (card.staleAt, card.cancelledAt)
         typeMismatch = card.typeMismatch.map { TypeMismatchReport($0) }

@@ -92,6 +92,7 @@ final class HealthMonitor {
         facts.missed = (missed.count, missed.rows.map { $0.key.name })
         (facts.cpuWaitPercent, facts.hostMemory) = (cpu.waitingPercent, hostMemory)
         facts.isLeftBehind = core.isLeftBehind
+        facts.frozen = core.owner.status.frozenCards
         facts.shardsTooNew = core.shardsTooNew
         facts.rowsTooNew = core.owner.loader.rowsTooNew
         (facts.usages, facts.memory) = (usages(gateway), core.memory.own)

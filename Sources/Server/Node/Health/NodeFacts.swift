@@ -108,6 +108,7 @@ struct NodeFacts {
     /// The members that have recently sent a message that this node could not decode.
     var undecodable: [(sender: String, problem: String)] = []
     var setup = SetupFacts()
+    var frozen: [FrozenSummary] = []
     /// Milliseconds since this node bootstrapped a new cluster with a CURVE key file more than a day old, which
     /// suggests that an earlier cluster's disks are missing. Nil if that has not happened.
     var refoundedMilliseconds: Int64?

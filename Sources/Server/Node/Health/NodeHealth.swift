@@ -252,6 +252,7 @@ struct NodeHealth {
                 return (app.name, "\(text): \(problem.reason)")
             }
         },
+        frozenCards,
         Rule(.connectionReplaced) { facts in replacedConnections(facts) },
         unknownApps(.appUnserved, haveUnsent: true),
         unknownApps(.appMissing, haveUnsent: false), outliers,

@@ -1,4 +1,7 @@
+import CarillonActivityTypes
+import CarillonKeys
 internal import Codes
+import Wire
 
 /// Chooses the step that fits a health condition, and puts real names into it.
 struct Remedies {
@@ -27,6 +30,7 @@ struct Remedies {
             let members = Set<String>(facts.members.map(\.name))
             let silent: Set<String> = members.subtracting(facts.members.filter(\.isHeard).map(\.name))
             return HealthCondition.remedy(forSilent: condition.about, members: members, silent: silent)
+        case .cardsFrozen: return facts.frozen.first { $0.subject == condition.about }?.remedy
         case .statesMissed:
             return facts.missed.names.min().map { action.replacing("NAME", with: ShellWord.argument($0)) }
         case .voteDamaged, .tokenEnds, .appMissing, .appUnserved, .eventsWithheld:
@@ -46,6 +50,10 @@ struct Remedies {
                 + "\(facts.name) -o wide for queues."
         case .destinationsLate: return action.replacing("NAME", with: ShellWord.argument(app.first.name))
         case .channelsMissing: return action.replacing("APP", with: app.name)
+        case .channelsReplaced
+        where Key(app: app.name, kind: .channel, name: app.renewed.last)?.isOfAutomaticChannel == true:
+            return "Carillon created it for an activity, whose new cards get the new ID. If cards still follow the old "
+                + "one, the warning cards-frozen has their repair."
         case .channelsReplaced:
             return action.replacing("NAME --app APP", with: "--app \(app.name) \(ShellWord.argument(app.renewed.last))")
         default: return nil

@@ -33,13 +33,17 @@ struct CardStatus {
     private var hasWorkingToken: Bool { token?.quarantine == "" }
 
     /// The advice for a card that has gone.
-    private var restart: String {
+    private var restart: String { "`\(restartCommand)` brings it back." }
+
+    private var restartCommand: String {
         let options: [(name: String, value: String)] = [
             ("app", key.app), ("user", device.user), ("device", device.name),
         ]
         let words: [String] = options.filter { !$0.value.isEmpty }.map { "--\($0.name) \(ShellWord.quoted($0.value))" }
-        return "`carillon card restart \(words.joined(separator: " ")) \(ShellWord.argument(key.name))` brings it back."
+        return "carillon card restart \(words.joined(separator: " ")) \(ShellWord.argument(key.name))"
     }
+
+    private var frozen: DiagnosisFinding? { DiagnosisFinding.frozenCard(card, of: key, restart: restartCommand) }
 
     /// Nil unless the device has or is getting a card that follows the activity's current run.
     var content: CardContent? {
@@ -49,7 +53,9 @@ struct CardStatus {
         let isOwn: Bool = token != nil && ["", "not-in-audience", "too-late", "no-start-token"].contains(reason)
         let isOfOtherRun: Bool = token?.awaitsNextRun == true || token?.isLate == true
         let followsOtherKey: Bool = isOnChannel && !key.details.hasAutomaticChannel
-        guard withCard.contains(reason) || isOwn, !isOfOtherRun, !followsOtherKey else { return nil }
+        guard withCard.contains(reason) || isOwn, !isOfOtherRun, !followsOtherKey, card.frozenBy == nil else {
+            return nil
+        }
         return CardContent(of: key, now: now)
     }
 
@@ -97,7 +103,7 @@ struct CardStatus {
             let failure: DiagnosisFinding? =
                 key.isTokenless
                 ? DiagnosisFinding.lostPlan(of: key) : DiagnosisFinding.problem(of: key, isReached: true)
-            return failure ?? DiagnosisFinding(isCause: false, fact: DiagnosisFinding.end(of: key))
+            return frozen ?? failure ?? DiagnosisFinding(isCause: false, fact: DiagnosisFinding.end(of: key))
         }
         if reason == "signed-out" || device.signedOutAt != nil && !hasWorkingToken { return signedOut }
         if reason == "refused", let limit = DiagnosisFinding.ownLimit(start?.reason ?? "", of: key) { return limit }
@@ -129,7 +135,7 @@ struct CardStatus {
             return rejection
                 ?? DiagnosisFinding(
                     fact: "\(key.link) was started, but has no update token.\(guess)",
-                    advice: Words.missingToken(of: key))
+                    advice: Words.missingToken(of: key) + (frozen.map { " " + $0.advice } ?? ""))
         case "token-lost":
             return rejection
                 ?? DiagnosisFinding(
@@ -153,7 +159,7 @@ struct CardStatus {
     }
 
     private var updateProblem: DiagnosisFinding? {
-        if isOnChannel, let found = DiagnosisFinding.lostChannel(of: key) ?? DiagnosisFinding.channelProblem(of: key) {
+        if isOnChannel, let found = frozen ?? DiagnosisFinding.channelProblem(of: key) {
             return found
         }
         // If the producer chose the card's channel, updates go to that channel and not to this activity, so the
@@ -299,6 +305,7 @@ struct CardStatus {
     private var unfollowed: DiagnosisFinding {
         let fact: HTML = "The device no longer follows a topic of \(key.link)"
         let state: String = start?.state ?? ""
+        if let frozen { return frozen }
         if ["sending", "pending", "unknown", "overdue", "joined", "channel"].contains(state) {
             return DiagnosisFinding(isCause: false, fact: "\(fact). Its card still gets updates, but is not renewed.")
         }

@@ -42,13 +42,14 @@ extension DiagnosisFinding {
         if let pause = pause(of: key) { return [pause] }
         let cardless: DiagnosisFinding? = waitingCard(of: key, now: now) ?? notificationsOnly(of: key)
         let problems: [DiagnosisFinding?] = [
-            lostChannel(of: key), lateToken(of: key, now: now),
+            lateToken(of: key, now: now),
             failedStart(of: key, events: events) ?? (cardless == nil ? problem(of: key) : stall(of: key)),
             channelProblem(of: key),
             staleness(of: key, at: key.details.staleAt, now: now),
         ]
         var facts: Set<HTML> = []
-        let all: [DiagnosisFinding] = explainingTypes(problems.compactMap(\.self) + audienceProblems(of: key), of: key)
+        let all: [DiagnosisFinding] = explainingTypes(
+            frozenCards(of: key) + problems.compactMap(\.self) + audienceProblems(of: key), of: key)
         let found: [DiagnosisFinding] = (all + plans(of: key, now: now)).filter { facts.insert($0.fact).inserted }
         let causes: [DiagnosisFinding] = found.filter(\.isCause)
         let result: DiagnosisFinding =
@@ -259,6 +260,7 @@ extension DiagnosisFinding {
         let isExcused: Bool =
             key.isMissMinor || isReached && (key.missesOnlyBadTokens || key.failedForOthers)
             || key.isTokenless && key.startsAt != nil
+            || isReached && key.hasCountedChannelLoss && key.reason == "ChannelNotRegistered"
         if let miss = key.miss, !isExcused {
             let hint: String = key.isTokenless && key.outcome != "failed" ? channelHint(key) : ""
             return DiagnosisFinding(
@@ -329,13 +331,6 @@ extension DiagnosisFinding {
         return DiagnosisFinding(
             fact: "The event '\(id)' of \(key.link) was not sent, because an earlier run had its ID and payload.",
             advice: Code.idOfEarlierRun.action)
-    }
-
-    static func lostChannel(of key: KeyListRow) -> DiagnosisFinding? {
-        guard key.details.isChannelLost else { return nil }
-        return DiagnosisFinding(
-            fact: "The channel of \(key.link) was lost, so the cards that were started on it get no updates.",
-            advice: "It was deleted, or is missing after a restore. End the activity and start it again.")
     }
 
     /// Advice that iOS or Carillon may be holding back updates because the key had many events of priority 10 within an

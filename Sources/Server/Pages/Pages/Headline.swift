@@ -16,7 +16,9 @@ struct Headline {
 
     /// The health warnings which mean that some phones may lack their latest state. Rejected events are not among them,
     /// because `Undelivered` reports those per key.
-    private static let lacking: [Code] = [.channelsReplaced, .tokensDied, .startsSilent, .destinationsLate]
+    private static let lacking: [Code] = [
+        .cardsFrozen, .channelsReplaced, .tokensDied, .startsSilent, .destinationsLate,
+    ]
 
     static let unused: String = "No events yet"
     let mood: Mood

@@ -40,8 +40,8 @@ enum ActivityReportSamples {
     ]
 
     private static let card: String = """
-        \(recipient), "reason":"s2", "generation":3, "is_on_channel":true, "is_muted":true, "next_at_ms":4,
-        "reported_at_ms":5, "stale_at_ms":6, "cancelled_at_ms":7, "type_mismatch":{\(typeMismatch)},
+        \(recipient), "reason":"s2", "generation":3, "is_on_channel":true, "is_muted":true, "frozen_by":"s10",
+        "next_at_ms":4, "reported_at_ms":5, "stale_at_ms":6, "cancelled_at_ms":7, "type_mismatch":{\(typeMismatch)},
         "ended_topic":"s8", "topic_ended_at_ms":9
         """
     private static let start: String = """
@@ -50,7 +50,9 @@ enum ActivityReportSamples {
     private static let keyDetails: String = """
         "event_id":"s2", "priority":3, "start_counts":{"a":4}, "identifies_cards":false, "topics":[{\(topic)}],
         "platform":"s5", "token_faults":{"a":6}, "start_refusals":{"a":7}, "type_mismatch":{\(typeMismatch)},
-        "is_channel_lost":true, "no_channel":"s8", "id_of_earlier_run":"s9", "stale_at_ms":10, "priority_10_count":11,
+        "is_channel_lost":true, "frozen":[{"cause":"channel-lost", "count":18, "repair":"replace",
+        "lacks_channel":true}], "no_channel":"s8", "id_of_earlier_run":"s9", "stale_at_ms":10,
+        "priority_10_count":11,
         "priority_10_per_hour":12, "timeline":{"id":"t", "entries":[{"id":"e", "at_ms":1, "event":"end", "alert":true,
         "result":"sent", "handled_at_ms":2}]}, "notes":["s17"], "quarantine":"s13", "is_input_channel_unknown":true,
         "has_automatic_channel":true, "is_start_superseded":true, "type":"s14", "undecodable":"s15",

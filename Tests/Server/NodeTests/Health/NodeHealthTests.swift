@@ -111,6 +111,7 @@ import Wire
         (.databaseDamaged, "n1", facts { $0.housekeeping = (.sweeping, .storageCorrupt, 61_000, 9) }),
         (.tokensRefused, "shop", facts { $0.tokens = [("news", 0, 10_000), ("shop", 60, 100)] }),
         (.statesMissed, "n1", facts { $0.missed = (3, ["ride/9"]) }),
+        (.cardsFrozen, "shop match/7 channel-lost", facts { $0.frozen = FrozenHealthTests.summaries(["match/7": 3]) }),
         (.tokensDied, "cricket", app { $0.massRefused = 24 }),
         (.fcmFailing, "cricket", app { $0.androidFailure = "FCM answers PERMISSION_DENIED" }),
         (.startsSilent, "cricket Match", app { $0.silentStarts = [("Match", 12, 30)] }),

@@ -12,6 +12,9 @@ package struct AudienceTotals: Hashable, Sendable {
         package init(state: StartState, reason: String, count: Int) {
             (self.state, self.reason, self.count) = (state, reason, count)
         }
+
+        /// Cards that no push reaches have their cause as the reason.
+        package var isFrozen: Bool { !reason.isEmpty && FrozenCards.Cause(rawValue: reason) != nil }
     }
 
     /// The values that `delay` can have on the wire. Mesh messages carry an index into this list, so its order must not

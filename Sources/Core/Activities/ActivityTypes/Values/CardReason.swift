@@ -1,3 +1,5 @@
+package import Wire
+
 /// Why a device has, gets or lacks a card. Raw values are in the API.
 package enum CardReason: String, CaseIterable, Sendable {
     /// The card gets updates through its token or channel.
@@ -59,6 +61,8 @@ package struct CardExplanation: Hashable, Sendable {
     package var reportedAt: Int64?
     /// The limit that has refused the start, if it is one of Carillon's own.
     package var limit: StartLimit?
+    /// Nil unless no push reaches the card.
+    package var frozenBy: FrozenCards.Cause?
 
     package init(_ reason: CardReason, nextAt: Int64? = nil) { (self.reason, self.nextAt) = (reason, nextAt) }
 }

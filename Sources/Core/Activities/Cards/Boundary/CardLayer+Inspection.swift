@@ -23,7 +23,7 @@ extension CardLayer {
     /// How many of the activity's devices have each `StartState` and reason. The cost does not depend on their number.
     package func startTotals(of keyState: KeyState) -> [(state: StartState, reason: String, count: Int)] {
         records[keyState]?.ledger.totals.filter { !$0.status.marks.contains(.elsewhere) }.map {
-            ($0.status.state, $0.status.reason, $0.count)
+            ($0.status.state, $0.status.failureReason, $0.count)
         } ?? []
     }
 
@@ -40,21 +40,6 @@ extension CardLayer {
         return plan.ledger.isEmpty && schedules.count(of: keyState) == 0
             && keyState.wholeTokenCount(of: keyState.instance) == 0 && keyState.share?.others.starts.isEmpty != false
             && plan.requests.prefix(Self.requestsMax).allSatisfy(\.value.isCancelled)
-    }
-
-    /// Whether phones were started on an automatic channel that is gone, as after a restore.
-    package func hasLostChannel(_ keyState: KeyState) -> Bool {
-        guard let plan = records[keyState], !keyState.hasEnded,
-            plan.ledger.totals.contains(where: { $0.status.state == .channel })
-        else { return false }
-        let channels: [ChannelSubscriber] = keyState.channels(of: plan.instance)
-        let requests: [StartRequest] = plan.requests.prefix(Self.requestsMax).map(\.value)
-        guard channels.isEmpty else {
-            return channels.contains {
-                events.keys.channels.watch.wasReplaced($0.key, now: context.now.bootMilliseconds)
-            }
-        }
-        return requests.contains(where: \.wantsChannel) && !requests.contains(where: \.options.followsChannel)
     }
 
     /// Why the key's newest state has not reached its devices yet. Call it only for a key that has an unsent state.

@@ -31,6 +31,7 @@ extension CardLayer {
         loader.loadFromRecords(of: keyState)
         guard let plan = records[keyState] else { return }
         loader.recover(plan, from: context.loss(isPartial: isPartial))
+        frozen.review(keyState)
     }
 
     // MARK: Handoff

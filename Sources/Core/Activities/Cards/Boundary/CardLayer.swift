@@ -34,6 +34,7 @@ package final class CardLayer {
     let reviewer: CardReviewer
     let reconciler: StartReconciler
     let loader: StartLoader
+    let frozen: FrozenWatch
     var largeActivities = LargeActivities()
     private let resender: StateResender
     private let overdue: OverdueStarts
@@ -51,7 +52,8 @@ package final class CardLayer {
         let conditions = StartConditions(context: context, registry: registry, channels: channels, timetable: timetable)
         let collector = FactCollector(context, registry, tokens, audiences, limits, conditions)
         let editor = CardEditor(context: context, registry: registry, events: events, records: records)
-        overdue = OverdueStarts(context: context, tokens: tokens, records: records, editor: editor)
+        frozen = FrozenWatch(FrozenCounter(context: context, keys: events.keys, records: records, channels: channels))
+        overdue = OverdueStarts(context: context, tokens: tokens, records: records, editor: editor, frozen: frozen)
         fallbacks = FallbackSender(
             context: context, registry: registry, records: records, editor: editor, settler: events.settler)
         eventFallbacks = EventFallbacks(
@@ -89,7 +91,7 @@ package final class CardLayer {
         succession = CardSuccession(tokens: tokens, records: records, collector: collector, editor: editor)
         queries = CardQueries(
             registry: registry, records: records, index: index, conditions: conditions, sender: sender,
-            collector: collector)
+            collector: collector, frozen: frozen.counter)
         erasure = CardErasure(
             registry: registry, events: events, records: records, editor: editor, limits: limits,
             reconciler: reconciler)
@@ -160,6 +162,7 @@ package final class CardLayer {
             repeater.repeatDue()
         }
         overdue.reportDue()
+        frozen.sweep()
         limits.dropOldTimes()
         records.flushIfDue()
         records.finished.packAll(events.envelopes, now: context.now)
@@ -197,5 +200,8 @@ package final class CardLayer {
 
     /// Updates an activity's subscribers after its automatic channel has changed in the channel catalog. `isRevised`
     /// means that APNs may not have taken the last broadcast, which is then repeated.
-    package func channelChanged(_ key: Key, isRevised: Bool) { channels.channelChanged(key, isRevised: isRevised) }
+    package func channelChanged(_ key: Key, isRevised: Bool) {
+        channels.channelChanged(key, isRevised: isRevised)
+        if let keyState = channels.activity(of: key) { frozen.review(keyState) }
+    }
 }

@@ -17,6 +17,7 @@ package struct CardQueries {
     let conditions: StartConditions
     let sender: StartSender
     let collector: FactCollector
+    let frozen: FrozenCounter
 
     /// How many devices were sent a start and have yet to register an update token.
     package var pendingCount: Int { records.awaitedCount }
@@ -86,6 +87,7 @@ package struct CardQueries {
         if case .wait(let time) = decision.action, decision.reason != .starting { result.nextAt = time }
         (result.generation, result.isMuted) = (facts.sent.card?.generation ?? 0, facts.wanted.isMuted)
         result.isOnChannel = facts.sent.isOnChannel
+        result.frozenBy = frozen.rules(for: plan).cause(of: facts.sent.storedStatus)
         if facts.seen.listsCards { result.reportedAt = facts.seen.reportedAt }
         return result
     }

@@ -17,7 +17,7 @@ package struct StartList: RandomAccessCollection {
         return ActivityStart(
             name: isHidden ? DeviceName(app: ledger.app, user: [], device: []) : ledger.device(at: ordinal),
             instance: instance, state: status.state, sinceMilliseconds: status.since,
-            reason: status.reason)
+            reason: status.failureReason)
     }
 
     package func start(on device: DeviceName) -> ActivityStart? {

@@ -19,6 +19,8 @@ enum CardEvent: Equatable {
     /// The start is handed to a lane. The record keeps the `Card` only if the app identifies its cards, that is, if its
     /// generation is above 0.
     case offered(Card, StartPurpose)
+    /// The start that was just offered subscribes its card to this automatic channel.
+    case labeled(ChannelLabel)
     /// The lane has reported on the start. `subscribes` means that the start itself subscribes the device, as on
     /// Android, so no update token will follow.
     case answered(StartAnswer, StartPurpose, subscribes: Bool)

@@ -17,9 +17,14 @@ struct CardRecord: Hashable {
     /// The device's latest start and its generation. For an app that does not identify its cards, it is nil until a
     /// producer ends the card or it is withdrawn.
     private(set) var card: Card?
+    /// Which channel the card follows, if it follows one.
+    private(set) var channel: ChannelLabel
 
-    init(_ phase: CardPhase = .waiting, marks: CardMarks = [], since: Int64 = 0, card: Card? = nil) {
-        (self.phase, self.marks, self.since, self.card) = (phase, marks, since, card)
+    init(
+        _ phase: CardPhase = .waiting, marks: CardMarks = [], since: Int64 = 0, card: Card? = nil,
+        channel: ChannelLabel = .first
+    ) {
+        (self.phase, self.marks, self.since, self.card, self.channel) = (phase, marks, since, card, channel)
         withdrawIfRetired()
     }
 
@@ -47,6 +52,7 @@ struct CardRecord: Hashable {
             return [enter(.sending, adding: added, now), succeed(by: new, .first)]
         case .offered(let new, let purpose) where purpose != .first && phase.mayHaveCard:
             return [keepChannel(beside: new, now), succeed(by: new, purpose)]
+        case .labeled(let label) where phase == .sending || phase.mayHaveCard: return follow(label)
         case .answered(let answer, .first, let subscribes):
             return [noteInCard(answer, now), settleFirstStart(answer, now), .awaitToken.when(!subscribes)]
         case .answered(let answer, _, let subscribes):
@@ -89,7 +95,7 @@ struct CardRecord: Hashable {
         // Each of these is ignored in the phases that no case above names. A new event must be decided here.
         case .chosen, .blocked, .adopted, .inherited, .offered, .answerLost, .tokenRegistered, .successorRegistered,
             .subscribed, .listedRunning, .tokenOverdue, .listedClosed, .withdrawn, .misdirected, .dropped,
-            .endedForSuccessor, .signedOut, .tokenSignedOut, .heirStarted, .clockCorrected:
+            .endedForSuccessor, .signedOut, .tokenSignedOut, .heirStarted, .clockCorrected, .labeled:
             return []
         }
     }
@@ -111,6 +117,7 @@ struct CardRecord: Hashable {
     /// Enters a phase, and clears the `CardMarks` of earlier starts except `ofTopic` and `hadFallback`.
     private mutating func begin(_ next: CardPhase, adding added: CardMarks = [], _ now: Int64) -> CardEffects {
         marks.formIntersection([.ofTopic, .hadFallback])
+        channel = .first
         return enter(next, adding: added, now)
     }
 
@@ -160,6 +167,11 @@ struct CardRecord: Hashable {
     private mutating func succeed(by new: Card, _ purpose: StartPurpose) -> CardEffects {
         guard new.generation > 0 else { return card == nil ? [] : setCard(nil) }
         return setCard(new.following(card, for: purpose))
+    }
+
+    private mutating func follow(_ label: ChannelLabel) -> CardEffects {
+        defer { channel = label }
+        return .store.when(label != channel)
     }
 
     /// Moves a `sent` record to `showing(.channel)` when a card with an update token is about to replace one on a
@@ -267,7 +279,7 @@ struct CardRecord: Hashable {
         var (next, inherited): (CardPhase, Card?) = inheritance(from: former, keepsCard)
         // Without its marks, a confirmed first card counts as having no token.
         if former.marks.contains(.tokenReported), inherited?.generation == 1 { inherited?.confirmed = 0 }
-        marks = former.marks.intersection([.ofTopic, .onChannel])
+        (marks, channel) = (former.marks.intersection([.ofTopic, .onChannel]), former.channel)
         return [enter(next, now), setCard(inherited), .awaitToken, .review.when(inherited != nil)]
     }
 

@@ -58,6 +58,11 @@ final class ActivityChannels {
 
     func isLinked(_ channel: Key) -> Bool { bindings[channel] != nil }
 
+    /// The names of the channels that the newest instance has asked for.
+    func names(of keyState: KeyState) -> [Key] { current(of: keyState).map(\.key) }
+
+    func activity(of channel: Key) -> KeyState? { bindings[channel].flatMap(keyState) }
+
     /// Asks the coordinator to create the channel for the instance of a due start, if need be. Returns true while the
     /// start should wait for it, and false once the channel exists, cannot be had or is taking too long.
     func awaitsChannel(for request: StartRequest, _ need: ChannelNeed, isMuted: Bool = false) -> Bool {

@@ -5,6 +5,7 @@ import CarillonEvents
 import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
+import LiveActivity
 import Wire
 
 /// Applies `CardEvent`s to `CardRecord`s, and carries out their effects. It is the only caller of `CardRecord.apply`.
@@ -65,6 +66,18 @@ final class CardEditor {
     }
 
     // MARK: Starts
+
+    /// Records which automatic channel the starts of these devices name. The usual first start on the instance's first
+    /// channel costs nothing.
+    func label(_ group: [StartChoice], as variant: StartComposer.Variant, in plan: StartPlan) {
+        guard case .channel = variant.subscription,
+            let channel = plan.keyState.channel(of: plan.instance, isMuted: variant.isMuted)
+        else { return }
+        let replacements: UInt32 = events.keys.channels[channel.key]?.replacements ?? 0
+        let label = ChannelLabel(isMuted: variant.isMuted, replacements: replacements)
+        guard label != .first || variant.purpose != .first else { return }
+        for choice in group { apply(.labeled(label), at: choice.ordinal, in: plan) }
+    }
 
     /// Recalls from the lanes the starts for all tokens of the device at `ordinal`. Returns their `StartRequest`s.
     @discardableResult func recallStarts(at ordinal: Int, in plan: StartPlan) -> [StartRequest] {

@@ -11,6 +11,7 @@ struct OverdueStarts {
     let tokens: UpdateTokens
     let records: StartRecords
     let editor: CardEditor
+    let frozen: FrozenWatch
 
     func reportDue() {
         let now = context.now
@@ -32,6 +33,7 @@ struct OverdueStarts {
                 continue
             }
             editor.apply(.tokenOverdue, at: ordinal, in: plan)
+            frozen.suspect(plan.keyState)
             context.outbox.counters.startsOverdue += 1
             context.outbox.counters.startsByType.overdue(app: plan.ledger.app, type, now: now)
             if logged !== plan {

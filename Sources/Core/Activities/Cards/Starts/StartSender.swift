@@ -172,6 +172,7 @@ final class StartSender {
             new.notes = choice.notes
             editor.apply(.offered(new, variant.purpose), at: choice.ordinal, in: request.plan)
         }
+        if isOnChannel { editor.label(group, as: variant, in: request.plan) }
         if variant.purpose == .repeated { context.outbox.counters.startsRepeated += UInt64(group.count) }
         if case .renewal = variant.purpose { context.outbox.counters.renewals += UInt64(group.count) }
     }

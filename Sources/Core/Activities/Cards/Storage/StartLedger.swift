@@ -66,6 +66,8 @@ struct StartLedger: RandomAccessCollection {
         counts.filter { $0.count > 0 }.map { (status($0.code), $0.count) }
     }
 
+    func contains(state: StartState) -> Bool { counts.contains { $0.code.state == state && $0.count > 0 } }
+
     @inline(__always)
     func status(at ordinal: Int) -> StoredStatus { status(entries[ordinal].code, since: entries[ordinal].since) }
 

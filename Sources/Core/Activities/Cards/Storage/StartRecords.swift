@@ -23,6 +23,8 @@ final class StartRecords {
     private(set) var topicCounts = AppCounts()
     /// How many devices were sent a start and have yet to register an update token.
     private(set) var awaitedCount: Int = 0
+    /// The apps that have registered an update token for any record that this node has held since it started.
+    private(set) var reportingApps: Set<UInt16> = []
     /// When the changed pages of start records are written, in milliseconds since boot.
     private(set) var flushAt: Int64 = .max
     let finished = FinishedPlans()
@@ -160,6 +162,7 @@ final class StartRecords {
 
     private func count(_ status: StoredStatus, _ change: Int, _ plan: StartPlan) {
         if status.awaitsToken { awaitedCount += change }
+        if status.marks.contains(.tokenReported) { reportingApps.insert(plan.keyState.account.app) }
         guard !status.marks.contains(.ofTopic) else { return topicCounts.add(change, to: plan.keyState.account.app) }
         countsByApp.add(change, to: plan.keyState.account.app)
         countsByCreator.add(plan.keyState.creator, change)
@@ -204,7 +207,8 @@ final class StartRecords {
             }
             let states = StartPageRows.encodeStates(
                 page.ordinals, of: plan.ledger, withWaits: context.featureLevel.supports(.waitTimes),
-                withStops: context.featureLevel.supports(.keptFacts))
+                withStops: context.featureLevel.supports(.keptFacts),
+                withChannels: context.featureLevel.supports(.cardChannels))
             context.buffer.write(plan.keyState, .startPlan, StartRowKey(plan, .states, page.number).bytes, states)
         }
         holdHandoff(plan.keyState.shard)

@@ -108,12 +108,15 @@ enum StartPageRows {
 
     /// Encodes a page's statuses and cards. `withWaits` adds when each wait for an update token began, which needs
     /// `FeatureLevel.Feature.waitTimes`. `withStops` adds when each card has stopped, which needs `keptFacts`.
+    /// `withChannels` adds which channel each card follows, which needs `cardChannels`.
     static func encodeStates(
-        _ ordinals: Range<Int>, of ledger: StartLedger, withWaits: Bool = true, withStops: Bool = true
+        _ ordinals: Range<Int>, of ledger: StartLedger, withWaits: Bool = true, withStops: Bool = true,
+        withChannels: Bool = true
     ) -> [UInt8] {
         var states = ordinals.map(ledger.status)
         let latest: Int64 = states.reduce(0) { max($0, $1.since) }
-        let hasStops: Bool = withStops && states.contains { $0.hasStopped && $0.since < latest }
+        let hasChannels: Bool = withChannels && states.contains { !$0.reason.isEmpty && !$0.state.hasFailed }
+        let hasStops: Bool = hasChannels || withStops && states.contains { $0.hasStopped && $0.since < latest }
         let hasWaits: Bool = hasStops || withWaits && states.contains { $0.awaitsToken && latest - $0.since >= 1_000 }
         var cards: [StoredCard?] = ledger.hasCards ? ordinals.map(ledger.storedCard) : []
         return Coder.encode(capacity: 16 + 2 * ordinals.count + 4 * cards.count) { coder in
@@ -121,6 +124,7 @@ enum StartPageRows {
             if !cards.isEmpty || hasWaits { StoredCard.code(&cards, &coder) }
             if hasWaits { codeWaits(&states, &coder) }
             if hasStops { codeStops(&states, &coder) }
+            if hasChannels { codeChannels(&states, &coder) }
         }
     }
 
@@ -135,6 +139,7 @@ enum StartPageRows {
             coder.require(cards.count == states.count || cards.isEmpty && hasWaits)
             if hasWaits { codeWaits(&states, &coder) }
             if coder.remaining > 0 { codeStops(&states, &coder) }
+            if coder.remaining > 0 { codeChannels(&states, &coder) }
         }
         return isValid ? (states, cards) : nil
     }
@@ -166,6 +171,17 @@ enum StartPageRows {
         for index in states.indices where states[index].hasStopped { coder.time(&states[index].since) }
     }
 
+    /// Codes the `ChannelLabel` of each card. A page whose cards all follow the first channel does without.
+    private static func codeChannels(_ states: inout [StoredStatus], _ coder: inout Coder) {
+        for index in states.indices where !states[index].state.hasFailed { codeReason(&states[index], &coder) }
+    }
+
+    private static func codeReason(_ status: inout StoredStatus, _ coder: inout Coder) {
+        let limit: Int = RecentEvents.reasonBytesMax
+        let reason: [UInt8] = coder.coded(Array(status.reason.utf8.prefix(limit)), limit: limit, prefix: .oneByte)
+        if coder.isReading { status.reason = String(decoding: reason, as: UTF8.self) }
+    }
+
     /// Encodes or decodes a page's statuses. Only failed starts keep their own time, because it decides whether they
     /// are retried. The others are decoded with the page's latest time.
     private static func code(_ states: inout [StoredStatus], _ coder: inout Coder) {
@@ -178,9 +194,7 @@ enum StartPageRows {
             coder.field(&status.marks.rawValue)
             guard status.state.hasFailed else { return }
             coder.time(&status.since)
-            let limit = RecentEvents.reasonBytesMax
-            let reason = coder.coded(Array(status.reason.utf8.prefix(limit)), limit: limit, prefix: .oneByte)
-            if coder.isReading { status.reason = String(decoding: reason, as: UTF8.self) }
+            codeReason(&status, &coder)
         }
     }
 }

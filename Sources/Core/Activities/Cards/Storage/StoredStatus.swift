@@ -4,10 +4,13 @@ import CarillonActivityTypes
 struct StoredStatus: Hashable {
     var state: StartState
     var marks: CardMarks = []
+    /// Why the start has failed. In the other states, it is the card's `ChannelLabel.text`.
     var reason: String = ""
     /// When the state or the marks were last set, in milliseconds since 1970.
     var since: Int64 = 0
 
+    var failureReason: String { state.hasFailed ? reason : "" }
+    var channel: ChannelLabel { state.hasFailed ? .first : ChannelLabel(text: reason) }
     var awaitsToken: Bool { state.awaitsToken && !marks.contains(.onChannel) }
     var hasStopped: Bool { state == .dismissed || state == .ended || state == .signedOut }
 
@@ -56,11 +59,12 @@ extension CardPhase {
 extension CardRecord {
     init(_ status: StoredStatus, _ stored: StoredCard?) {
         let phase: CardPhase = stored?.revocation.map(CardPhase.revoked) ?? status.phase
-        self.init(phase, marks: status.marks, since: status.since, card: stored?.card)
+        self.init(phase, marks: status.marks, since: status.since, card: stored?.card, channel: status.channel)
     }
 
     var storedStatus: StoredStatus {
         var status = StoredStatus(state: phase.state, marks: marks, since: since)
+        if channel != .first, phase.failure == nil { status.reason = channel.text }
         if case .failed(.activitiesOff) = phase { status.reason = StartState.activitiesOff }
         if case .failed(.phoneFull) = phase { status.reason = StartState.phoneFull }
         if case .failed(.refused(let reason)) = phase { status.reason = reason }

@@ -50,9 +50,7 @@ struct PartInspector {
             else { continue }
             totals.tokenFaults[fault.name, default: 0] += 1
         }
-        totals.starts = cards.startTotals(of: keyState).map {
-            AudienceTotals.Starts(state: $0.state, reason: $0.reason, count: $0.count)
-        }
+        totals.starts = cards.reportedTotals(of: keyState)
         (totals.funnel, totals.hasLostChannel) = (cards.counts(of: keyState), cards.hasLostChannel(keyState))
         // The reason travels as a count of zero, which older releases add up harmlessly.
         if let reason = totals.funnel.noChannel {

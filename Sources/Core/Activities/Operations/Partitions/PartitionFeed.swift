@@ -145,6 +145,7 @@ final class PartitionFeed {
         guard !isOver else { return }
         share.others = links.reduce(into: AudienceTotals()) { $0.add(totals(of: $1) ?? AudienceTotals()) }
         if links.contains(where: { totals(of: $0) == nil }) { share.others.isInUse = true }
+        if share.others.starts.contains(where: \.isFrozen) { cards.reviewFrozenCards(of: keyState) }
         for start in share.takeSettledStarts() where events[EventReference(start.record)] == nil {
             events.watch(start, at: position)
             for index in links.indices { links[index].hurry() }

@@ -97,7 +97,7 @@ package final class Putter {
         context.outbox.counters.repeated += 1
         let keyState: KeyState = retries.keyState
         var reply: PutResponse = response(to: planner.input, earlier, .unchanged, keyState)
-        reply.warnings = disputes(planner, keyState).recordRetry(isShown: retries.isShown)
+        reply.warnings += disputes(planner, keyState).recordRetry(isShown: retries.isShown)
         unwritten.append((planner.input.event.origin, keyState, reply))
     }
 
@@ -121,7 +121,7 @@ package final class Putter {
         if plan.memory != known { events.writer.write(runs: plan.memory, of: keyState) }
         guard let newest = newestEvent(of: keyState) else { return context.outbox.refuseMoved(input.event.origin) }
         var reply: PutResponse = response(to: input, newest, plan.result, keyState)
-        reply.warnings = disputes(planner, keyState).record(plan)
+        reply.warnings += disputes(planner, keyState).record(plan)
         unwritten.append((input.event.origin, keyState, reply))
     }
 
@@ -160,7 +160,7 @@ package final class Putter {
             event.map { cards.hasUselessFallback($0, in: keyState) } ?? false
         }
         var ack: PutResponse = response(to: input, stored, plan.result, keyState)
-        ack.warnings = disputes(planner, keyState).record(plan)
+        ack.warnings += disputes(planner, keyState).record(plan)
         let reply: Reply = .put(ack)
         // Like other events, only a plain update does not wait for the partitions of a split activity.
         let isPlainUpdate: Bool = plan.start == nil && [.updated, .refreshed].contains(plan.result)
@@ -198,6 +198,7 @@ package final class Putter {
         var response = PutResponse(event: event, result: result)
         let (count, hasPendingStarts): (Int, Bool) = cards.census(of: keyState)
         response.cards = count
+        response.warnings = cards.takeFrozenWarnings(of: keyState, endsRun: result == .ended)
         guard !keyState.hasEnded else { return response }
         response.isWatched =
             PutRules.isWatched(

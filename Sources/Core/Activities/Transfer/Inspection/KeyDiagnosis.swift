@@ -14,6 +14,7 @@ package struct KeyDiagnosis: Sendable {
     package var startRefusals: [String: Int] = [:]
     package var typeMismatch: TypeMismatch?
     package var hasLostChannel: Bool = false
+    package var frozen: [FrozenCards] = []
     package var noChannel: NoChannel?
     package var silencedEventID: [UInt8]?
     /// The `stale-date` of the activity's current state, in milliseconds since 1970; nil if it has none.

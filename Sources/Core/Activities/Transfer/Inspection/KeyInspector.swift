@@ -338,7 +338,7 @@ package final class KeyInspector {
             staleAt: cards.staleTime(of: keyState),
             priorityUse: events.scheduler.priorities.use(of: keyState, now: now.bootMilliseconds))
         found.noChannel = cards.counts(of: keyState).noChannel ?? keyState.share?.others.funnel.noChannel
-        found.silencedEventID = keyState.silencedEventID
+        (found.silencedEventID, found.frozen) = (keyState.silencedEventID, cards.frozenCards(of: keyState))
         found.tokenFaults = keyState.share?.others.tokenFaults ?? [:]
         found.topics = cards.topics(of: keyState).prefix(Self.topicsMax).sorted { $0.lexicographicallyPrecedes($1) }
             .map { topics.row($0, app: keyState.account.app) }

@@ -48,6 +48,8 @@ package final class OwnerStatus {
 
     package func ageOfNewestUnsent(now: Moment) -> Int64 { events.monitor.ageOfNewestUnsent(now: now) }
 
+    package var frozenCards: [FrozenSummary] { cards.frozenSummaries }
+
     package var missedCount: Int { events.monitor.missedCount }
 
     package var tokenlessCount: Int { events.monitor.tokenlessCount }

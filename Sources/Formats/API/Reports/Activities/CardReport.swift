@@ -5,6 +5,8 @@ package struct CardReport: TypedReport {
     package var generation: Int64 = 0
     package var isOnChannel: Bool = false
     package var isMuted: Bool = false
+    /// The `FrozenCards.Cause`, if no push reaches the card.
+    package var frozenBy: String?
     package var nextAt: Int64?
     package var reportedAt: Int64?
     package var staleAt: Int64?
@@ -22,6 +24,7 @@ package struct CardReport: TypedReport {
         fields.field("generation", &generation)
         fields.field("is_on_channel", &isOnChannel)
         fields.field("is_muted", &isMuted)
+        fields.field("frozen_by", &frozenBy)
         fields.field("next_at_ms", &nextAt)
         fields.field("reported_at_ms", &reportedAt)
         fields.field("stale_at_ms", &staleAt)

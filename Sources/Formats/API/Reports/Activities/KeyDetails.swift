@@ -16,6 +16,7 @@ package struct KeyDetails: TypedReport {
     package var startRefusals: ReportMap<Int64>?
     package var typeMismatch: TypeMismatchReport?
     package var isChannelLost: Bool = false
+    package var frozen: [FrozenCards] = []
     package var noChannelReason: String?
     package var idOfEarlierRun: String?
     package var staleAt: Int64?
@@ -49,6 +50,7 @@ package struct KeyDetails: TypedReport {
         fields.field("start_refusals", &startRefusals)
         fields.field("type_mismatch", &typeMismatch)
         fields.field("is_channel_lost", &isChannelLost, omitting: false)
+        fields.field("frozen", &frozen, omitting: [])
         fields.field("no_channel", &noChannelReason)
         fields.field("id_of_earlier_run", &idOfEarlierRun)
         fields.field("stale_at_ms", &staleAt)
@@ -82,6 +84,12 @@ package struct TypeMismatchReport: TypedReport {
 }
 
 extension TimelineView: ReportValue {
+    package init?(reported json: JSONValue) { self.init(json) }
+
+    package func write(to writer: inout JSONWriter) { writer.value(json) }
+}
+
+extension FrozenCards: ReportValue {
     package init?(reported json: JSONValue) { self.init(json) }
 
     package func write(to writer: inout JSONWriter) { writer.value(json) }
