@@ -15,7 +15,7 @@ package final class CardLayer {
     package let schedules: ScheduleEditor
     package let queries: CardQueries
     package let erasure: CardErasure
-    package let exporter: CardExporter
+    package var exporter: CardExporter { CardExporter(records: records, channels: channels) }
     package let importer: CardImporter
 
     let context: OwnerContext
@@ -95,7 +95,6 @@ package final class CardLayer {
         erasure = CardErasure(
             registry: registry, events: events, records: records, editor: editor, limits: limits,
             reconciler: reconciler)
-        exporter = CardExporter(records: records, channels: channels)
         importer = CardImporter(
             context: context, events: events, records: records, limits: limits, reconciler: reconciler,
             channels: channels)

@@ -90,7 +90,6 @@ struct CardRecord: Hashable {
         case .movedAway: return [.unsubscribe, enter(.closed(.ended), now), setCard(card?.retired(as: .withdrawn))]
         case .heirStarted(let highest) where phase == .withdrawn: return skipGenerations(upTo: highest)
         case .erased: return erase(now)
-
         case .clockCorrected where card != nil: return setCard(card?.redated(to: now))
         // Each of these is ignored in the phases that no case above names. A new event must be decided here.
         case .chosen, .blocked, .adopted, .inherited, .offered, .answerLost, .tokenRegistered, .successorRegistered,
