@@ -44,19 +44,21 @@ struct ChannelImporter: Sendable {
     /// Each ID is made the name's channel in turn, which keeps the earlier ones subscribed.
     private func add(_ channel: TransferRecord.Channel) async throws(Refusal) -> Outcome {
         var ids: [String] = (channel.formerIDs + [channel.channelID]).map { String(decoding: $0, as: UTF8.self) }
-        var request = ChannelRequest(action: .show, app: channel.key.app, channel: channel.key.name)
-        let current: String? = try await currentID(request)
-        if let current {
+        let request = ChannelRequest(action: .show, app: channel.key.app, channel: channel.key.name)
+        let known: ChannelDescription? = try await show(request)
+        if let current = known?.channelID {
             guard let done = ids.lastIndex(of: current) else {
                 let advice = "to serve both, run `carillon channel restore` with --id \(ids[ids.count - 1])"
                 throw Refusal(Fault(.badField, "the channel \(request.channel) has the ID \(current) here; \(advice)"))
             }
             ids.removeFirst(done + 1)
         }
-        request.action = current == nil ? .create : .restore
+        if let known, !known.hasMarks(of: channel), !isDryRun {
+            try await send(.create, id: known.channelID, of: channel)
+        }
+        var action: ChannelRequest.Action = known == nil ? .create : .restore
         for id in ids where !isDryRun {
-            request.channelID = id
-            do { _ = try await client.channel(request) } catch {
+            do { try await send(action, id: id, of: channel) } catch {
                 // Former and automatic channels are deleted in time, perhaps since the export.
                 guard error.fault.code == .badField else { throw error }
                 if id != ids.last { continue }
@@ -64,15 +66,34 @@ struct ChannelImporter: Sendable {
                 let detail: String = "skipped the channel \(request.channel), so its phones get no updates"
                 return .skipped(Fault(.badField, "\(detail): \(error.fault.detail)"))
             }
-            request.action = .restore
+            action = .restore
         }
         return ids.isEmpty ? .known : .adopted
     }
 
-    private func currentID(_ request: ChannelRequest) async throws(Refusal) -> String? {
-        do { return try await client.channel(request).channels.map(\.channelID).first { !$0.isEmpty } } catch {
+    /// Gives the name an ID and the marks of its line. It counts as adopted only if it did when it was exported.
+    private func send(_ action: ChannelRequest.Action, id: String, of channel: TransferRecord.Channel)
+        async throws(Refusal)
+    {
+        var request = ChannelRequest(action: action, app: channel.key.app, channel: channel.key.name, channelID: id)
+        (request.isImported, request.isPermanent) = (!channel.isAdopted, channel.isPermanent && action == .create)
+        guard try await client.channel(request).channels.allSatisfy({ $0.hasMarks(of: channel) }) else {
+            let detail: String = "nodes of 0.9 cannot store that \(request.channel) is adopted"
+            throw Refusal(Fault(.upgradeIncomplete, "\(detail); finish the upgrade and import again"))
+        }
+    }
+
+    /// Nil unless the name has a channel ID here.
+    private func show(_ request: ChannelRequest) async throws(Refusal) -> ChannelDescription? {
+        do { return try await client.channel(request).channels.first { !$0.channelID.isEmpty } } catch {
             guard error.fault.code == .unknownChannel else { throw error }
             return nil
         }
+    }
+}
+
+extension ChannelDescription {
+    fileprivate func hasMarks(of record: TransferRecord.Channel) -> Bool {
+        (isPermanent || !record.isPermanent) && (isAdopted || !record.isAdopted)
     }
 }

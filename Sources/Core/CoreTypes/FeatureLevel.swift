@@ -51,8 +51,12 @@ extension FeatureLevel {
         /// names.
         case cardControl
         case channelAdoption
+        /// Storing that a channel is permanent or adopted.
+        case channelMarks
         /// Telling a channel from an earlier one of its name by when it was created.
         case channelOrigins
+        /// An admin's end or reset of a channel, and the listings that find channels and their activities.
+        case channelRepairs
         /// Device profiles, the topics that devices follow, sign-outs and the erasure of users.
         case deviceProfiles
         /// Storing with an update token the tokens that its device has given up.
@@ -110,6 +114,7 @@ extension FeatureLevel {
                 .placementCommands, .raisedLimits, .tokenEnvironments, .transfer:
                 .release03
             case .android, .cardControl, .partitions: .release04
+            case .channelMarks, .channelRepairs: .release010
             case .formerTokens: .release08
             case .overtakingEnds, .signOutSearch: .release05
             case .channelOrigins, .keptFacts, .longEvents, .openings, .timelineOptions: .release06

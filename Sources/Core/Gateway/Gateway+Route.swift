@@ -261,15 +261,18 @@ extension Gateway {
             }
         }
         if channel.action == .restore {
+            let (id, marks): ([UInt8], ChannelMarks) = (
+                Array(channel.channelID.utf8), channel.marks(at: core.featureLevel)
+            )
             return direct(request, kind, call, core.routeCoordinator(), core, now: now) { origin in
-                .channel(.restore(origin: origin, app: app, key: key, channelID: Array(channel.channelID.utf8)))
+                .channel(.restore(origin: origin, app: app, key: key, channelID: id, marks: marks))
             }
         }
         guard takesEvents else {
             let nack = Nack(.draining, sequence: sequence, retryMilliseconds: 1000)
             return finish(pending(sequence, kind, call), .nack(nack))
         }
-        if channel.isAdoption { return adopt(channel, key, app, call, core, now: now) }
+        if channel.isAdoption || channel.isPermanent { return createMarked(channel, key, app, call, core, now: now) }
         let policy = channel.storage ?? .mostRecent
         let producer = ChannelProducer(name: call.user, channelsMax: limits(of: call.user).channels)
         direct(request, kind, call, core.routeCoordinator(), core, now: now) { origin in

@@ -191,10 +191,10 @@ package struct CoreDriver {
     /// Without `isSeen`, the core learns of the channel only at its next start.
     package mutating func makeChannel(
         _ key: Key = channel(), id: String = "CH1", policy: StoragePolicy = .mostRecent, createdAt: Int64 = 0,
-        isSeen: Bool = true
+        marks: ChannelMarks = [], isSeen: Bool = true
     ) {
         var entry = ChannelEntry(app: 0, policy: policy, state: .live)
-        (entry.channelID, entry.createdAt) = (Array(id.utf8), createdAt)
+        (entry.channelID, entry.createdAt, entry.marks) = (Array(id.utf8), createdAt, marks)
         channels[key] = entry
         if isSeen { send(.channelChanged(key: key, entry)) }
     }

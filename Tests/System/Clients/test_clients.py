@@ -73,6 +73,7 @@ class Events(Case):
     def test_topics_and_channels(self, variant):
         client, name = variant.connect(), f"match/{variant.name}"
         channel_id = client.create_channel(name, storage="newest")
+        self.assertEqual(client.create_channel(name, permanent=True), channel_id)
         self.assertEqual(client.create_channel(name), channel_id)
         phone, token = nodes.add_phone(tokens="start", attributes_type="Order")
         client.register_devices([{"device": name, "os_version": "18", "add_topics": [name], "start_token": token}])

@@ -92,7 +92,7 @@ public class Order {
             }
             case "channel" -> {
                 ChannelsApi channels = new ChannelsApi(client);
-                Channel channel = channels.createChannel(APP, "news/1", null, null, null);
+                Channel channel = channels.createChannel(APP, "news/1", null, null, null, null);
                 check(!channel.getChannelId().isEmpty(), channel);
                 Ack ack = channels.publishToChannel(ChannelsApi.APIPublishToChannelRequest.newBuilder()
                     .app(APP).channel("news/1").idempotencyKey("1").payload(score(Aps.EventEnum.UPDATE, 1))

@@ -11,7 +11,7 @@ enum ChannelCommands {
 
     static let create = Command(
         "channel create", "Create a broadcast channel, or return the existing one.",
-        details: "Safe to repeat: each name has one channel.",
+        details: "Safe to repeat: each name has one channel. A permanent channel stays so until you delete it.",
         arguments: [name],
         options: [
             app,
@@ -20,13 +20,14 @@ enum ChannelCommands {
                 "What APNs stores for offline devices: nothing, or the newest message for 8 hours. Cannot be changed. "
                     + "Defaults to newest, or to the policy of an adopted channel."),
             .text("id", "ID", "Adopt the APNs channel with this base64 ID instead of creating one. Admins only."),
+            .flag("permanent", "Never end or delete the channel automatically. Also works on an existing one."),
         ] + Program.askingOptions,
         examples: [
             CommandExample(
                 "carillon channel create match/7 --app cricket", "Creates a channel that stores its newest message."),
             CommandExample(
-                "carillon channel create match/7 --app cricket --id dHN0LXNyY2gtY2hubA==",
-                "Adopts a channel that another system created."),
+                "carillon channel create match/7 --app cricket --id dHN0LXNyY2gtY2hubA== --permanent",
+                "Adopts a channel whose ID is built into your app."),
         ])
     static let list = Command(
         "channel list", "List the channels of an app.", options: [app, AppCoverage.option] + Program.askingOptions,
@@ -61,7 +62,7 @@ enum ChannelCommands {
         let id = invocation.text("id")
         guard id != "" else { throw Fault(.badOptionValue, "the channel ID is empty", at: "--id") }
         let channels = try request(.create, storage: storage, id: id ?? "", program, invocation)
-        print(channels, program)
+        print(one: channels, program)
         if let id, channels.first?.channelID != id {
             let detail = "the channel was replaced, or a node older than 0.3 ignored the ID; use `channel restore`"
             throw Fault(.channelFailed, detail, at: "--id")
@@ -70,7 +71,7 @@ enum ChannelCommands {
     }
 
     static func show(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        print(try request(.show, storage: nil, program, invocation), program)
+        print(one: try request(.show, storage: nil, program, invocation), program)
         return .success
     }
 
@@ -107,16 +108,25 @@ enum ChannelCommands {
         _ action: ChannelRequest.Action, storage: StoragePolicy?, id: String = "", _ program: Program,
         _ invocation: Invocation
     ) throws(Fault) -> [ChannelDescription] {
-        let request = ChannelRequest(
+        var request = ChannelRequest(
             sequence: 0, action: action, app: try program.app(invocation), channel: invocation.argument("NAME") ?? "",
             channelID: id, storage: storage)
-        return try program.ask(invocation) { client throws(Refusal) in try await client.channel(request) }.channels
+        request.isPermanent = action == .create && invocation.flag("permanent")
+        return try program.ask(invocation) { [request] client throws(Refusal) in try await client.channel(request) }
+            .channels
     }
 
     private static func print(_ channels: [ChannelDescription], _ program: Program) {
         program.console.show(table(channels), json: json(channels))
         for channel in channels where !channel.reason.isEmpty {
             program.console.say("\(Printable.text(channel.channel)): \(Printable.text(channel.reason)).")
+        }
+    }
+
+    private static func print(one channels: [ChannelDescription], _ program: Program) {
+        print(channels, program)
+        for channel in channels where channel.isPermanent {
+            program.console.say("\(Printable.text(channel.channel)) is permanent.")
         }
     }
 
@@ -129,12 +139,14 @@ enum ChannelCommands {
     }
 
     static func table(_ channels: [ChannelDescription]) -> Table {
-        Table([.text("NAME"), .text("STATE"), .text("STORAGE"), .text("CHANNEL ID")]).with(
-            channels.map {
-                [
-                    .init($0.channel), .init(state(of: $0)), .init(storage(of: $0)), .init($0.channelID),
-                ]
-            })
+        Table([.text("NAME"), .text("STATE"), .text("STORAGE"), .text("CHANNEL ID"), .text("KEPT AS", wide: true)])
+            .with(
+                channels.map {
+                    [
+                        .init($0.channel), .init(state(of: $0)), .init(storage(of: $0)), .init($0.channelID),
+                        .init($0.isPermanent ? "permanent" : $0.isAdopted ? "adopted" : ""),
+                    ]
+                })
     }
 
     static func json(_ channels: [ChannelDescription]) -> JSONValue {
@@ -143,7 +155,7 @@ enum ChannelCommands {
                 [
                     "name": .string($0.channel), "state": .string(state(of: $0)),
                     "storage": .string(storage(of: $0)), "channel_id": .string($0.channelID),
-                    "reason": .string($0.reason),
+                    "reason": .string($0.reason), "permanent": .bool($0.isPermanent), "adopted": .bool($0.isAdopted),
                 ]
             })
     }

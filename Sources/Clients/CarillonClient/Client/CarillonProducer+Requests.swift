@@ -71,7 +71,7 @@ extension CarillonProducer {
         return registered.changed
     }
 
-    /// Creates, deletes, lists or shows channels.
+    /// Creates, deletes, lists or shows channels. For a permanent channel, set the request's `isPermanent`.
     public func channel(_ request: ChannelRequest) async throws(Refusal) -> ChannelsAnswer {
         let response = try await ask { sequence in
             var request = request

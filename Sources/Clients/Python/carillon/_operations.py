@@ -281,10 +281,14 @@ class Operations:
         return cast(ActivityPage, (yield from self._call(self._request("activities", fields), timeout_s)))
 
     def create_channel(
-        self, name: str, *, storage: Literal["newest", "none"] | None = None, timeout_s: _Timeout = None
+        self, name: str, *, storage: Literal["newest", "none"] | None = None, permanent: bool = False,
+        timeout_s: _Timeout = None,
     ) -> Steps[str]:
-        """Creates a channel unless it exists, and returns its APNs channel ID."""
-        fields = {"action": "create", "channel": name, "storage": storage}
+        """Creates a channel unless it exists, and returns its APNs channel ID.
+
+        `permanent` exempts it from automatic ends and deletion. A later call without it does not undo that.
+        """
+        fields = {"action": "create", "channel": name, "storage": storage, "permanent": permanent or None}
         return str((yield from self._call(self._request("channel", fields), timeout_s))["channel_id"])
 
     def delete_channel(self, name: str, *, timeout_s: _Timeout = None) -> Steps[None]:

@@ -275,9 +275,16 @@ export class Carillon {
     return this.#call({ method: "GET", path: `activities${query(fields)}` }, call);
   }
 
-  /** Creates a channel unless it exists, and returns its APNs channel ID. */
-  async createChannel(name: string, options: { storage?: "newest" | "none" } & CallOptions = {}): Promise<string> {
-    const [fields, call] = splitOptions(options);
+  /**
+   * Creates a channel unless it exists, and returns its APNs channel ID. `permanent` exempts it from automatic ends and
+   * deletion. A later call without it does not undo that.
+   */
+  async createChannel(
+    name: string,
+    options: { storage?: "newest" | "none"; permanent?: boolean } & CallOptions = {},
+  ): Promise<string> {
+    // Nodes of 0.9 refuse the parameter even if it is false.
+    const [fields, call] = splitOptions({ ...options, permanent: options?.permanent || undefined });
     const request: Request = { method: "PUT", path: channelPath(name) + query(fields), echoes: [{ channel: name }] };
     return (await this.#call<{ channel_id: string }>(request, call)).channel_id;
   }

@@ -12,6 +12,7 @@ extension ChannelCatalogue {
         var channelID: [UInt8]
         /// The storage policy that the caller expects; nil accepts either.
         var policy: StoragePolicy?
+        var marks: ChannelMarks
     }
 
     func adopt(_ request: AdoptionRequest, app: UInt16) {
@@ -33,12 +34,12 @@ extension ChannelCatalogue {
             forget(request.key)
             reviewScope(app: app)
             var entry = ChannelEntry(app: app, policy: policy, state: .live)
-            (entry.channelID, entry.createdAt) = (request.channelID, createdAt)
+            (entry.channelID, entry.createdAt, entry.marks) = (request.channelID, createdAt, request.marks)
             restore(request.key, entry)
             lines[app]?.comparison = nil
             effects.append(.write(request.key, entry.row))
             effects.append(.changed(request.key))
-            effects.append(.response(origin: request.origin, .channel(entry.summary(of: request.key), isNew: true)))
+            respond(to: request.origin, withAdopted: request.key, isNew: true)
         case .missing:
             refuseID(request, "APNs has no such channel; check the ID and the app's bundle_id and environment")
         case .refused(let reason) where Self.blamesID(reason): refuseID(request, reason)
@@ -57,7 +58,7 @@ extension ChannelCatalogue {
             } else if entry.channelID != id, formers[key]?.contains(id) != true {
                 refuseID(request, "\(key.name) already has another channel ID; use `channel restore` to change it")
             } else if accepts(request, entry.policy) {
-                create(origin: origin, app: app, key: key, policy: entry.policy, ChannelProducer())
+                adoptAgain(request, entry)
             }
         } else if let owner = unloaded[id] {
             refuse(origin, asChannelOfUnloaded: owner)
@@ -67,6 +68,41 @@ extension ChannelCatalogue {
             return false
         }
         return true
+    }
+
+    /// Serves the adoption of a channel that the name has already. That also records one from before release 0.10.
+    private func adoptAgain(_ request: AdoptionRequest, _ entry: ChannelEntry) {
+        add(request.marks, to: request.key)
+        guard entry.state == .live else {
+            return create(
+                origin: request.origin, app: entry.app, key: request.key, policy: entry.policy, ChannelProducer())
+        }
+        keep(request.key)
+        respond(to: request.origin, withAdopted: request.key, isNew: false)
+    }
+
+    /// Returns an adopted channel to its caller, with what the app's settings will do to it.
+    func respond(to origin: UInt64, withAdopted key: Key, isNew: Bool) {
+        guard let entry = entries[key] else { return }
+        var summary: ChannelSummary = entry.summary(of: key)
+        summary.warning = warning(about: entry)
+        effects.append(.response(origin: origin, .channel(summary, isNew: isNew)))
+    }
+
+    private func warning(about entry: ChannelEntry) -> String? {
+        guard !entry.isPermanent else { return nil }
+        var outcomes: [String] = []
+        if let seconds = settings.lifecycles[entry.app]?.endAfterIdleSeconds, seconds > 0 {
+            outcomes.append("ended after \(seconds) s without an event (end_after_idle_s)")
+        }
+        if let time = settings.endedChannelMilliseconds[entry.app] {
+            // An adoption is not recorded until every node is upgraded.
+            let end: String = entry.marks.contains(.adopted) ? "your backend ends it" : "any end"
+            outcomes.append("deleted at APNs \(time) ms after \(end) (delete_channels_after_ms)")
+        }
+        guard !outcomes.isEmpty else { return nil }
+        return "it will be \(outcomes.joined(separator: ", and ")). To prevent that, create it again with `permanent` "
+            + "(--permanent)"
     }
 
     private func accepts(_ request: AdoptionRequest, _ policy: StoragePolicy) -> Bool {

@@ -19,6 +19,8 @@ extension ChannelCatalogue {
         var origin: UInt64
         var key: Key
         var channelID: [UInt8]
+        /// The marks that the name gets if it never had this ID.
+        var marks: ChannelMarks
     }
 
     /// The shortest and longest pause between two checks for a name's former channels, in milliseconds.
@@ -183,7 +185,10 @@ extension ChannelCatalogue {
         }
         switch response {
         case .policy(let policy):
+            let isForeign: Bool = entry.channelID != wish.channelID && formerOwner(of: wish.channelID) == nil
+            if isForeign { entries[wish.key]?.marks.formUnion(wish.marks) }
             makeCurrent(wish.key, wish.channelID, policy, now)
+            guard !isForeign else { return respond(to: wish.origin, withAdopted: wish.key, isNew: false) }
             effects.append(
                 .response(origin: wish.origin, .channel(entries[wish.key]!.summary(of: wish.key), isNew: false)))
         case .missing: refuse(wish.origin, .badField, "APNs has no such channel", at: "channel_id")

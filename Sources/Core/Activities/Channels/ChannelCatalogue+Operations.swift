@@ -276,6 +276,7 @@ extension ChannelCatalogue {
             return goOn(with: key, entry)
         }
         forget(key)
+        effects.append(.notice(.channelDeleted(key, entry.deletionCause)))
         for waiter in entry.waiters {
             effects.append(.response(origin: waiter.origin, .channelDeleted(wasKnown: true)))
         }

@@ -50,7 +50,8 @@ extension ChannelCatalogue {
         let app: UInt16?
         var needsID = false
         switch input {
-        case .create(_, _, let key, _, _), .restore(_, _, let key, _), .adopt(_, _, let key, _, _):
+        case .create(_, _, let key, _, _), .restore(_, _, let key, _, _), .adopt(_, _, let key, _, _, _),
+            .createPermanent(_, _, let key, _, _):
             app = entries[key.base]?.app
             needsID = true
         case .show(_, let key): app = entries[key.base]?.app

@@ -231,9 +231,11 @@ package final class ChannelCatalogue {
                 return refuse(origin, .badField, "not a channel name")
             }
             create(origin: origin, app: app, key: key.base, policy: policy, producer)
-        case .adopt(let origin, let app, let key, let channelID, let policy):
-            adopt(AdoptionRequest(origin: origin, key: key.base, channelID: channelID, policy: policy), app: app)
-        case .delete(let origin, _, let key): delete(origin: origin, key: key.base)
+        case .createPermanent(let origin, let app, let key, let policy, let producer):
+            createPermanent(origin: origin, app: app, key: key.base, policy: policy, producer)
+        case .adopt(let origin, let app, let key, let id, let policy, let marks):
+            adopt(AdoptionRequest(origin: origin, key: key.base, channelID: id, policy: policy, marks: marks), app: app)
+        case .delete(let origin, _, let key): delete(origin: origin, key: key.base, because: .requested)
         case .list(let origin, let app, let after, let limit):
             describe(names[app]?.keys(after: after, limit: limit) ?? [], to: origin)
         case .show(let origin, let key): describe([key.base], to: origin)
@@ -241,8 +243,8 @@ package final class ChannelCatalogue {
             compare(origin: origin, app: app, isNext: isNext)
         case .discard(let origin, let app, let channelID):
             discard(origin: origin, app: app, channelID: channelID)
-        case .restore(let origin, let app, let key, let channelID):
-            restoreChannel(Restoration(origin: origin, key: key.base, channelID: channelID), app: app)
+        case .restore(let origin, let app, let key, let channelID, let marks):
+            restoreChannel(Restoration(origin: origin, key: key.base, channelID: channelID, marks: marks), app: app)
         case .answered(let intent, let response): answered(intent: intent, response, now: now)
         case .lost(let key): suspect(key.base, now: now)
         case .over(let key): deleteEnded(key.base)
@@ -251,7 +253,8 @@ package final class ChannelCatalogue {
             guard entries[key.base]?.state ?? .failed == .failed else { break }
             begin(origin: 0, app: app, key: key.base, policy: policy, producer)
         case .unwanted(let key):
-            if let entry = entries[key.base], entry.state != .deleting { delete(origin: 0, key: key.base) }
+            guard let entry = entries[key.base], entry.state != .deleting, !entry.isPermanent else { break }
+            delete(origin: 0, key: key.base, because: .activityOver)
         }
         advance(now: now)
     }
@@ -284,7 +287,10 @@ package final class ChannelCatalogue {
         }
     }
 
-    private func begin(origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, _ producer: ChannelProducer) {
+    func begin(
+        origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, _ producer: ChannelProducer,
+        marks: ChannelMarks = []
+    ) {
         let known = entries[key]
         guard known != nil || names[app]?.count ?? 0 < settings.channelsPerAppMax else {
             return refuse(
@@ -300,7 +306,7 @@ package final class ChannelCatalogue {
         }
         reviewScope(app: app)
         var entry = ChannelEntry(app: app, policy: policy, state: .intended)
-        entry.producer = producer.name
+        (entry.producer, entry.marks) = (producer.name, marks)
         entry.revision = known?.revision ?? 0
         entry.createdAt = known?.createdAt ?? (datesNames ? wallMilliseconds : 0)
         entry.keptUntil = settings.endedChannelMilliseconds[app].map { wallMilliseconds + $0 } ?? 0
@@ -318,10 +324,11 @@ package final class ChannelCatalogue {
         made[entry.producer] = left > 0 ? left : nil
     }
 
-    func delete(origin: UInt64, key: Key) {
+    func delete(origin: UInt64, key: Key, because cause: ChannelDeletionCause) {
         guard var entry = entries[key] else {
             return effects.append(.response(origin: origin, .channelDeleted(wasKnown: false)))
         }
+        if entry.state != .deleting { entry.deletionCause = cause }
         switch entry.state {
         case .replacing where lines[entry.app]?.refused[key] != nil:
             lines[entry.app]?.refused[key] = nil
@@ -360,20 +367,22 @@ package final class ChannelCatalogue {
         }
     }
 
-    /// Deletes a channel whose owner reports that it ended long ago. This node's settings must agree, because the
-    /// owner's may be outdated.
+    /// Deletes a channel whose owner reports that it ended long ago. This node's settings and catalog must agree,
+    /// because the owner's may be outdated.
     private func deleteEnded(_ key: Key) {
-        guard let entry = entries[key], settings.endedChannelMilliseconds[entry.app] != nil else { return }
+        guard let entry = entries[key], !entry.isPermanent, settings.endedChannelMilliseconds[entry.app] != nil else {
+            return
+        }
         // The last `create` was not recorded and may have been a moment ago, so the retention starts now.
         guard entry.keptUntil != 0 else { return keep(key) }
         // No caller waits for a response.
-        if entry.keptUntil <= wallMilliseconds { delete(origin: 0, key: key) }
+        if entry.keptUntil <= wallMilliseconds { delete(origin: 0, key: key, because: .ended) }
     }
 
     /// Extends `ChannelEntry.keptUntil`, because the channel's ID is being returned to a caller. Devices may subscribe
     /// to it for the name's next instance, which the owner does not know of yet. An extra 1/16 of the retention time
     /// saves most calls a write.
-    private func keep(_ key: Key) {
+    func keep(_ key: Key) {
         guard var entry = entries[key] else { return }
         if let time = settings.endedChannelMilliseconds[entry.app] {
             guard entry.keptUntil < wallMilliseconds + time else { return }

@@ -142,12 +142,15 @@ extension ChannelDescription {
             channel: summary.name, state: state,
             channelID: String(decoding: summary.channelID ?? [], as: UTF8.self),
             storage: summary.policy)
+        (isPermanent, isAdopted) = (summary.marks.contains(.permanent), summary.marks.contains(.adopted))
         if summary.state == .replacing {
             reason = "not found in this APNs environment; a replacement is being created"
         } else if summary.state == .live, summary.isSuspected {
             reason = "APNs rejects its events; checking whether the channel still exists"
         } else if summary.state == .live, summary.replacements > 0 {
             reason = "recreated because this APNs environment did not have it; apps must use this ID"
+        } else if let warning = summary.warning {
+            reason = warning
         }
     }
 

@@ -110,6 +110,7 @@ extension Route {
                 .word("storage", ["none", "newest"], "What APNs keeps for devices that are offline."),
                 .text("channel_id", 256, "Admins only: the ID of an existing APNs channel to adopt, URL-encoded."),
                 tokenEnvironment,
+                .flag("permanent", "Exempt the channel, new or existing, from automatic ends and deletion."),
             ], backend: .channels("createChannel")),
         Route(
             .get, channel, "Show a channel", .command("channel", ["action": "show"]), query: [tokenEnvironment],

@@ -109,7 +109,7 @@ extension Schema {
         "Channel", ["state": .text],
         optional: [
             "channel": .text, "channel_id": .text, "storage": .text, "reason": .text, "instance": .integer,
-            "created_at_ms": .integer,
+            "created_at_ms": .integer, "permanent": .flag, "adopted": .flag,
         ])
     static let channelPage: Schema = .object(
         "ChannelPage", ["channels": .list(channel)],

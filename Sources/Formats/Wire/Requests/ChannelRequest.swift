@@ -52,6 +52,10 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
     /// The APNs environment of the device that will subscribe, or nil. The request is refused if the app's channels are
     /// in the other one.
     public var environment: TokenEnvironment?
+    /// For `create`: exempts the channel, new or existing, from automatic ends and deletion. False changes nothing.
+    public var isPermanent: Bool = false
+    /// Whether `channelID` comes from an export in which the channel was not adopted, so that this is no adoption.
+    package var isImported: Bool = false
 
     /// Whether it adopts an existing APNs channel instead of creating one.
     package var isAdoption: Bool { action == .create && !channelID.isEmpty }
@@ -108,6 +112,8 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
             "after", limit: action == .reconcile ? ProducerProtocol.channelIDBytesMax : Key.nameBytesMax)
         limit = try header.integer("limit", in: 1...Int64(ProducerProtocol.channelsPerAnswerMax)).map { Int($0) }
         environment = try header.environment()
+        if action == .create { isPermanent = try header.flag("permanent") }
+        if !channelID.isEmpty { isImported = try header.flag("imported") }
     }
 
     func write(_ header: inout HeaderWriter) {
@@ -120,5 +126,9 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         header.text("after", after)
         header.text("environment", environment?.rawValue ?? "")
         header.integer("limit", limit.map { Int64($0) })
+        header.flag("imported", isImported)
+        header.flag("permanent", isPermanent)
+        // An older node must refuse it, not create an ordinary channel.
+        header.flag("strict", isPermanent)
     }
 }

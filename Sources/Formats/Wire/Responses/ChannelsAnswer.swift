@@ -30,6 +30,10 @@ public struct ChannelDescription: Hashable, Sendable {
     public var storage: StoragePolicy
     /// Why the channel is in the state `failed`, or another note for an operator; empty if there is none.
     public var reason: String
+    /// Whether the channel is exempt from automatic ends and deletion.
+    public var isPermanent: Bool = false
+    /// Whether another system created the channel. Releases before 0.10 did not record that.
+    public var isAdopted: Bool = false
     /// The deprecated fields `instance` and `created_at_ms`. Nodes of 0.1 sent these two constants for every channel.
     var legacyInstance: UInt32 = 1
     var legacyCreatedAt: Int64 = 0
@@ -55,6 +59,7 @@ public struct ChannelDescription: Hashable, Sendable {
         legacyInstance = UInt32(try header.integer("instance", in: 0...Int64(UInt32.max)) ?? 1)
         legacyCreatedAt = try header.time("created_at_ms")
         reason = try header.text("reason")
+        (isPermanent, isAdopted) = (try header.flag("permanent"), try header.flag("adopted"))
     }
 
     func write(_ header: inout HeaderWriter) {
@@ -67,6 +72,8 @@ public struct ChannelDescription: Hashable, Sendable {
             header.integer("created_at_ms", legacyCreatedAt)
         }
         header.text("reason", reason)
+        header.flag("permanent", isPermanent)
+        header.flag("adopted", isAdopted)
     }
 }
 

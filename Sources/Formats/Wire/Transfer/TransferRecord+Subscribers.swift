@@ -9,6 +9,8 @@ extension TransferRecord {
         package var storage: StoragePolicy = .mostRecent
         /// The IDs of APNs channels that this channel name had earlier, and that still get its events.
         package var formerIDs: [[UInt8]] = []
+        package var isPermanent: Bool = false
+        package var isAdopted: Bool = false
 
         package init() {}
 
@@ -17,6 +19,8 @@ extension TransferRecord {
             coder.text("channel_id", &channelID, 1...ProducerProtocol.channelIDBytesMax)
             coder.storage("storage", &storage)
             coder.texts("former_ids", &formerIDs, 1...ProducerProtocol.channelIDBytesMax)
+            coder.flag("permanent", &isPermanent)
+            coder.flag("adopted", &isAdopted)
             coder.require((formerIDs + [channelID]).allSatisfy { Base64.isValid($0) }, "channel_id", "must be base64")
         }
     }

@@ -153,7 +153,10 @@ extension AppSettings: NamedSection {
             """),
         .integer(
             "end_after_idle_s", \.endAfterIdleSeconds, 0...2_592_000,
-            "End an activity or channel that has had no event for this long. 0 turns this off."),
+            """
+            End an activity or channel that has had no event for this long. 0 turns this off. Permanent channels are \
+            exempt.
+            """),
         .integer(
             "start_expiration_s", \.startExpirationSeconds, 0...2_592_000,
             "How long APNs stores a start without expires_at_ms for an offline phone. 0 means 8 hours."),
@@ -205,7 +208,7 @@ extension AppSettings: NamedSection {
             """
             Permanently delete a channel at APNs this long after its end event and its last `create`. 0 turns this \
             off. Apple allows 10,000 channels per app. Leave time for offline phones to get the end event, which APNs \
-            stores for 8 hours.
+            stores for 8 hours. Permanent channels are exempt, and so are adopted ones until their backend ends them.
             """),
         .number(
             "cluster_per_second", \.clusterPerSecond, 0...100_000_000,

@@ -50,6 +50,14 @@ final class EventLogInbox: Sendable {
         add(event)
     }
 
+    /// Records that APNs has deleted a channel. A request to delete it has an entry of its own, which names the caller.
+    func addDeletion(of channel: Key, because cause: ChannelDeletionCause) {
+        let subject = RequestSubject(command: "channel deleted", key: channel)
+        var event = LoggedEvent(.admin, of: subject, by: "", at: Clock.wallMilliseconds())
+        event.cause.reason = cause.rawValue
+        add(event)
+    }
+
     func add(_ loss: LogFeed.Loss, now: Int64) {
         let isExpired: Bool = loss.outcome == .expired
         var event = LoggedEvent(

@@ -42,7 +42,7 @@ final class NoticeLog {
                 ["shard": .count(shard), "code": .string(fault.code.id), "error": .text(fault)])
         case .plansLost(let count): noteLostPlans(count)
         case .channelCreated, .channelAdopted, .channelMayBeLeft, .channelLost, .channelReplaced, .channelFound,
-            .channelRestored, .channelsUnknown, .channelProblem:
+            .channelRestored, .channelDeleted, .channelsUnknown, .channelProblem:
             noteChannel(notice)
         case .tokenGone, .tokenQuarantined, .tokensDied, .tokensRevived: noteToken(notice)
         case .startOverdue(let index, let waited):
@@ -93,6 +93,10 @@ final class NoticeLog {
                     "text": .string(
                         isRestored ? "it is the current channel again" : "events are sent to both channels"),
                 ])
+        case .channelDeleted(let key, let cause):
+            log.notice(
+                "channel deleted", stage: .settle,
+                ["app": .string(key.app), "channel": .string(key.name), "reason": .string(cause.rawValue)])
         case .channelsUnknown(let index, let count):
             log.warning("APNs has unknown channels", stage: .settle, ["app": app(index), "count": .count(count)])
         case .channelProblem(let index, let reason):

@@ -210,7 +210,9 @@ final class NodeIO: PipelineIO {
         case .manage(let intent, let app, let operation): senders.manage(intent, app, operation)
         case .reply(let origin, let reply): willReply(origin, reply, now: now)
         case .notice(.feedback(let feedback)): webhooks.send(feedback, apps: core.owner.settings.apps, now: now)
-        case .notice(let notice): notices.emit(notice)
+        case .notice(let notice):
+            notices.emit(notice)
+            if case .channelDeleted(let key, let cause) = notice { audit.eventLog.addDeletion(of: key, because: cause) }
         case .clusterNotice(let notice):
             notices.emit(notice)
             if case .bootstrapped = notice {

@@ -13,6 +13,9 @@ package struct ChannelSummary: Hashable, Sendable {
     /// Whether APNs has refused a push because it does not know the channel, and the coordinator has yet to confirm the
     /// loss with APNs' channel management API.
     package var isSuspected = false
+    package var marks: ChannelMarks = []
+    /// In the response to an adoption: what the app's settings will do to the channel, if anything.
+    package var warning: String?
 }
 
 /// The differences between an app's channels at APNs and those in the catalogue, as reported to an operator.

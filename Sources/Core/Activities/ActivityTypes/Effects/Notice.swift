@@ -28,6 +28,8 @@ package enum Notice: Hashable, Sendable {
     case channelFound(Key)
     /// A former channel of this name has become its current channel again.
     case channelRestored(Key)
+    /// The name's channels were deleted at APNs.
+    case channelDeleted(Key, ChannelDeletionCause)
     /// APNs has channels that this cluster does not know; they are left alone.
     case channelsUnknown(app: UInt16, count: Int)
     /// A channel operation was refused by APNs, or could not reach it.

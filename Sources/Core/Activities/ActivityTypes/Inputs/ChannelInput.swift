@@ -6,9 +6,12 @@ package enum ChannelInput: Sendable {
     /// Creates a channel for this name; `key` is of kind channel.
     case create(
         origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, by: ChannelProducer = ChannelProducer())
+    /// Makes the name's channel permanent, and creates it if need be. If `policy` is given, it must match.
+    case createPermanent(origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy?, by: ChannelProducer)
     /// Registers a channel that already exists at APNs under the new name `key`. If `policy` is given, it must match
-    /// the channel's.
-    case adopt(origin: UInt64, app: UInt16, key: Key, channelID: [UInt8], policy: StoragePolicy?)
+    /// the channel's. The name gets `marks`, also if it has the channel already.
+    case adopt(
+        origin: UInt64, app: UInt16, key: Key, channelID: [UInt8], policy: StoragePolicy?, marks: ChannelMarks = [])
     /// Deletes the channel of this name.
     case delete(origin: UInt64, app: UInt16, key: Key)
     /// Lists an app's channels, sorted by name: the first `limit` whose names come after `after`.
@@ -20,8 +23,9 @@ package enum ChannelInput: Sendable {
     case compare(origin: UInt64, app: UInt16, isNext: Bool)
     /// An operator deletes a channel that belongs to no name, by Apple's ID.
     case discard(origin: UInt64, app: UInt16, channelID: [UInt8])
-    /// An operator gives a name one of its former channels back, by Apple's ID.
-    case restore(origin: UInt64, app: UInt16, key: Key, channelID: [UInt8])
+    /// An operator gives a name one of its former channels back, by Apple's ID. An ID that the name never had is an
+    /// adoption, and gives it `marks`.
+    case restore(origin: UInt64, app: UInt16, key: Key, channelID: [UInt8], marks: ChannelMarks = [])
     /// APNs' response to a request from `ChannelCatalogue.Effect.manage`. `intent` is that request's serial number.
     case answered(intent: UInt64, response: ChannelAnswer)
     /// An owner reports that APNs refused a push because this key's channel does not exist.
@@ -58,8 +62,9 @@ extension ChannelInput {
     package var origin: UInt64? {
         switch self {
         case .create(let origin, _, _, _, _), .delete(let origin, _, _), .list(let origin, _, _, _),
-            .show(let origin, _), .compare(let origin, _, _), .discard(let origin, _, _), .restore(let origin, _, _, _),
-            .adopt(let origin, _, _, _, _):
+            .show(let origin, _), .compare(let origin, _, _), .discard(let origin, _, _),
+            .restore(let origin, _, _, _, _),
+            .adopt(let origin, _, _, _, _, _), .createPermanent(let origin, _, _, _, _):
             origin
         case .answered, .lost, .over, .wanted, .unwanted: nil
         }

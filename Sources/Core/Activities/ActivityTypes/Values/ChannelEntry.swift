@@ -3,7 +3,7 @@ package import Wire
 
 /// What the coordinator's `ChannelCatalogue` knows about one channel name.
 package struct ChannelEntry: Hashable, Sendable {
-    /// The layout version of a row without `keptUntil` and `createdAt`. The next two versions add these in turn.
+    /// The layout version of a row without `keptUntil`, `createdAt` and `marks`. The next versions add these in turn.
     static let layoutVersion: UInt8 = 3
     /// The longest channel ID that is accepted from APNs or from a stored row, in bytes.
     package static let channelIDBytesMax = ProducerProtocol.channelIDBytesMax
@@ -39,6 +39,7 @@ package struct ChannelEntry: Hashable, Sendable {
     package var keptUntil: Int64 = 0
     /// When the name was created, in milliseconds since 1970; 0 if that was before all nodes ran 0.6.
     package var createdAt: Int64 = 0
+    package var marks: ChannelMarks = []
     /// Apple's IDs of the name's former channels that still exist and also get its events. Stored in a separate row.
     package var alsoServed: [[UInt8]] = []
     /// Whether APNs may already have a channel for this name, because a create got no response. An app in
@@ -47,6 +48,8 @@ package struct ChannelEntry: Hashable, Sendable {
     /// While the name is being deleted: the ID of the lost or former channel to delete next at APNs, or nil if the
     /// current channel is next. It is not stored, so a new coordinator begins with the current channel again.
     package var formerToDelete: [UInt8]?
+    /// While the name is being deleted: why. It is not stored.
+    package var deletionCause: ChannelDeletionCause = .resumed
     package var waiters: [Waiter] = []
     /// How many checks in a row were made because APNs reported the channel missing. It sets their backoff.
     package var suspicions = 0
@@ -74,9 +77,9 @@ package struct ChannelEntry: Hashable, Sendable {
     }
 
     private mutating func code(_ coder: inout Coder) {
-        var version: UInt8 = Self.layoutVersion + (createdAt != 0 ? 2 : keptUntil != 0 ? 1 : 0)
+        var version: UInt8 = Self.layoutVersion + (!marks.isEmpty ? 3 : createdAt != 0 ? 2 : keptUntil != 0 ? 1 : 0)
         coder.field(&version)
-        coder.require((Self.layoutVersion...Self.layoutVersion + 2).contains(version))
+        coder.require((Self.layoutVersion...Self.layoutVersion + 3).contains(version))
         coder.choice(&policy)
         coder.choice(&state)
         var id = channelID ?? []
@@ -90,7 +93,11 @@ package struct ChannelEntry: Hashable, Sendable {
         coder.field(&keptUntil)
         guard version > Self.layoutVersion + 1 else { return coder.require(keptUntil > 0) }
         coder.field(&createdAt)
-        coder.require(keptUntil >= 0 && createdAt > 0)
+        guard version > Self.layoutVersion + 2 else { return coder.require(keptUntil >= 0 && createdAt > 0) }
+        var bits: UInt8 = marks.rawValue
+        coder.field(&bits)
+        marks = ChannelMarks(rawValue: bits)
+        coder.require(keptUntil >= 0 && createdAt >= 0 && !marks.isEmpty && marks.isSubset(of: [.permanent, .adopted]))
     }
 
     package init(app: UInt16, policy: StoragePolicy, state: ChannelState) {
@@ -102,6 +109,8 @@ package struct ChannelEntry: Hashable, Sendable {
     /// Whether events for the name are accepted. During a replacement the newest event waits for the new channel.
     package var takesEvents: Bool { state == .live || state == .replacing }
 
+    package var isPermanent: Bool { marks.contains(.permanent) }
+
     /// The ID to delete next while the name is being deleted.
     package var channelToDelete: [UInt8] { formerToDelete ?? channelID ?? [] }
 
@@ -109,6 +118,6 @@ package struct ChannelEntry: Hashable, Sendable {
     package func summary(of key: Key) -> ChannelSummary {
         ChannelSummary(
             name: key.name, channelID: state == .replacing ? nil : channelID, policy: policy, state: state,
-            replacements: alsoServed.isEmpty ? replacements : 0)
+            replacements: alsoServed.isEmpty ? replacements : 0, marks: marks)
     }
 }

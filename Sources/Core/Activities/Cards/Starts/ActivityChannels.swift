@@ -200,7 +200,8 @@ final class ActivityChannels {
     func deleteDue() {
         while let binding = deletions.takeDue(now.wallMilliseconds) {
             guard bindings[binding.key] === binding else { continue }
-            guard keys.channels[binding.key] != nil else {
+            // A channel that was made permanent outlives its activity.
+            guard keys.channels[binding.key]?.isPermanent == false else {
                 bindings[binding.key] = nil
                 context.buffer.write(binding.shard, .activityChannel, Array(binding.key.nameBytes), nil)
                 continue

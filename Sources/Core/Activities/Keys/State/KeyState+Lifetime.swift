@@ -56,6 +56,9 @@ extension KeyState {
 
     var wasEndedForIdleness: Bool { newest?.record.eventID == Self.idleEndID }
 
+    /// Whether the newest event is an end that a producer has published or planned, and not Carillon or an admin.
+    package var hasBackendsEnd: Bool { hasEnded && !wasEndedForIdleness && newest?.isAdminEnd == false }
+
     /// The detail of the fault for an event that comes after the end. It explains an automatic end, and is empty for
     /// any other.
     var endedDetail: String {

@@ -231,6 +231,11 @@ package final class Publisher {
     /// Ends an instance whose `end_after_idle_s` has passed. Returns the minimum delay until the key's timer fires
     /// again, in milliseconds.
     private func endIdle(_ keyState: KeyState) -> Int64 {
+        // Decided only now, so that it covers events from before the channel became permanent.
+        if keyState.isChannel, events.keys.channels[keyState.key]?.isPermanent == true {
+            keyState.setIdleEnd(atSeconds: nil)
+            return 0
+        }
         guard !cards.hasScheduledStart(keyState), !cards.isCancelled(keyState) else {
             return Self.idlePauseMilliseconds
         }

@@ -61,7 +61,14 @@ package final class Retention {
             let untilEnd: Int64 = keyState.idleEndMilliseconds.map { max(0, $0 - lastUse) } ?? 0
             return context.settings.activityKeepMilliseconds + (cards.isCancelled(keyState) ? 0 : untilEnd)
         }
-        return keyState.hasEnded ? context.settings.endedChannelMilliseconds[keyState.account.app] : nil
+        return mayDeleteChannel(of: keyState) ? context.settings.endedChannelMilliseconds[keyState.account.app] : nil
+    }
+
+    /// Whether `delete_channels_after_ms` applies. Apps may have an adopted channel's ID built in, so only its backend
+    /// can say that it is over.
+    private func mayDeleteChannel(of keyState: KeyState) -> Bool {
+        guard let entry = events.keys.channels[keyState.key], !entry.isPermanent else { return false }
+        return entry.marks.contains(.adopted) ? keyState.hasBackendsEnd : keyState.hasEnded
     }
 
     /// The longest time between two age checks. An end or a cancellation shortens a key's life without moving its

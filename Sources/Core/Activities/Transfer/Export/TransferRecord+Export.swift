@@ -12,6 +12,7 @@ extension TransferRecord {
         guard entry.takesEvents, let id = entry.channelID else { return nil }
         var record = Channel()
         (record.key, record.channelID, record.storage, record.formerIDs) = (key, id, entry.policy, entry.alsoServed)
+        (record.isPermanent, record.isAdopted) = (entry.isPermanent, entry.marks.contains(.adopted))
         self = .channel(record)
     }
 
