@@ -1,6 +1,7 @@
 """Pauses an app on three nodes, ends its wrong activities and resumes it (Docs/Troubleshooting.md)."""
 
 import json
+import shutil
 import time
 import unittest
 
@@ -51,6 +52,74 @@ class BadDeployTests(unittest.TestCase):
         wait_for("a sample of the calls", lambda: self.cli("log --kind accepted")["entries"], pause=0.5)
         self.assertFalse(self.cli("app resume cricket")["is_paused"])
         wait_for("the latest states", lambda: self.cards() == [{"n": 2}] * 6 + [None] * 6)
+        self.repair_a_channel()
+
+    def broadcast(self, channel, number, query="", event="update"):
+        line = f"POST {APP}/channels/{channel}/events?priority=10&revision={number}{query}"
+        payload = {"aps": {"event": event, "content-state": {"n": number}}}
+        with self.cluster.open(line, payload, f"{event}-{number}") as response:
+            return response.status
+
+    def says(self, command, status=0):
+        result = self.cluster.attempt(command)
+        self.assertEqual(result.returncode, status, result.stderr)
+        return result.stdout + result.stderr
+
+    def repair_a_channel(self):
+        cluster = self.cluster
+        channel = self.cli("channel create match")[0]["channel_id"]
+        phone = cluster.control("add-devices", count=1, app="com.example.cricket", channel=channel)["first"]
+
+        def card():
+            return cluster.control("device", device=phone)["activities"][0]
+
+        self.assertEqual([self.broadcast("match", number) for number in (900, 1, 2, 3)], [202, 409, 409, 409])
+        wait_for("the wrong state", lambda: card()["state"] == {"n": 900})
+        self.assertRegex(self.says("why match"), "^The last 3 events.* superseded.*\n.*carillon channel reset")
+        self.assertIn("carillon channel reset", self.says("app resume cricket --dry-run"))
+        self.assertIn("carillon channel reset --app cricket match", self.says("activity reset match --yes", 65))
+        self.assertEqual(self.cli("channel reset match --yes"), {"reset": 1})
+        self.assertEqual(self.broadcast("match", 3), 202)
+        wait_for("the right state", lambda: card()["state"] == {"n": 3})
+        self.assertIn("has not ended", self.says("channel delete match --dry-run"))
+
+        cluster.run("app pause cricket")
+        self.assertEqual(self.broadcast("match", 4, event="end"), 202)
+        self.assertIn("unsent end", self.cli("channel delete match --dry-run")["warnings"][0])
+        self.assertIn("carillon channel end --app cricket --prefix ma", self.says("activity end --prefix ma --yes"))
+        self.says("channel end match", 64)
+        self.says("channel end match typo --yes", 65)
+        self.assertEqual([self.cli("channel end --prefix ma --yes")["ended"] for _ in range(2)], [1, 0])
+        wait_for("the end", lambda: card()["status"] != "active")
+
+    def test_a_permanent_channel_outlasts_the_settings_and_an_import(self):
+        cluster = self.cluster = self.enterContext(Cluster(BINARY, RELEASES / "0.4", 1))
+        cluster.override("APP_CRICKET_DELETE_CHANNELS_AFTER_MS", "1000")
+        cluster.start()
+        foreign = cluster.control("create-channel", app="com.example.cricket", policy=0)["channel"]
+        self.assertIn("delete_channels_after_ms", self.says(f"channel create adopted --id {foreign}"))
+        for name in ("over", "plain", "team"):
+            cluster.run(f"channel create {name} --storage none")
+        self.assertTrue(cluster.call(f"PUT {APP}/channels/team?permanent=true")["permanent"])
+        for name in ("team", "adopted", "over"):
+            self.broadcast(name, 1, "&end_after_idle_s=1")
+
+        def deletions():
+            entries = self.cli("log --reason delete_channels_after_ms")["entries"]
+            return [(entry["request"], entry["channel"]) for entry in entries]
+
+        wait_for("the deletion", lambda: deletions() == [("channel deleted", "over")], pause=0.5)
+        self.assertEqual([self.broadcast(name, 2) for name in ("team", "adopted")], [202, 409])
+
+        before = self.cli("channel list")
+        marks = [(channel["name"], channel["adopted"], channel["permanent"]) for channel in before]
+        self.assertEqual(marks, [("adopted", True, False), ("plain", False, False), ("team", False, True)])
+        (cluster.directory / "export.ndjson").write_text(cluster.run("export"))
+        cluster.stop(cluster.names, kill=True)
+        shutil.rmtree(cluster.directory / "data/n1")
+        cluster.start_nodes()
+        cluster.run("import export.ndjson")
+        self.assertEqual(self.cli("channel list"), before)
 
     def test_responses_mean_what_they_say(self):
         cluster = self.cluster = self.enterContext(Cluster(BINARY, RELEASES / "0.4", 1))

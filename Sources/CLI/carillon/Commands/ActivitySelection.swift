@@ -1,13 +1,15 @@
 internal import CarillonClient
+internal import CarillonTerminal
 internal import Codes
 internal import Wire
 
-/// Selects activities of one app, and reads them from the whole cluster.
+/// Selects activities or channels of one app, and reads them from the whole cluster.
 struct ActivitySelection: Sendable {
     let app: String
     var prefix: String = ""
     var topic: String = ""
     var status: ActivityListing.Status?
+    var scope: ActivityListing.Scope = .activities
 
     /// Reads up to `limit` entries from `cursor` on.
     func read(with client: CarillonProducer, cursor: String? = nil, limit: Int = .max) async throws(Refusal)
@@ -17,12 +19,26 @@ struct ActivitySelection: Sendable {
         repeat {
             let page: ActivityList = try await client.listActivities(
                 app: app, prefix: prefix, topic: topic, status: status, cursor: cursor,
-                limit: min(limit - entries.count, DeviceRequest.pageMax))
+                limit: min(limit - entries.count, DeviceRequest.pageMax), scope: scope)
             entries += page.activities
             cursor = page.next
         } while entries.count < limit && cursor != nil
         return ActivityList(entries, next: cursor)
     }
+}
+
+extension ActivitySelection {
+    /// The narrowest prefix that selects all of these names.
+    static func commonPrefix(of names: Set<String>) -> String {
+        var prefix: String = names.first ?? ""
+        while !names.allSatisfy({ $0.utf8.starts(with: prefix.utf8) }) { prefix.removeLast() }
+        return prefix
+    }
+}
+
+extension [String] {
+    /// The first five names, as a command lists what it would change.
+    var sample: String { Printable.text(prefix(5).joined(separator: ", ") + (count > 5 ? ", …" : "")) }
 }
 
 /// A number of activities and of their cards.

@@ -13,7 +13,7 @@ enum AppPauseCommands {
         "app pause", "Stop an app's pushes on all nodes.",
         details: """
             Within 2 seconds, nothing more goes to APNs or FCM, except the ends of a sign-out and of carillon \
-            activity end. Events are still stored and acknowledged. The pause outlasts restarts.
+            activity end or channel end. Events are still stored and acknowledged. The pause outlasts restarts.
             """,
         arguments: [app], options: Program.askingOptions,
         examples: [CommandExample("carillon app pause cricket", "Stops the pushes of a bad deploy.")])
@@ -80,6 +80,7 @@ enum AppPauseCommands {
                 "dry_run": true, "activities": .integer(Int64(updates.activities)),
                 "cards": .integer(Int64(updates.cards)), "starts": .integer(Int64(starts)),
                 "channels": .integer(Int64(channels)), "not_applied": disputes.json,
+                "refused_channels": disputes.channelsJSON,
             ])
         for line in disputes.lines { program.console.say(line) }
         return .success

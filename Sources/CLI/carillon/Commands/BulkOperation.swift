@@ -4,7 +4,7 @@ internal import Codes
 internal import Loops
 internal import Wire
 
-/// Sends an admin's end or reset for many activities, and shows its progress.
+/// Sends an admin's end or reset for many activities or channels, and shows its progress.
 struct BulkOperation: Sendable {
     struct Summary: Sendable {
         var changed = ActivityTally()

@@ -37,7 +37,10 @@ enum ChannelCommands {
         examples: [CommandExample("carillon channel show match/7 --app cricket", "Prints its ID and state.")])
     static let delete = Command(
         "channel delete", "Permanently delete a channel at APNs.",
-        details: "The ID cannot be reused and subscribers get no more updates, so publish the end event first.",
+        details: """
+            The ID cannot be reused and subscribers get no more updates, so end the channel first. The command and its \
+            dry run warn if the channel has not ended, has an unsent end or serves a running activity.
+            """,
         arguments: [name],
         options: [app] + Confirmation.options + Program.askingOptions,
         examples: [CommandExample("carillon channel delete match/7 --app cricket --yes", "Deletes a channel.")])
@@ -76,19 +79,44 @@ enum ChannelCommands {
     }
 
     static func delete(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let name = invocation.argument("NAME") ?? ""
-        do { if invocation.flag("dry-run") { _ = try request(.show, storage: nil, program, invocation) } } catch {
-            guard error.code == .unknownChannel else { throw error }
-            program.console.report("The app has no channel \(name).", json: ["dry_run": true, "would": "do nothing"])
-            return .success
+        let (name, isDryRun): (String, Bool) = (invocation.argument("NAME") ?? "", invocation.flag("dry-run"))
+        var warnings: [String] = []
+        do throws(Fault) {
+            let app: String = try program.app(invocation)
+            if let channel = try find(name, in: app, program, invocation) {
+                warnings = ChannelUse(of: channel, in: app, program, invocation).warnings
+            } else if isDryRun {
+                program.console.report(
+                    "The app has no channel \(name).", json: ["dry_run": true, "would": "do nothing"])
+                return .success
+            }
+        } catch {
+            // Only the dry run depends on the lookup. The deletion reports its own failure.
+            if isDryRun { throw error }
         }
+        for warning in warnings { program.console.say("Warning: " + Printable.text(warning)) }
+        let field = JSONValue.Member("warnings", .array(warnings.map(JSONValue.string)))
         let change: String = "delete channel \(name) permanently"
-        if let status = Confirmation.withhold(change, program, invocation) { return status }
+        if let status = Confirmation.withhold(change, adding: [field], program, invocation) { return status }
         let deleted = try request(.delete, storage: nil, program, invocation)
         program.console.report(
             deleted.isEmpty ? "The app has no channel \(name)." : "Deleted \(name).",
-            json: ["name": .string(name), "deleted": .bool(!deleted.isEmpty)])
+            json: .object([.init("name", .string(name)), .init("deleted", .bool(!deleted.isEmpty)), field]))
         return .success
+    }
+
+    /// Nil if the app has no channel of this name.
+    static func find(_ name: String, in app: String, _ program: Program, _ invocation: Invocation) throws(Fault)
+        -> ChannelDescription?
+    {
+        let request = ChannelRequest(action: .show, app: app, channel: name)
+        do {
+            return try program.ask(invocation) { client throws(Refusal) in try await client.channel(request) }.channels
+                .first
+        } catch {
+            guard error.code == .unknownChannel else { throw error }
+            return nil
+        }
     }
 
     static func restore(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -112,8 +140,11 @@ enum ChannelCommands {
             sequence: 0, action: action, app: try program.app(invocation), channel: invocation.argument("NAME") ?? "",
             channelID: id, storage: storage)
         request.isPermanent = action == .create && invocation.flag("permanent")
-        return try program.ask(invocation) { [request] client throws(Refusal) in try await client.channel(request) }
-            .channels
+        return try program.ask(invocation) { [request] client throws(Refusal) in
+            do throws(Refusal) { return try await client.channel(request).channels } catch {
+                throw error.ofOlderNode(unaware: "permanent")
+            }
+        }
     }
 
     private static func print(_ channels: [ChannelDescription], _ program: Program) {

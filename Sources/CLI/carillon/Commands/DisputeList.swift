@@ -4,25 +4,36 @@ import Codes
 import LiveActivity
 import Wire
 
-/// The activities of one app whose latest `put` or `end` was not carried out as stated.
+/// The activities of one app whose latest `put` or `end` was not carried out as stated, and its channels whose latest
+/// event was refused.
 struct DisputeList: Sendable {
     private static let shownMax: Int = 10
 
     private let app: String
     private let entries: [(name: String, dispute: Dispute)]
+    private let channels: [(name: String, dispute: Dispute)]
+
+    init(app: String, with client: CarillonProducer) async throws(Refusal) {
+        self.app = app
+        entries = try await Self.read(ActivitySelection(app: app, status: .notApplied), with: client)
+        channels = try await Self.read(ActivitySelection(app: app, status: .notApplied, scope: .channels), with: client)
+    }
 
     /// It is empty until all nodes know such a list.
-    init(app: String, with client: CarillonProducer) async throws(Refusal) {
+    private static func read(_ selection: ActivitySelection, with client: CarillonProducer) async throws(Refusal) -> [(
+        name: String, dispute: Dispute
+    )] {
         var found: [ActivityList.Entry] = []
         do throws(Refusal) {
-            found = try await ActivitySelection(app: app, status: .notApplied).read(with: client).activities
+            found = try await selection.read(with: client).activities
         } catch {
             guard [.upgradeIncomplete, .badField].contains(error.fault.code) else { throw error }
         }
-        self.app = app
-        entries = found.compactMap { entry in entry.dispute.map { (name: entry.activity, dispute: $0) } }
+        return found.compactMap { entry in entry.dispute.map { (name: entry.activity, dispute: $0) } }
             .sorted { ($0.dispute.isRoutine ? 1 : 0, $0.name) < ($1.dispute.isRoutine ? 1 : 0, $1.name) }
     }
+
+    var channelsJSON: JSONValue { .array(channels.map { $0.dispute.json(app: app, channel: $0.name) }) }
 
     var json: JSONValue { .array(entries.map { $0.dispute.json(app: app, activity: $0.name) }) }
 
@@ -37,7 +48,19 @@ struct DisputeList: Sendable {
             lines.append(
                 "Late calls were dropped for \(late) \(late == 1 ? "activity" : "activities"); -o json lists them.")
         }
-        return lines.map { Printable.text($0) }
+        return (lines + channelLines).map { Printable.text($0) }
+    }
+
+    /// A single refusal is listed too, since a backend that was just rolled back may have called only once.
+    private var channelLines: [String] {
+        let shown: [String] = channels.prefix(Self.shownMax).flatMap { name, dispute in
+            [
+                "Channel \(name): the last event was refused, because \(dispute.channelReason).",
+                "  If it is right, and not just late, run: \(dispute.command(app: app, channel: name))",
+            ]
+        }
+        guard channels.count > Self.shownMax else { return shown }
+        return shown + ["There are \(channels.count - Self.shownMax) more channels; -o json lists them."]
     }
 
     private func lines(of name: String, _ dispute: Dispute) -> [String] {

@@ -14,14 +14,12 @@ enum IncidentCommands {
         let applies: (ActivityList.Entry) -> Bool
     }
 
-    private static let namesShown: Int = 5
-
     static let end = Command(
         "activity end", "End activities silently, even while their app is paused.",
         details: """
             Select them by name, or by --prefix and --topic. Scheduled starts and timelines are dropped. The command \
             skips activities that have ended, so you can repeat it. Cards on a channel that your backend has chosen \
-            end only with that channel.
+            end only with carillon channel end.
             """,
         arguments: [CommandArgument("NAME", "Activity names.", optional: true, repeated: true)],
         options: [
@@ -78,9 +76,8 @@ enum IncidentCommands {
         let app: String = try program.app(invocation)
         let chosen: [ActivityList.Entry] = try select(in: app, for: change, program, invocation).filter(change.applies)
         let names: [String] = chosen.map(\.activity)
-        let sample: String = names.prefix(namesShown).joined(separator: ", ") + (names.count > namesShown ? ", …" : "")
         let plan: String =
-            "\(change.verb) \(ActivityTally(chosen).text)" + (names.isEmpty ? "" : " (\(Printable.text(sample)))")
+            "\(change.verb) \(ActivityTally(chosen).text)" + (names.isEmpty ? "" : " (\(names.sample))")
         if let status = Confirmation.withhold(plan, program, invocation) { return status }
         let requests = BulkOperation(
             targets: names.compactMap { Target(app: app, kind: .activity, name: $0) }, operation: change.operation,
@@ -98,7 +95,7 @@ enum IncidentCommands {
     }
 
     /// An end that a pause holds back has reached no card yet.
-    private static func needsEnd(_ entry: ActivityList.Entry) -> Bool {
+    static func needsEnd(_ entry: ActivityList.Entry) -> Bool {
         entry.isHeld || entry.status != ActivityList.Status.ended.rawValue && !entry.isCancelled
     }
 
@@ -116,23 +113,20 @@ enum IncidentCommands {
             throw Fault(.argumentMissing, "must not be empty", at: "--\(filter)")
         }
         let selection = ActivitySelection(
-            app: app, prefix: invocation.text("prefix") ?? commonPrefix(of: names),
+            app: app, prefix: invocation.text("prefix") ?? ActivitySelection.commonPrefix(of: names),
             topic: invocation.text("topic") ?? "")
         let found: [ActivityList.Entry] = try program.ask(invocation) { client throws(Refusal) in
             try await selection.read(with: client).activities
         }
+        let hints = ChannelHints(app: app, operation: change.operation, program: program, invocation: invocation)
+        if let hint = invocation.text("prefix").flatMap(hints.forPrefix) { program.console.say(hint) }
         if let unknown = names.subtracting(found.map(\.activity)).min() {
             throw Fault(
                 .unknownKey,
                 "\(app) has no activity \(Printable.text(unknown)), so nothing was \(change.done.lowercased())"
+                    + (hints.forName(unknown).map { ". \($0)" } ?? "")
             ).naming(StrayText(inArgument: unknown))
         }
         return names.isEmpty ? found : found.filter { names.contains($0.activity) }
-    }
-
-    private static func commonPrefix(of names: Set<String>) -> String {
-        var prefix: String = names.first ?? ""
-        while !names.allSatisfy({ $0.utf8.starts(with: prefix.utf8) }) { prefix.removeLast() }
-        return prefix
     }
 }

@@ -10,7 +10,8 @@ struct AppCoverage {
     private static let filters: Set<String> = ["log", "doctor"]
     /// These may match nothing in one app, and still succeed. They have no `--all-apps`.
     private static let changes: Set<String> = [
-        "activity end", "activity reset", "channel reconcile", "device remove", "user erase",
+        "activity end", "activity reset", "channel end", "channel reconcile", "channel reset", "device remove",
+        "user erase",
     ]
 
     private static let choiceAdvice: String = "Choose one with --app."

@@ -30,6 +30,8 @@ enum CommandTable {
         (AppPauseCommands.pause, AppPauseCommands.pause),
         (IncidentCommands.end, IncidentCommands.end),
         (IncidentCommands.reset, IncidentCommands.reset),
+        (ChannelIncidentCommands.end, ChannelIncidentCommands.end),
+        (ChannelIncidentCommands.reset, ChannelIncidentCommands.reset),
         (AppPauseCommands.resume, AppPauseCommands.resume),
     ]
 

@@ -10,12 +10,15 @@ enum Confirmation {
     static let optional: [CommandOption] = [.flag("yes", "Optional: this command needs no confirmation."), dryRun]
 
     /// Unless the change is confirmed, says what it would be and returns the exit status. `change` follows "Would".
-    static func withhold(_ change: String, _ program: Program, _ invocation: Invocation) -> ExitStatus? {
+    /// `fields` are added to its JSON.
+    static func withhold(
+        _ change: String, adding fields: [JSONValue.Member] = [], _ program: Program, _ invocation: Invocation
+    ) -> ExitStatus? {
         let isDryRun: Bool = invocation.flag("dry-run")
         guard isDryRun || !invocation.flag("yes") else { return nil }
         program.console.report(
             "Would \(change). " + (isDryRun ? "Dry run: nothing was changed." : "Add --yes to confirm."),
-            json: ["dry_run": true, "would": .string(change)])
+            json: .object([.init("dry_run", true), .init("would", .string(change))] + fields))
         return isDryRun ? .success : .usage
     }
 }

@@ -64,10 +64,10 @@ extension CarillonProducer {
 
     package func listActivities(
         app: String, prefix: String = "", topic: String = "", status: ActivityListing.Status?, cursor: String?,
-        limit: Int
+        limit: Int, scope: ActivityListing.Scope = .activities
     ) async throws(Refusal) -> ActivityList {
         var listing = ActivityListing(prefix: prefix, status: status, limit: limit)
-        listing.topic = topic
+        (listing.topic, listing.scope) = (topic, scope)
         if let cursor {
             guard let place = ActivityListing.Cursor(cursor) else {
                 throw Refusal(Fault(.badField, "must be the `next` of the previous page", at: "cursor"))

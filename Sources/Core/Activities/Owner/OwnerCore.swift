@@ -47,6 +47,7 @@ package final class OwnerCore {
     private let putter: Putter
     private let waitingCards: WaitingCards
     private let adminEnds: AdminEnds
+    private let channelRepairs: ChannelRepairs
     private let resumer: Resumer
     private let partitions: PartitionLayer
     let partRequests: PartRequests
@@ -80,6 +81,7 @@ package final class OwnerCore {
             context: context, events: events, cards: cards, retention: retention, splits: splits, publisher: publisher)
         waitingCards = WaitingCards(context: context, events: events, signOuts: signOuts)
         adminEnds = AdminEnds(context: context, keys: events.keys, cards: cards, splits: splits, publisher: publisher)
+        channelRepairs = ChannelRepairs(context: context, keys: events.keys, publisher: publisher)
         resumer = Resumer(context: context, events: events, cards: cards)
         partitions = PartitionLayer(
             context: context, registry: registry, events: events, cards: cards, retention: retention,
@@ -159,6 +161,9 @@ package final class OwnerCore {
         case .channelChanged(let key, let entry): channels.setChannel(key.base, entry)
         case .cards(let request): if !waitingCards.serves(request) { cards.requests.serve(request) }
         case .schedule(let request): partitions.activities.serve(request)
+        case .adminEnd(let request) where request.key.kind == .channel: channelRepairs.end(request)
+        case .reset(let request, let skipsEnded) where request.key.kind == .channel:
+            channelRepairs.reset(request, skipsEnded: skipsEnded)
         case .adminEnd(let request): adminEnds.serve(request)
         case .reset(let request, let skipsEnded): adminEnds.reset(request, skipsEnded: skipsEnded)
         case .transfer(let request): transfers.serve(request)

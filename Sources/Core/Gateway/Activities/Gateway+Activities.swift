@@ -54,6 +54,9 @@ extension Gateway {
             let check: PendingRequest = pending(request.sequence, kind, call)
             return finish(check, GatewayMessage(card: .keep(nil), to: check))
         }
+        if target.name.kind == .channel, !core.featureLevel.supports(.channelRepairs) {
+            return refuseBeforeUpgrade(request, .channelRepairsNeedUpgrade, call, way)
+        }
         if let fault = operation.refusal(at: core.featureLevel) {
             return refuseBeforeUpgrade(request, fault, call, way)
         }
@@ -91,7 +94,8 @@ extension Gateway {
     ) {
         let way: Routing = core.route(shard: listing.partOf ?? listing.cursor.shard, now: now)
         guard core.featureLevel.supports(listing.feature) else {
-            return refuseBeforeUpgrade(request, Fault(.upgradeIncomplete), call, way)
+            let fault: Fault = listing.scope == .channels ? .channelRepairsNeedUpgrade : Fault(.upgradeIncomplete)
+            return refuseBeforeUpgrade(request, fault, call, way)
         }
         if case .session = call.caller { return askOwners(listing, in: request, app, call, core, now: now) }
         let scope: [[UInt8]] = settings.access.prefixes(
@@ -135,9 +139,15 @@ extension ActivityOperation {
 
 extension ActivityListing {
     fileprivate var feature: FeatureLevel.Feature {
+        if scope != .activities { return .channelRepairs }
         if status == .notApplied { return .putRepairs }
         return topic.isEmpty && status != .held ? .cardControl : .incidentCommands
     }
+}
+
+extension Fault {
+    fileprivate static let channelRepairsNeedUpgrade = Fault(
+        .upgradeIncomplete, "`channel end` and `channel reset` need every node to be newer than 0.9")
 }
 
 extension Routing {

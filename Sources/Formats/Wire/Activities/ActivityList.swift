@@ -34,7 +34,7 @@ public struct ActivityList: Hashable, Sendable {
         public package(set) var lostCount: Int = 0
         /// The scheduled items that a recovery or restore has dropped: the earliest 20 at most.
         package var lost: [PlanView] = []
-        /// Whether this entry is a channel instead of an activity. Channels are listed only when filtering by `lost`.
+        /// Whether this entry is a channel instead of an activity. Only some filters, such as `lost`, list channels.
         public package(set) var isChannel: Bool = false
         /// When the activity's scheduled end is due, in milliseconds since 1970; nil if it has none.
         public package(set) var endsAtMilliseconds: Int64?

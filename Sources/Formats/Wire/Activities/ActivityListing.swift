@@ -42,10 +42,21 @@ package struct ActivityListing: Hashable, Sendable {
         case notApplied = "not-applied"
     }
 
+    /// Which keys are listed.
+    package enum Scope: Hashable, Sendable {
+        case activities
+        /// The channels that have had an event. That leaves out automatic ones, whose events are their activity's.
+        case channels
+        /// The running or scheduled activities whose cards subscribe to the channel of this name. A split activity may
+        /// be listed once for each of its parts.
+        case onChannel(String)
+    }
+
     /// The size of entries, in bytes, at which a page ends. It keeps the response within
     /// `ProducerProtocol.documentBytesMax`.
     package static let pageBytesMax: Int = 256 << 10
 
+    package var scope: Scope = .activities
     package var prefix: String
     package var status: Status?
     /// If not empty, only activities whose latest instance was started for this topic.
@@ -65,6 +76,11 @@ package struct ActivityListing: Hashable, Sendable {
         prefix = try header.text("prefix", limit: Key.nameBytesMax)
         status = try header.text("status").isEmpty ? nil : header.requireWord("status", Status.self)
         topic = try header.text("topic", limit: DeviceRequest.topicBytesMax)
+        if try header.flag("channels") { scope = .channels }
+        if case let channel = try header.text("on_channel", limit: Key.nameBytesMax), !channel.isEmpty {
+            guard scope == .activities else { throw header.fault("on_channel", "not allowed with `channels`") }
+            scope = .onChannel(channel)
+        }
         let text: String = try header.text("cursor")
         guard let cursor = text.isEmpty ? Cursor(shard: 0) : Cursor(text), cursor < .end else {
             throw header.fault("cursor", "must be the `next` of the previous page")
@@ -78,8 +94,10 @@ package struct ActivityListing: Hashable, Sendable {
         header.text("prefix", prefix)
         header.text("status", status?.rawValue ?? "")
         header.text("topic", topic)
-        // An older node must refuse the topic, not list all activities.
-        header.flag("strict", !topic.isEmpty)
+        header.flag("channels", scope == .channels)
+        if case .onChannel(let channel) = scope { header.string("on_channel", channel) }
+        // An older node must refuse these filters, not list all activities.
+        header.flag("strict", !topic.isEmpty || scope != .activities)
         header.string("cursor", cursor.text)
         header.integer("limit", Int64(limit))
         header.integer("part_of", partOf.map { Int64($0) })

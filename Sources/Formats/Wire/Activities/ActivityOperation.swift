@@ -7,7 +7,7 @@ package enum ActivityOperation: Hashable, Sendable {
     /// `withTimeline`, the pending entries move by as much as the earliest of them.
     case moveStarts(EventID?, toMilliseconds: Int64, withTimeline: Bool = false)
     case cancelStarts(EventID?)
-    /// An admin's silent end of the whole activity, which is sent even while its app is paused.
+    /// An admin's silent end of the whole activity or channel, which is sent even while its app is paused.
     case endActivity(removesCards: Bool)
     /// An admin's request to forget what refuses the name's calls. `skipsEnded` spares a run that its backend ended.
     case resetActivity(removesCards: Bool, skipsEnded: Bool)
@@ -25,7 +25,7 @@ package enum ActivityOperation: Hashable, Sendable {
     /// seconds by mistake, and would send the start at once.
     package static let timesMilliseconds: ClosedRange<Int64> = 100_000_000_000...99_999_999_999_999
 
-    /// Whether it is an admin's end or reset of the whole activity.
+    /// Whether it is an admin's end or reset of the whole activity or channel.
     package var isIncidentCommand: Bool {
         switch self {
         case .endActivity, .resetActivity: true

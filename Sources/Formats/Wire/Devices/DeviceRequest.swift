@@ -113,8 +113,8 @@ extension DeviceRequest {
         case .listActivities: "activity list"
         case .operate(_, .restartCards): "card restart"
         case .operate(_, .endCards): "card end"
-        case .operate(_, .endActivity): "activity end"
-        case .operate(_, .resetActivity): "activity reset"
+        case .operate(let target, .endActivity): "\(target.name.kind.name) end"
+        case .operate(let target, .resetActivity): "\(target.name.kind.name) reset"
         case .operate(_, .checkCard): "card check"
         case .operate(_, .moveStarts): "schedule move"
         case .operate(_, .cancelStarts): "schedule cancel"
@@ -183,11 +183,18 @@ extension DeviceRequest {
     /// Reads `cards` or `schedule`.
     init(_ header: inout HeaderReader, isAboutCards: Bool) throws(WireFault) {
         sequence = try header.requireSequence()
-        let target: Target = try Self.activity(&header)
+        let namesChannel: Bool = isAboutCards && header.has("channel")
+        let target: Target = try namesChannel ? Target(&header) : Self.activity(&header)
         (app, user, device) = (target.name.app, try header.subject("user"), try header.subject("device"))
         isFromAdmin = try header.flag("from_admin")
-        action = .operate(
-            target, try isAboutCards ? ActivityOperation(cards: &header) : ActivityOperation(schedule: &header))
+        let operation = try isAboutCards ? ActivityOperation(cards: &header) : ActivityOperation(schedule: &header)
+        if namesChannel, !operation.isIncidentCommand {
+            throw header.fault("activity", "this action needs an activity")
+        }
+        if namesChannel, case .resetActivity(removesCards: true, _) = operation {
+            throw header.fault("remove", "a reset of a channel sends nothing; end the channel first")
+        }
+        action = .operate(target, operation)
     }
 
     /// Reads `activities`.

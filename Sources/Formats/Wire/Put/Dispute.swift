@@ -1,7 +1,8 @@
 import Codes
 package import LiveActivity
 
-/// A name's latest calls of `put` or `end`, if they were not carried out as stated (Docs/Decisions/0029).
+/// A name's latest calls of `put` or `end`, if they were not carried out as stated (Docs/Decisions/0029). For a
+/// channel: its latest events, if they were refused.
 package struct Dispute: Hashable, Sendable {
     /// What has outvoted the calls. Raw values are in JSON.
     package enum Cause: String, CaseIterable, Sendable {
@@ -25,7 +26,7 @@ package struct Dispute: Hashable, Sendable {
     package enum Repair: String, Sendable {
         case reset, end, resume
         case remove = "reset-remove"
-        /// Stands in for a reset until all nodes know that.
+        /// Stands in for a reset until all nodes know that, and where a channel's reset would not be enough.
         case forget
     }
 

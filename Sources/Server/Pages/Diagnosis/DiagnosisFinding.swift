@@ -76,6 +76,10 @@ extension DiagnosisFinding {
         if let time = key.startsAt {
             return DiagnosisFinding(isCause: false, fact: "\(key.link) is scheduled for \(Format.due(time, now: now)).")
         }
+        if key.event == "end", key.unsent == nil, key.kind == "channel" {
+            return DiagnosisFinding(
+                isCause: false, fact: end(of: key), advice: "To use it again, publish an update with `begin=true`.")
+        }
         if key.event == "end", key.unsent == nil {
             let afterReset: String = key.endedBy == nil ? "" : " After a reset, the next `put` reopens it as it is."
             return DiagnosisFinding(

@@ -37,7 +37,9 @@ public enum PlainAnswer {
             "is_well": .bool(isWell), "verdict": .string(fact.plain), "advice": .string(advice),
             "is_whole": .bool(found.isWhole), "findings": .array(findings),
             "cards": .array(found.groups.flatMap { group in group.contents.map { $0.json(on: group.report?.device) } }),
-            "not_applied": .array(found.disputed.map(\.json)), "notes": .array(found.notes.map(\.json)),
+            "not_applied": .array(found.disputed.filter { !$0.isChannel }.map(\.json)),
+            "refused_channels": .array(found.disputed.filter(\.isChannel).map(\.json)),
+            "notes": .array(found.notes.map(\.json)),
         ]
         return (isWell, lines(of: found, isWide: isWide).joined(separator: "\n") + "\n", json)
     }

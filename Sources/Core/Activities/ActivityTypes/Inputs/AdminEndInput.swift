@@ -1,6 +1,6 @@
 package import Wire
 
-/// An admin's request to end an activity silently, whatever its run and revision.
+/// An admin's request to end an activity or channel silently, whatever its run and revision.
 package struct AdminEndInput: Sendable {
     package let origin: UInt64
     package let key: Key

@@ -69,7 +69,8 @@ extension KeyState {
             return .running(newest)
         }
         if hasEnded, !isOvertaken(by: event, now: now) {
-            return event.mayBeginInstance && newest < .max ? .next(newest + 1) : .refused(refusal(afterEndAt: now))
+            let mayBegin: Bool = event.mayBeginInstance || isReopenedByReset(for: event)
+            return mayBegin && newest < .max ? .next(newest + 1) : .refused(refusal(afterEndAt: now))
         }
         if event.event == .start, event.key.kind == .activity { return .startedAlready }
         if let revision = event.revision, let highest = self.newest?.record.revision, revision < highest {

@@ -59,6 +59,7 @@ package final class Publisher {
         if let keyState, let known = deduplication.repeated(event, keyState) {
             let response: Acknowledgement
             do { response = try known.get() } catch {
+                noteRefusal(error, of: event, keyState)
                 return context.outbox.refuse(event.origin, error.code, error.detail, at: "id")
             }
             context.outbox.counters.repeated += 1
@@ -67,7 +68,9 @@ package final class Publisher {
             return acknowledge(event, of: keyState, with: response)
         }
         switch checks.admit(&event, key, keyState) {
-        case .failure(let fault): context.outbox.refuse(event.origin, fault.code, fault.detail, at: fault.place)
+        case .failure(let fault):
+            noteRefusal(fault, of: event, keyState)
+            context.outbox.refuse(event.origin, fault.code, fault.detail, at: fault.place)
         case .success(let instance):
             guard let keyState = keyState ?? events.keys.makeKeyState(key, app: event.app, by: event.producer) else {
                 return context.outbox.refuseAtKeyLimit(event.origin)
@@ -89,6 +92,10 @@ package final class Publisher {
         if !keyState.hasEnded { markRunReplaced(keyState) }
         _ = accept(keyState.makeEnd(replacedBy: event, now: now), keyState, instance: keyState.instance)
         return checks.reasonToWait(event, keyState, instance: instance)
+    }
+
+    private func noteRefusal(_ fault: Fault, of event: PublishInput, _ keyState: KeyState?) {
+        keyState?.noteRefusal(fault, of: event, knowsRepairs: context.featureLevel.supports(.channelRepairs), now: now)
     }
 
     private func markRunReplaced(_ keyState: KeyState) {
@@ -149,6 +156,7 @@ package final class Publisher {
             let keyState = events.keys.states[key]
             if let keyState, let known = deduplication.repeated(event, keyState) {
                 guard case .success(let response) = known else {
+                    noteRefusal(Fault(.reusedID), of: event, keyState)
                     return context.outbox.refuse(channel.origin, .reusedID, at: "id")
                 }
                 responses.append(response)
@@ -156,6 +164,7 @@ package final class Publisher {
             }
             switch checks.admit(&event, key, keyState) {
             case .failure(let fault):
+                noteRefusal(fault, of: event, keyState)
                 let place = fault.place.isEmpty ? key.kind.name : fault.place
                 return context.outbox.refuse(channel.origin, fault.code, fault.detail, at: place)
             case .success(let instance): halves.append((event, keyState, instance))
@@ -307,9 +316,10 @@ package final class Publisher {
         stored.noteAccepted(inBatch: context.buffer.batchNumber)
         if context.mutant != .eventIsNoUse { retention.noteUse(keyState, notBefore: event.notBeforeMilliseconds) }
         if stored.isPushToStart { cards.add(stored, event, to: keyState) }
-        if stored.isEnd {
-            cards.noteEnd(of: keyState)
-            if keyState.dispute != nil { keyState.changeCalls { $0.record(nil, now: now.wallMilliseconds) } }
+        if stored.isEnd { cards.noteEnd(of: keyState) }
+        // A timeline's entry does not show that the channel's backend gets through again.
+        if stored.isEnd || keyState.isChannel && !event.isEntry, keyState.dispute != nil {
+            keyState.changeCalls { $0.record(nil, now: now.wallMilliseconds) }
         }
         if context.isAppPaused(keyState) { cards.passAlertToHeldStarts(of: stored, keyState) }
         if stored.isAdminEnd { clearWayForAdminEnd(keyState) }

@@ -33,18 +33,38 @@ package final class ActivityLister {
         }
         let (prefix, topic): ([UInt8], [UInt8]) = (Array(listing.prefix.utf8), Array(listing.topic.utf8))
         let part: ActivityListPart = part(of: listing) { keyState in
-            guard !keyState.stem.isOfPartition, keyState.account.app == app else { return false }
+            guard keyState.account.app == app else { return false }
             let name: ArraySlice<UInt8> = keyState.stem.ownNameBytes
             guard name.starts(with: prefix), scope.contains(where: { name.starts(with: $0) }) else { return false }
-            guard topic.isEmpty || cards.topics(of: keyState).contains(topic) else { return false }
+            guard isInScope(keyState, of: listing), topic.isEmpty || cards.topics(of: keyState).contains(topic) else {
+                return false
+            }
             guard listing.status != .held else { return hasHeldEvent(keyState) || heldStartCount(of: keyState) > 0 }
             guard listing.status != .lost else { return !cards.lostPlans(of: keyState).isEmpty }
+            guard !keyState.isChannel || listing.scope == .channels else { return false }
             guard listing.status != .notApplied else { return keyState.dispute != nil }
-            guard !keyState.isChannel else { return false }
             guard let wanted = listing.status else { return true }
             return wanted == .scheduled ? cards.hasScheduledStart(keyState) : status(of: keyState) == wanted
         }
         context.outbox.emit(.reply(origin: origin, .activities(part)))
+    }
+
+    private func isInScope(_ keyState: KeyState, of listing: ActivityListing) -> Bool {
+        switch listing.scope {
+        case .activities: !keyState.stem.isOfPartition
+        case .channels: keyState.isChannel && keyState.newest != nil
+        case .onChannel(let name): !keyState.isChannel && runs(keyState, on: name)
+        }
+    }
+
+    /// Partitions count too, because they have the automatic channels of a split activity.
+    private func runs(_ keyState: KeyState, on name: String) -> Bool {
+        guard keyState.newest != nil, !keyState.isOver(keyState.instance, now: context.now) else { return false }
+        if keyState.channels(of: keyState.instance).contains(where: { $0.key.name == name }) { return true }
+        let chosen: [[UInt8]] = cards.chosenChannelIDs(of: keyState)
+        visitsInTurn += chosen.count * Self.entryCost
+        guard !chosen.isEmpty, let key = Key(app: keyState.key.app, kind: .channel, name: name) else { return false }
+        return keys.channels.destinations(of: key, app: keyState.account.app).contains { chosen.contains($0.address) }
     }
 
     private func part(of listing: ActivityListing, where isListed: (KeyState) -> Bool) -> ActivityListPart {

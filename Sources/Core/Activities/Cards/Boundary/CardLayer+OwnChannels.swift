@@ -1,0 +1,22 @@
+import CarillonActivityTypes
+package import CarillonKeys
+import CarillonPrimitives
+import LiveActivity
+
+/// Finds the channels that a backend has chosen for an activity's cards.
+extension CardLayer {
+    /// How many starts are read, which takes a scan of each payload.
+    private static let scannedStartsMax: Int = 8
+
+    /// The `input-push-channel` of the newest instance's first and latest starts.
+    package func chosenChannelIDs(of keyState: KeyState) -> [[UInt8]] {
+        guard let plan = records[keyState], plan.instance == keyState.instance else { return [] }
+        return plan.someRequests(Self.scannedStartsMax).compactMap { start in
+            guard start.options.followsChannel, !start.isCancelled,
+                let id = RawObject(RawObject(Array(start.storedEvent.record.payload))?["aps"] ?? [])?[
+                    "input-push-channel"]
+            else { return nil }
+            return (try? JSONValue(parsing: id.span))?.string.map { Array($0.utf8) }
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package import CarillonActivityTypes
+package import CarillonPrimitives
+package import Codes
+import LiveActivity
+import Wire
+
+/// Refusals of a channel's events that last until an admin lifts them (Docs/Decisions/0029).
+extension KeyState {
+    /// Fewer refusals in a row are usual when producers race or retry.
+    private static let lastingRefusalsMin: Int = 3
+
+    /// Whether `carillon channel reset` has let this event follow the end as if it had `begin`. An event that names
+    /// its instance means that one.
+    func isReopenedByReset(for event: PublishInput) -> Bool {
+        isChannel && hasRunMemory && runMemory.endedAt != 0 && event.instance == nil && !event.isAdminEnd
+    }
+
+    /// Records a refusal for `why`, if this is a channel and a retry would be refused too. `knowsRepairs` says whether
+    /// the cluster can end and reset channels.
+    package func noteRefusal(_ fault: Fault, of event: PublishInput, knowsRepairs: Bool, now: Moment) {
+        guard isChannel, let cause = cause(of: fault, event, now: now) else { return }
+        let hasEnded: Bool = isOver(instance, now: now)
+        // Such an end has what it asks for, or is that of an earlier instance.
+        if event.event == .end, hasEnded || cause == .runReplaced { return }
+        let needsForget: Bool = cause == .runReplaced || cause == .scheduledEnd || !knowsRepairs
+        let repair: Dispute.Repair = needsForget ? .forget : event.event == .end ? .end : .reset
+        let count: Int = 1 + (dispute.flatMap { $0.cause == cause ? $0.count : nil } ?? 0)
+        // A backend may never repeat a refused end, so one is enough.
+        let isLate: Bool = hasEnded && hasBackendsEnd || event.event != .end && count < Self.lastingRefusalsMin
+        changeCalls { $0.record(Dispute(cause, repair, isLate: isLate), now: now.wallMilliseconds) }
+    }
+
+    private func cause(of fault: Fault, _ event: PublishInput, now: Moment) -> Dispute.Cause? {
+        switch fault.code {
+        case .superseded: .revision
+        case .reusedID: .reusedID
+        case .ended where scheduledEnd(now: now) != nil && event.instance ?? instance == instance: .scheduledEnd
+        case .ended: event.instance == nil ? .runEnded : .runReplaced
+        default: nil
+        }
+    }
+}

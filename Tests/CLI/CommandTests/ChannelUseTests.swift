@@ -1,0 +1,25 @@
+import Codes
+import LiveActivity
+import Testing
+import Wire
+
+@testable import carillon
+
+/// The warnings of `carillon channel delete`.
+@Suite struct ChannelUseTests {
+    private var use = ChannelUse(
+        app: "shop", channel: ChannelDescription(channel: "my match", state: .active, channelID: "QQ==", storage: .none)
+    )
+
+    @Test mutating func anEndedOrUnusedChannelGetsNone() {
+        #expect(use.warnings.isEmpty)
+        use.progress = .ended
+        #expect(use.warnings.isEmpty)
+    }
+
+    @Test mutating func eachUseIsNamed() {
+        (use.progress, use.activities, use.failure) = (.running, ["a", "b"], Fault(.noAnswer))
+        let expected: [String] = ["--app shop 'my match'`", "2 running activities (a, b)", "checked: no-answer"]
+        #expect(use.warnings.count == 3 && zip(use.warnings, expected).allSatisfy { $0.contains($1) })
+    }
+}
