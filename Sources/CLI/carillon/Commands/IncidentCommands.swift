@@ -81,7 +81,7 @@ enum IncidentCommands {
     {
         let scheduled: [String] = entries.filter { $0.scheduledCount > 0 }.map(\.activity)
         let chosen: [ActivityList.Entry] = entries.filter { !isSelection || $0.scheduledCount == 0 }
-        let published: [String] = chosen.filter { $0.usesEvents && $0.cardCount > 0 }.map(\.activity)
+        let published: [String] = chosen.filter(\.usesEvents).map(\.activity)
         var notes: [String] = []
         if !scheduled.isEmpty {
             let names: String = "\(scheduled.count) with a scheduled start (\(scheduled.sample))"
@@ -92,7 +92,7 @@ enum IncidentCommands {
         }
         if !published.isEmpty {
             notes.append(
-                "This removes the cards of \(published.count) whose backend publishes events (\(published.sample)). "
+                "This removes the cards and waiting starts of \(published.count) whose backend publishes events (\(published.sample)). "
                     + "They return only if it publishes a new start.")
         }
         return (chosen, notes)

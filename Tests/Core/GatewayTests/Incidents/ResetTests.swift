@@ -113,11 +113,19 @@ import Wire
         #expect(poller.pushes().last == (next == 9 ? "1 start 1" : "1 start 1 Go"))
     }
 
-    @Test func anAlertThatAPauseHeldBackRingsAfterARemoval() throws {
+    @Test func theRightAudienceHearsWhatRangForTheWrongOne() throws {
+        let alert = Poller.alert("Go") + #","alert_id":"a""#
+        try poller.put(1, run, #""users":["u2"],"attributes_type":"T""#, alert)
+        try poller.reset(removes: true)
+        #expect(try poller.put(1, run, Poller.anna, alert) == "opened" && poller.pushes().last == "1 start 1 Go")
+    }
+
+    @Test(arguments: [false, true], 1...2) func anAlertThatAPauseHeldBackRingsLater(ends: Bool, calls: Int) throws {
         let alert = Poller.alert("Go") + #","alert_id":"a""#
         try poller.pause()
-        try poller.put(1, run, Poller.anna, alert)
-        try poller.reset(removes: true)
+        for state in 1...calls { try poller.put(state, run, Poller.anna, alert) }
+        if ends { try poller.endAll() }
+        try poller.reset(removes: !ends)
         try poller.resume()
         #expect(try poller.put(1, run, Poller.anna, alert) == "opened" && poller.pushes().last == "1 start 1 Go")
     }

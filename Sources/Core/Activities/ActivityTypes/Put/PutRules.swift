@@ -75,6 +75,14 @@ package struct PutRules {
         call.startsCards && memory.attributesType != 0 && call.attributesType != memory.attributesType
     }
 
+    private var isForOthers: Bool { call.audience != 0 && memory.audience != 0 && call.audience != memory.audience }
+
+    /// Whether the call reopens a run that was reset, for people who have had its alerts. They have not if the reset
+    /// has repaired a wrong audience, or a type of which no card could appear.
+    private var resumesResetRun: Bool {
+        call.run != 0 && call.run == memory.resetRun && !run.isOpen && !isForOthers && !changesType
+    }
+
     /// Whether the call's `run` shows that it is no retry, although an earlier call had its `id`.
     package func outranksID(isOfEarlierRun: Bool) -> Bool {
         call.run != 0 && !namesEndedRun && (namesOtherRun || isOfEarlierRun && call.run == memory.run)
@@ -96,10 +104,9 @@ package struct PutRules {
         if namesOtherRun || !run.isOpen, timelineEnd ?? .max <= now {
             return .refuse(PutRefusal(Fault(.ended, "the timeline's end has passed, so the call opens no run"), nil))
         }
-        if call.run != 0, call.run == memory.resetRun, !run.isOpen { return .open(.resumes) }
+        if resumesResetRun { return .open(.resumes) }
         if namesOtherRun {
             // The former run's users must not see a run that is meant for others.
-            let isForOthers: Bool = call.audience != 0 && memory.audience != 0 && call.audience != memory.audience
             return .open(!run.isOpen ? .follows : call.startsCards || isForOthers ? .replaces : .keepsCards)
         }
         if let fault = revisionFault { return .refuse(PutRefusal(fault, .revision)) }

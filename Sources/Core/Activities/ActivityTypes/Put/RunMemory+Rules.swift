@@ -85,6 +85,12 @@ extension RunMemory {
         return true
     }
 
+    /// Lets the latest alert ring again, because an admin's end has dropped it unsent. If it had no `alert_id`, this frees
+    /// that of an earlier alert, which the backend has stopped sending.
+    package mutating func forgetLastAlert() {
+        (alert, recentAlerts, alertIDs) = (0, recentAlerts.dropLast(), alertIDs.dropLast())
+    }
+
     /// Records an `alert_id`. Returns whether the run has not had it yet.
     package mutating func admitAlert(withID id: UInt64) -> Bool {
         guard !alertIDs.contains(id) else { return false }

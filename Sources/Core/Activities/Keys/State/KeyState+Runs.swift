@@ -74,9 +74,9 @@ extension KeyState {
     /// Whether the backend has tried to end the latest run. An end that names another run says nothing about this one.
     package var hasUnappliedEnd: Bool { calls?.unappliedEnd.map { $0.cause != .otherRun } ?? false }
 
-    /// Whether the newest event has an alert and still waits, as during a pause.
+    /// Whether an event with an alert still waits, as during a pause.
     package var hasUnsentAlert: Bool {
-        newest.map { $0.record.layout.hasAlert && !$0.isReleased && !$0.isSettled } ?? false
+        [protected, newest].compactMap(\.self).contains { $0.record.layout.hasAlert && !$0.isReleased && !$0.isSettled }
     }
 
     package func changeCalls<Result>(_ change: (inout CallHistory) -> Result) -> Result {

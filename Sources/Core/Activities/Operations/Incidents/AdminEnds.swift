@@ -39,7 +39,6 @@ package struct AdminEnds {
                 guard input.removesCards else { throw Fault(.ended) }
                 return try end(keyState, input)
             }
-            let losesAlert: Bool = input.removesCards && keyState.hasUnsentAlert
             if input.removesCards {
                 do throws(Fault) { try end(keyState, input) } catch { guard error.code == .ended else { throw error } }
             }
@@ -47,8 +46,6 @@ package struct AdminEnds {
             let run: PutRules.Run = keyState.latestRun(memory, now: context.now)
             let hasEnded: Bool = input.removesCards || !run.isOpen && run != .lapsed
             memory.reset(hasEnded: hasEnded, keepsEndedRuns: skipsEnded, now: context.now.wallMilliseconds)
-            // The removal has dropped an alert that never rang, so the next call's must.
-            if losesAlert { memory.resetRun = 0 }
             keyState.forgetCalls()
             keys.writer.touchRecord(keyState)
             keys.writer.write(runs: memory, of: keyState)
@@ -77,6 +74,11 @@ package struct AdminEnds {
         if isEndedByBackend(keyState) || keyState.hasUnappliedEnd {
             var memory: RunMemory = keyState.runMemory
             memory.endedAt = context.now.wallMilliseconds
+            keys.writer.write(runs: memory, of: keyState)
+        }
+        if keyState.hasUnsentAlert, keyState.hasRunMemory {
+            var memory: RunMemory = keyState.runMemory
+            memory.forgetLastAlert()
             keys.writer.write(runs: memory, of: keyState)
         }
         _ = publisher.accept(end, keyState, instance: instance)
