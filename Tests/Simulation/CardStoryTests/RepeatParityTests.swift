@@ -32,7 +32,7 @@ import Testing
         let with = await StoryRun.play(busyHour(for: audience, phones.union([.repeats])), isRefereed: false)
         #expect(without.failure == nil && with.failure == nil)
         // The third phone hears only broadcasts.
-        #expect(without.arrivals.count { $0.contains("rings") } == (byTopic ? 24 : 16))
+        #expect(with.arrivals.count { $0.contains("rings") } == (byTopic ? 24 : 16))
         #expect(without.arrivals.subtracting(with.arrivals).sorted() == [])
     }
 }

@@ -11,8 +11,8 @@ import Wire
 /// also serves channels and phones with one card, because a locked phone may hold back any such push.
 ///
 /// The pause before a repeat grows with each one in the key's hour. A quiet activity is thus repaired within seconds,
-/// and a busy one needs at most 27 repeats an hour. Phones that are not known to have frequent updates get fewer (see
-/// `RepeatAllowance`). Times are in milliseconds since boot.
+/// and a busy one needs at most 27 repeats an hour. With the setting, phones that are not known to have frequent
+/// updates get fewer (see `RepeatAllowance`). Times are in milliseconds since boot.
 package final class PriorityRepeats {
     /// Why a subscriber gets a repeat.
     private enum Need {
@@ -140,15 +140,15 @@ package final class PriorityRepeats {
         func takeRoom(for subscriber: Subscriber, _ need: Need) -> Bool {
             guard let token = subscriber as? TokenEntry else { return hasFrequentChannels(keyState) || keyHasRoom }
             let device: DeviceName = token.row.deviceName(app: token.destination.app)
-            let isFrequent: Bool? = registry.table.profileWithoutTopics(of: device)?.traits.frequentUpdates
             switch need {
             case .severalCards:
                 guard spending.room(for: token, in: registry.table) > 0 else { return false }
-                return isFrequent != false || allowance.charge(.device(device.hashValue), now: now)
+                guard context.settings.repeatsPriority5 else { return true }
             case .lockedPhone:
                 if device.device.isEmpty { return keyHasRoom }
-                return isFrequent == true || allowance.charge(.device(device.hashValue), now: now)
             }
+            return registry.table.profileWithoutTopics(of: device)?.traits.frequentUpdates == true
+                || allowance.charge(.device(device.hashValue), now: now)
         }
         for subscriber in keyState.audience(of: state) {
             guard let need = need(of: subscriber) else { continue }
