@@ -27,7 +27,7 @@ extension NodeCore {
         copier.copy(coordinator!, to: twin.coordinator!)
         copier.copy(run!, to: twin.run!)
         shards!.copy(to: twin.shards!)
-        if coordinatesTerm != nil { twin.run!.channels.lead() }
+        if coordinatesTerm != nil { twin.run!.channels.lead(with: nil) }
         precondition(owner.status.keyCount == 0, "names are references, which the twins would share")
         copier.copy(owner.context.shards, to: twin.owner.context.shards)
         twin.owner.raiseBatchNumber(to: owner.batchNumber)
