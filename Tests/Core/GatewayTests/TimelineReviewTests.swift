@@ -184,7 +184,7 @@ import Wire
         var channels = NewChannels()
         for _ in 0...NewChannels.userEventsMax / 17 { channels.add(waiting, for: publish.target.name, now: 0) }
         #expect(!channels.hasRoom(for: []))
-        _ = channels.takeDone(now: 0) { _ in true }
+        _ = channels.takeDone(now: NewChannels.timeoutMilliseconds) { _ in true }
         #expect(channels.hasRoom(for: []))
     }
 }

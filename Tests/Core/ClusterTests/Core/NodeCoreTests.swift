@@ -354,13 +354,13 @@ import Wire
         leader.value.core.consensus?.leadershipTransfer = nil
         net.advance(50)
         net.give(leader.key, .channel(.create(origin: 2, app: 0, key: key, policy: .none)))
-        guard case .channel? = net.replies[2] else {
+        guard case .channel? = net.reply(to: 2) else {
             Issue.record("\(String(describing: net.replies[2]))")
             return
         }
     }
 
-    /// A producer may create a channel through one node, and publish through another whose log lacks the channel.
+    /// A producer may see a channel on one node, and publish through another whose log lacks it.
     @Test func anEventMayComeBeforeItsChannel() throws {
         var net = NodeNet(["n1", "n2", "n3"])
         #expect(net.until(5000) { $0.isWhole }, "\(net.notices.suffix(20))")
@@ -370,10 +370,7 @@ import Wire
         let own = keys.filter { net.owner(of: $0) == late }
         net.cut = [[leader, late]]
         net.give(leader, .channel(.create(origin: 1, app: 0, key: own[0], policy: .mostRecent)))
-        guard case .channel? = net.replies[1] else {
-            Issue.record("\(String(describing: net.replies[1]))")
-            return
-        }
+        #expect(net.nodes[leader]?.core.hasChannel(own[0]) == true)
         net.give(late, NodeNet.event(2, own[0], "a"))
         net.give(late, NodeNet.event(3, own[1], "b"))
         #expect(net.replies[2] == nil && net.replies[3] == nil)
