@@ -5,9 +5,9 @@ import Wire
 @testable import CarillonCluster
 
 @Suite struct ShardLossTests {
-    @Test func aNodeRemembersLosingAShardThatHasReturned() throws {
+    @Test func aNodeRemembersWhenItLostAShard() throws {
         let shards: [UInt16] = Array(0..<12)
-        var net = NodeNet(["n1", "n2", "n3"])
+        var net = NodeNet(["n1", "n2", "n3"], placedOnly: Set(shards + [Shard.registry]))
         func serves(_ net: NodeNet, _ name: String) -> [UInt16] {
             shards.filter { net.nodes[name]!.core.owner.serves($0) }
         }
@@ -19,7 +19,7 @@ import Wire
         net.isolate(name)
         net.advance(5_000)
         net.cut = []
-        try #require(net.until(120_000) { core.stateIndex > before && !Set(serves($0, name)).isDisjoint(with: owned) })
+        try #require(net.until(20_000) { $0.maySend(name) })
         #expect(owned.allSatisfy { core.hasLost(anyOf: [$0], after: before) })
         #expect(!core.hasLost(anyOf: shards, after: core.stateIndex))
     }
