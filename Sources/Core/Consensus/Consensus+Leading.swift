@@ -108,8 +108,8 @@ extension Consensus {
         if role == .leader { sendHeartbeat(member, now) }
     }
 
-    /// Whether `member` is known to have applied `index`, which was committed at `time`. Every later append carries that
-    /// commit, and a member that accepts one applies it as far as its log matches.
+    /// Whether `member` is known to have applied `index`, which was committed at `time`. Every later append carries
+    /// that commit, and a member that accepts one applies it as far as its log matches.
     package func hasApplied(_ index: UInt64, on member: NodeID, committedBy time: Int64) -> Bool {
         peers[member].map { $0.acceptedAt > time && $0.acceptedIndex >= index } ?? false
     }

@@ -92,8 +92,8 @@ enum IncidentCommands {
         }
         if !published.isEmpty {
             notes.append(
-                "This removes the cards and waiting starts of \(published.count) whose backend publishes events (\(published.sample)). "
-                    + "They return only if it publishes a new start.")
+                "This removes the cards and waiting starts of \(published.count) whose backend publishes events "
+                    + "(\(published.sample)). They return only if it publishes a new start.")
         }
         return (chosen, notes)
     }

@@ -85,8 +85,8 @@ extension RunMemory {
         return true
     }
 
-    /// Lets the latest alert ring again, because an admin's end has dropped it unsent. If it had no `alert_id`, this frees
-    /// that of an earlier alert, which the backend has stopped sending.
+    /// Lets the latest alert ring again, because an admin's end has dropped it unsent. If it had no `alert_id`, this
+    /// frees that of an earlier alert, which the backend has stopped sending.
     package mutating func forgetLastAlert() {
         (alert, recentAlerts, alertIDs) = (0, recentAlerts.dropLast(), alertIDs.dropLast())
     }
