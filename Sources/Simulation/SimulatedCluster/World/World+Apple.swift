@@ -180,17 +180,19 @@ extension World {
             connection: node.managing, stream: stream, app: request.app, method: method, all: all,
             channelID: denies(request.channelID) ? LostChannel.unknownID : request.channelID,
             body: body, now: wall)
+        var response: AppleResponse?
         for effect in effects {
-            // A lost channel is replaced late in a run, when APNs may have ended the first connection.
-            if case .goAway = effect, faults.contains(.lostChannels) {
-                node.managing = apple.open(manage: true, now: wall)
+            switch effect {
+            case .response(_, _, let given): response = given
+            // A real node connects again, and gives up on a request that gets no response.
+            case .goAway, .cut: node.managing = apple.open(manage: true, now: wall)
+            case .reset, .streams: break
             }
-            guard case .response(_, _, let response) = effect else { continue }
-            let heard = request.losesResponse ? nil : response
-            plan(
-                .managed(node.index, run: run, intent: request.intent, heard, kind: request.kind),
-                after: request.losesResponse ? 2_000 : appleWeather.latency(&dice))
         }
+        let heard: AppleResponse? = request.losesResponse ? nil : response
+        plan(
+            .managed(node.index, run: run, intent: request.intent, heard, kind: request.kind),
+            after: heard == nil ? 2_000 : appleWeather.latency(&dice))
     }
 
     /// Another system makes channels in the same bundle, one of each policy, whenever the cluster makes one.
