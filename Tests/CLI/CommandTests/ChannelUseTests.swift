@@ -11,8 +11,8 @@ import Wire
         app: "shop", channel: ChannelDescription(channel: "my match", state: .active, channelID: "QQ==", storage: .none)
     )
 
-    @Test mutating func anEndedOrUnusedChannelGetsNone() {
-        #expect(use.warnings.isEmpty)
+    @Test mutating func onlyAnEndedChannelGetsNone() {
+        #expect(use.warnings.count == 1 && use.warnings[0].contains("no event and no end"))
         use.progress = .ended
         #expect(use.warnings.isEmpty)
     }

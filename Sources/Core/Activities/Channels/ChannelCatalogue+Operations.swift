@@ -91,6 +91,7 @@ extension ChannelCatalogue {
         }
         let operation: ChannelOperation =
             entry.state == .deleting ? .delete(channelID: entry.channelToDelete) : .create(entry.policy)
+        entries[key]?.isDeletionRevocable = false
         let intent = nextIntent()
         lines[entry.app]?.underWay[intent] = key
         effects.append(.manage(intent: intent, app: entry.app, operation))
@@ -282,7 +283,7 @@ extension ChannelCatalogue {
         }
     }
 
-    private func restoreLive(_ key: Key) {
+    func restoreLive(_ key: Key) {
         entries[key]?.state = .live
         entries[key]?.waiters = []
         if let entry = entries[key] { effects.append(.write(key, entry.row)) }

@@ -8,8 +8,11 @@ extension ChannelCatalogue {
         guard let entry = entries[key], entry.state != .failed else {
             return begin(origin: origin, app: app, key: key, policy: policy ?? .mostRecent, producer, marks: .permanent)
         }
-        // `create` refuses the other cases. APNs may have carried out a deletion already, so none is called off.
-        if policy ?? entry.policy == entry.policy, entry.state != .deleting { add(.permanent, to: key) }
+        // `create` refuses another policy, and a deletion that was requested or that APNs may have carried out.
+        if policy ?? entry.policy == entry.policy {
+            if entry.state == .deleting, entry.isDeletionRevocable { restoreLive(key) }
+            if entries[key]?.state != .deleting { add(.permanent, to: key) }
+        }
         create(origin: origin, app: app, key: key, policy: policy ?? entry.policy, producer)
     }
 

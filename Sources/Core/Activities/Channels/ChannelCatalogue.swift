@@ -329,6 +329,7 @@ package final class ChannelCatalogue {
             return effects.append(.response(origin: origin, .channelDeleted(wasKnown: false)))
         }
         if entry.state != .deleting { entry.deletionCause = cause }
+        if cause != .ended { entry.isDeletionRevocable = false }
         switch entry.state {
         case .replacing where lines[entry.app]?.refused[key] != nil:
             lines[entry.app]?.refused[key] = nil
@@ -376,7 +377,9 @@ package final class ChannelCatalogue {
         // The last `create` was not recorded and may have been a moment ago, so the retention starts now.
         guard entry.keptUntil != 0 else { return keep(key) }
         // No caller waits for a response.
-        if entry.keptUntil <= wallMilliseconds { delete(origin: 0, key: key, because: .ended) }
+        guard entry.keptUntil <= wallMilliseconds else { return }
+        delete(origin: 0, key: key, because: .ended)
+        if entry.state == .live { entries[key]?.isDeletionRevocable = true }
     }
 
     /// Extends `ChannelEntry.keptUntil`, because the channel's ID is being returned to a caller. Devices may subscribe

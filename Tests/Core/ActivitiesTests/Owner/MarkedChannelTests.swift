@@ -66,4 +66,11 @@ import Wire
         driver.send(.adminEnd(AdminEndInput(origin: 9, key: key, admin: [], removesCards: true)))
         #expect(waitOvernight() == [true, false])
     }
+
+    @Test mutating func aResetCallsOffTheDeletion() {
+        driver.makeChannel()
+        publish(.end)
+        driver.send(.reset(AdminEndInput(origin: 9, key: key, admin: [], removesCards: false), skipsEnded: false))
+        #expect(waitOvernight() == [false, false])
+    }
 }

@@ -161,6 +161,15 @@ import Wire
         #expect(stadium.receivers(of: "state-e") == ["u01"] && frozen.isEmpty)
     }
 
+    @Test mutating func cardsWhoseTokensNameNoDeviceAreNotFrozen() throws {
+        addFans(0..<1, os: "17.2")
+        try put()
+        stadium.send(
+            .register(RegisterInput(origin: 1, key: CoreDriver.activity(), destination: CoreDriver.token("t"))))
+        stadium.run(after: Self.tokenWait)
+        #expect(try put().isEmpty && frozen.isEmpty)
+    }
+
     @Test mutating func aSlowPhoneOfAnAppThatRegistersTokensAlarmsNobody() throws {
         addFans(0..<1, os: "17.2")
         try put()

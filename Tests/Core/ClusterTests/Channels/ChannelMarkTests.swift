@@ -70,6 +70,18 @@ import Wire
         #expect(stored(send(create, .created(channelID: [66]))) == [])
     }
 
+    @Test(arguments: [false, true]) func anAutomaticDeletionIsCalledOffUntilAPNsIsAsked(isQueued: Bool) {
+        send(create, .created(channelID: [65]))
+        // A failure makes the next operations wait.
+        let other = ChannelInput.create(origin: 2, app: 0, key: CoreDriver.channel("other"), policy: .none)
+        if isQueued { send(other, .unavailable(reason: "ServiceUnavailable")) }
+        catalogue.wallMilliseconds = 100 * Self.hour
+        send(.over(key))
+        #expect(catalogue.entries[key]?.state == .deleting)
+        #expect(summary(send(permanent()))?.channelID == (isQueued ? [65] : nil))
+        #expect(catalogue.entries[key]?.isPermanent == isQueued)
+    }
+
     @Test func aChannelThatIsBeingCreatedBecomesPermanent() {
         send(create)
         #expect(stored(send(permanent(), .created(channelID: [65]))) == .permanent)

@@ -124,6 +124,17 @@ import Wire
         #expect(try dispute() == nil)
     }
 
+    @Test func aWrongEndThatAPauseHoldsIsDropped() throws {
+        try publish(1)
+        try poller.pause()
+        try publish(2, event: "end")
+        #expect(try publish(3) != "ack" && dispute()?.repair == .forget)
+        try poller.cluster.ask(#""forget","channel":"match""#)
+        try publish(3)
+        try poller.resume()
+        #expect(broadcasts() == ["channel update 3"])
+    }
+
     @Test func theActivitiesOnAChannelAreFound() throws {
         // A start must name an ID in base64, which those of `LoneNode` are not.
         var entry = ChannelEntry(app: 0, policy: .none, state: .live)

@@ -50,6 +50,8 @@ package struct ChannelEntry: Hashable, Sendable {
     package var formerToDelete: [UInt8]?
     /// While the name is being deleted: why. It is not stored.
     package var deletionCause: ChannelDeletionCause = .resumed
+    /// Whether an automatic deletion is only queued, so that APNs cannot have carried it out. It is not stored.
+    package var isDeletionRevocable: Bool = false
     package var waiters: [Waiter] = []
     /// How many checks in a row were made because APNs reported the channel missing. It sets their backoff.
     package var suspicions = 0

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonDelivery
 import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
@@ -18,8 +19,13 @@ struct FrozenCounter {
     func rules(for plan: StartPlan) -> FreezeRules {
         let hasEnded: Bool = plan.hasEnded(now: context.now)
         var rules = FreezeRules()
-        rules.isAppSilent = FreezeRules.isSilent(
-            plan.ledger.totals, hasAppReported: records.reportingApps.contains(plan.ledger.app))
+        // A token that was registered without its device matches no start record, but its card is updated.
+        let subscribers: Int = plan.keyState.subscribers.count(of: plan.instance, at: .apns)
+        let hasTokens: Bool = subscribers > plan.keyState.channels(of: plan.instance).count
+        rules.isAppSilent =
+            !hasTokens
+            && FreezeRules.isSilent(
+                plan.ledger.totals, hasAppReported: records.reportingApps.contains(plan.ledger.app))
         let names: [Key] = channels.names(of: plan.keyState)
         for name in names {
             let channel = FreezeRules.Channel(keys.channels[name], hasEnded: hasEnded)

@@ -12,8 +12,11 @@ extension KeyState {
     /// Whether `carillon channel reset` has let this event follow the end as if it had `begin`. An event that names
     /// its instance means that one.
     func isReopenedByReset(for event: PublishInput) -> Bool {
-        isChannel && hasRunMemory && runMemory.endedAt != 0 && event.instance == nil && !event.isAdminEnd
+        isResetChannel && event.instance == nil && !event.isAdminEnd
     }
+
+    /// Whether this is a channel that has ended, and that an admin has reset since.
+    package var isResetChannel: Bool { isChannel && hasRunMemory && runMemory.endedAt != 0 }
 
     /// Records a refusal for `why`, if this is a channel and a retry would be refused too. `knowsRepairs` says whether
     /// the cluster can end and reset channels.
@@ -22,7 +25,9 @@ extension KeyState {
         let hasEnded: Bool = isOver(instance, now: now)
         // Such an end has what it asks for, or is that of an earlier instance.
         if event.event == .end, hasEnded || cause == .runReplaced { return }
-        let needsForget: Bool = cause == .runReplaced || cause == .scheduledEnd || !knowsRepairs
+        // A reset would keep an end that a pause holds back, although the cards can still be saved from it.
+        let hasHeldEnd: Bool = cause == .runEnded && hasUnsentEnd && newest?.isReleased == false
+        let needsForget: Bool = cause == .runReplaced || cause == .scheduledEnd || hasHeldEnd || !knowsRepairs
         let repair: Dispute.Repair = needsForget ? .forget : event.event == .end ? .end : .reset
         let count: Int = 1 + (dispute.flatMap { $0.cause == cause ? $0.count : nil } ?? 0)
         // A backend may never repeat a refused end, so one is enough.

@@ -65,9 +65,11 @@ package final class Retention {
     }
 
     /// Whether `delete_channels_after_ms` applies. Apps may have an adopted channel's ID built in, so only its backend
-    /// can say that it is over.
+    /// can say that it is over. A reset says that an ended channel is to go on.
     private func mayDeleteChannel(of keyState: KeyState) -> Bool {
-        guard let entry = events.keys.channels[keyState.key], !entry.isPermanent else { return false }
+        guard let entry = events.keys.channels[keyState.key], !entry.isPermanent, !keyState.isResetChannel else {
+            return false
+        }
         return entry.marks.contains(.adopted) ? keyState.hasBackendsEnd : keyState.hasEnded
     }
 
