@@ -19,7 +19,8 @@ enum ChannelIncidentCommands {
         "channel end", "End the cards on your own channels silently, even while their app is paused.",
         details: """
             Select the channels by name, or by --prefix, which skips those that have had no event. Timelines are \
-            dropped. The channels keep their IDs. The command skips channels that have ended, so you can repeat it.
+            dropped. The command skips channels that have ended, so you can repeat it. The channels keep their IDs, \
+            but delete_channels_after_ms counts from this end, until an event with begin or a channel reset.
             """,
         arguments: [names],
         options: [

@@ -35,6 +35,7 @@ extension ChannelCatalogue {
             reviewScope(app: app)
             var entry = ChannelEntry(app: app, policy: policy, state: .live)
             (entry.channelID, entry.createdAt, entry.marks) = (request.channelID, createdAt, request.marks)
+            entry.keptUntil = settings.endedChannelMilliseconds[app].map { wallMilliseconds + $0 } ?? 0
             restore(request.key, entry)
             lines[app]?.comparison = nil
             effects.append(.write(request.key, entry.row))

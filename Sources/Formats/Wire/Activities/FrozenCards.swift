@@ -63,7 +63,8 @@ package struct FrozenCards: Hashable, Sendable {
         let register: String = "Have the app register each card's token from `pushTokenUpdates`"
         switch (cause, repair) {
         case (.channelLost, .tooLate):
-            return "No push can remove such a card. It stays until its user or app removes it, or for up to 12 hours."
+            return "A card that has missed its end cannot be removed by a push. It stays until its user or app "
+                + "removes it, or for up to 12 hours."
         case (.channelLost, _): return "Check the Broadcast capability with `carillon doctor`. Then \(step)."
         case (.noUpdateToken, .registerTokens): return "\(register). A new card would need one too."
         case (.noUpdateToken, .tooLate):

@@ -87,6 +87,19 @@ import Wire
         #expect(stadium.starts.count { $0.has("input-push-channel") } == 305)
     }
 
+    @Test mutating func theCountSurvivesAnExportAndImport() throws {
+        addFans(0..<3)
+        try put()
+        try replaceChannel()
+        addFans(3..<5)
+        let (lines, now) = (try stadium.export(), stadium.driver.now)
+        stadium = Stadium(renewAfter: 0, fans: [])
+        stadium.driver.now = now.advanced(byMilliseconds: 20_000)
+        try stadium.restore(lines, resumes: true)
+        stadium.run()
+        #expect(frozen == ["3 channel-lost reset-remove"])
+    }
+
     @Test mutating func aRestartRepairsOneCardAndAChannelThatIsBackAll() throws {
         addFans(0..<3)
         try put()

@@ -82,6 +82,13 @@ import Wire
         #expect(catalogue.entries[key]?.isPermanent == isQueued)
     }
 
+    @Test func anAdoptedChannelIsDeletedWhenItsOwnerFirstAsks() {
+        send(adopt(.adopted), .policy(.none))
+        catalogue.wallMilliseconds = 2 * Self.hour
+        send(.over(key))
+        #expect(catalogue.entries[key]?.state == .deleting)
+    }
+
     @Test func aChannelThatIsBeingCreatedBecomesPermanent() {
         send(create)
         #expect(stored(send(permanent(), .created(channelID: [65]))) == .permanent)

@@ -8,6 +8,7 @@ package import Wire
 package struct CardExporter {
     let records: StartRecords
     let channels: ActivityChannels
+    let frozen: FrozenCounter
 
     /// The channels that Carillon has created for topic starts, in all of this node's shards and in no order.
     package var links: [(shard: UInt16, key: Key, row: ActivityChannelRow)] { channels.rows }
@@ -15,7 +16,7 @@ package struct CardExporter {
     /// The export sections of an instance's starts and start records, with three consecutive IDs from `firstID`.
     package func sections(of keyState: KeyState, instance: UInt32, firstID: UInt64) -> [ExportSection] {
         guard let plan = records[keyState], plan.instance == instance else { return [] }
-        let key: Key = keyState.key
+        let (key, rules): (Key, FreezeRules) = (keyState.key, frozen.rules(for: plan))
         return [
             ExportSection(id: firstID, count: 1) { _ in plan.anchor.map { TransferRecord($0) } },
             ExportSection(id: firstID + 1, count: plan.requests.count) { index in
@@ -23,7 +24,7 @@ package struct CardExporter {
                 return request === plan.anchor ? nil : TransferRecord(request)
             },
             ExportSection(id: firstID + 2, count: plan.ledger.count, isReadBackward: false) {
-                TransferRecord(startAt: $0, in: plan, of: key)
+                TransferRecord(startAt: $0, in: plan, of: key, rules)
             },
         ]
     }
@@ -47,13 +48,14 @@ extension TransferRecord {
         self = .audience(record)
     }
 
-    fileprivate init?(startAt ordinal: Int, in plan: StartPlan, of key: Key) {
+    fileprivate init?(startAt ordinal: Int, in plan: StartPlan, of key: Key, _ rules: FreezeRules) {
         let ledger: StartLedger = plan.ledger
         let (device, status) = (ledger.device(at: ordinal), ledger.status(at: ordinal))
         guard device.isNamed else { return nil }
         var record = Start()
         (record.key, record.instance, record.user, record.device) = (key, ledger.instance, device.user, device.device)
-        (record.state, record.reason) = (status.state.name, status.reason)
+        record.state = status.state.name
+        record.reason = status.state.hasFailed ? status.reason : rules.exportedLabel(of: status).text
         (record.since, record.marks) = (status.since, status.marks.rawValue)
         record.card = ledger.storedCard(at: ordinal).flatMap {
             $0.exported(startID: plan.requests[$0.card.request]?.storedEvent.record.eventID)

@@ -16,6 +16,7 @@ package struct CardImporter {
     let limits: StartLimits
     let reconciler: StartReconciler
     let channels: ActivityChannels
+    let frozen: FrozenWatch
 
     private var now: Moment { context.now }
 
@@ -66,6 +67,7 @@ package struct CardImporter {
         }
         let device = DeviceName(app: keyState.account.app, user: start.user, device: start.device)
         records.restore(status, start.card.map(StoredCard.init), of: device, in: plan)
+        if status.channel.isLost || status.state == .overdue { frozen.suspect(keyState) }
         return true
     }
 

@@ -15,7 +15,7 @@ package final class CardLayer {
     package let schedules: ScheduleEditor
     package let queries: CardQueries
     package let erasure: CardErasure
-    package var exporter: CardExporter { CardExporter(records: records, channels: channels) }
+    package var exporter: CardExporter { CardExporter(records: records, channels: channels, frozen: frozen.counter) }
     package let importer: CardImporter
 
     let context: OwnerContext
@@ -97,7 +97,7 @@ package final class CardLayer {
             reconciler: reconciler)
         importer = CardImporter(
             context: context, events: events, records: records, limits: limits, reconciler: reconciler,
-            channels: channels)
+            channels: channels, frozen: frozen)
     }
 
     // MARK: Turns

@@ -4,18 +4,25 @@ struct ChannelLabel: Hashable {
     /// The first channel with alerts, which nearly all cards follow. Cards that were stored without a label have it.
     static let first = ChannelLabel(isMuted: false, replacements: 0)
 
+    /// An imported card whose channel was lost before the export. An imported channel counts its replacements anew.
+    static let lost = ChannelLabel(isMuted: false, replacements: 0, isLost: true)
+
     let isMuted: Bool
     /// `ChannelEntry.replacements` when the card was started.
     let replacements: UInt32
+    private(set) var isLost: Bool = false
 
     /// The stored form, which takes the place of a failed start's reason: empty for `first`, or such as `muted-1`.
-    var text: String { self == .first ? "" : "\(isMuted ? "muted" : "channel")-\(replacements)" }
+    var text: String {
+        if isLost { return "lost" }
+        return self == .first ? "" : "\(isMuted ? "muted" : "channel")-\(replacements)"
+    }
 }
 
 extension ChannelLabel {
     init(text: String) {
         guard !text.isEmpty, let number = text.split(separator: "-").last.flatMap({ UInt32($0) }) else {
-            self = .first
+            self = text == Self.lost.text ? .lost : .first
             return
         }
         self.init(isMuted: text.hasPrefix("muted-"), replacements: number)

@@ -64,6 +64,7 @@ extension KeyState {
     var endedDetail: String {
         if wasEndedByTimeline { return "instance \(instance) was ended by its timeline" }
         guard wasEndedForIdleness else { return "" }
-        return "instance \(instance) has ended, because it had no event within end_after_idle_s"
+        let cause: String = "instance \(instance) has ended, because it had no event within end_after_idle_s"
+        return isChannel ? cause + "; `begin` or `carillon channel reset` lets events in again" : cause
     }
 }

@@ -43,12 +43,18 @@ struct FreezeRules {
         if Self.isOverdue(status) { return isAppSilent ? .noUpdateToken : nil }
         guard status.state == .channel else { return nil }
         let label: ChannelLabel = status.channel
+        if label.isLost { return .channelLost }
         // Muted cards that an older release has stored have no label.
         switch label.isMuted || alerting == .unused ? muted : alerting {
         case .unused: return nil
         case .live(let replacements): return label.replacements < replacements ? .channelLost : nil
         case .missing: return .channelLost
         }
+    }
+
+    /// The label that gives the card the same `cause` in a cluster that imports it.
+    func exportedLabel(of status: StoredStatus) -> ChannelLabel {
+        cause(of: status) == .channelLost ? .lost : ChannelLabel(isMuted: status.channel.isMuted, replacements: 0)
     }
 
     /// A start whose response was lost may have made no card.
