@@ -1,5 +1,6 @@
 import CarillonCoreFixtures
 import CarillonOwner
+import CarillonPrimitives
 import Codes
 import LiveActivity
 import Testing
