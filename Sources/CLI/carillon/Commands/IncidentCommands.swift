@@ -114,8 +114,9 @@ enum IncidentCommands {
         let result: BulkOperation.Summary = try program.ask(invocation) { client in await requests.send(with: client) }
         let done: String = change.done.lowercased()
         let advice: String = result.failure == nil ? change.advice : "The others were not \(done)."
+        let nothing: String = notes.isEmpty ? "No running activity matches." : "Nothing was \(done)."
         program.console.report(
-            names.isEmpty ? "No running activity matches." : "\(change.done) \(result.changed.text). \(advice)",
+            names.isEmpty ? nothing : "\(change.done) \(result.changed.text). \(advice)",
             json: .object([
                 .init(done, .count(result.changed.activities)), .init("cards", .count(result.changed.cards)),
             ]))
