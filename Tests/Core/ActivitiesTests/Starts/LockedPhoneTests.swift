@@ -36,7 +36,7 @@ import Wire
     }
 
     @Test(arguments: [false, true], [false, true]) func theLatestStateIsRepeatedOnce(repeats: Bool, onChannel: Bool) {
-        var stadium = stadium(repeats: repeats, onChannel: onChannel)
+        var stadium = stadium(repeats: repeats, onChannel: onChannel, fans: onChannel ? ["ann"] : ["ann", "bob"])
         stadium.deliver(update("1"))
         for pause in [15_000, 600_000] as [Int64] { stadium.run(after: pause) }
         #expect(priorities(stadium, onChannel ? "Q0g=" : "tann") == (repeats ? [5, 10] : [5]))
@@ -70,7 +70,7 @@ import Wire
         }
     }
 
-    @Test(arguments: [(["ann"], 20...27), (["ann", "bob"], 5...6), (["ann", "cy"], 5...6)])
+    @Test(arguments: [(["ann"], 20...27), (["ann", "bob", "cy"], 0...0), (["ann", "cy"], 5...6)])
     func aChannelGetsFewRepeatsUnlessAllItsPhonesHaveRoom(fans: [String], repeats: ClosedRange<Int>) {
         var stadium = stadium(onChannel: true, fans: fans)
         playBusyHour(&stadium)

@@ -8,7 +8,7 @@ import Wire
 
 /// Read-only access to cards for higher layers.
 package struct CardQueries {
-    /// The most devices that `hasFrequentChannels` examines.
+    /// The most devices that `followerBudgets` examines.
     private static let examinedMax: Int = 1_000
 
     let registry: DeviceRegistry
@@ -22,15 +22,17 @@ package struct CardQueries {
     /// How many devices were sent a start and have yet to register an update token.
     package var pendingCount: Int { records.awaitedCount }
 
-    /// Whether every phone on the activity's automatic channels has reported that frequent updates are on. False for an
-    /// audience that is split or too large to examine, in which some phone is likely to have them off.
-    package func hasFrequentChannels(_ keyState: KeyState) -> Bool {
+    /// The budgets of the phones on the activity's automatic channels. An audience that is split or large is not
+    /// examined.
+    package func followerBudgets(_ keyState: KeyState) -> FollowerBudgets {
         guard keyState.share == nil, let ledger = records[keyState]?.ledger, ledger.count <= Self.examinedMax else {
-            return false
+            return .unknown
         }
-        let followers: [DeviceName] = ledger.indices.filter { ledger.record(at: $0).isOnChannel }.map(ledger.device)
-        return !followers.isEmpty
-            && followers.allSatisfy { registry.table.profileWithoutTopics(of: $0)?.traits.frequentUpdates == true }
+        let reports: [Bool?] = ledger.indices.filter { ledger.record(at: $0).isOnChannel }.map {
+            registry.table.profileWithoutTopics(of: ledger.device(at: $0))?.traits.frequentUpdates
+        }
+        if reports.contains(false) { return .small }
+        return reports.isEmpty || reports.contains(nil) ? .unknown : .large
     }
 
     /// The shards that have starts in the lanes.

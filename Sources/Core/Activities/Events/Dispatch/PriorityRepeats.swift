@@ -96,8 +96,7 @@ package final class PriorityRepeats {
         adopted.append(keyState)
     }
 
-    /// - Parameter hasFrequentChannels: Whether every phone on the key's channels is known to have frequent updates.
-    package func sendDue(hasFrequentChannels: (KeyState) -> Bool) {
+    package func sendDue(followerBudgets: (KeyState) -> FollowerBudgets) {
         if context.knowsDevices, !adopted.isEmpty { watchAdopted() }
         var left: Int = context.settings.subscribersPerTurn
         for _ in 0..<context.settings.releasesPerTurn {
@@ -107,7 +106,7 @@ package final class PriorityRepeats {
                 state.originalSequence == originalSequence, !state.isExpired(now: context.now)
             else { continue }
             left -= keyState.subscribers.count(of: state.record.instance)
-            if repeatState(state, of: keyState, hasFrequentChannels) { continue }
+            if repeatState(state, of: keyState, followerBudgets) { continue }
             offered.updateValue(originalSequence, forKey: keyState)
             scheduleCheck(of: keyState)
         }
@@ -126,7 +125,9 @@ package final class PriorityRepeats {
 
     /// Has the state offered again, at priority 10, to those that need that. Returns false if some have to wait,
     /// because the first push is unfinished, their hourly allowance is used up, or the shard is moving.
-    private func repeatState(_ state: StoredEvent, of keyState: KeyState, _ hasFrequentChannels: (KeyState) -> Bool)
+    private func repeatState(
+        _ state: StoredEvent, of keyState: KeyState, _ followerBudgets: (KeyState) -> FollowerBudgets
+    )
         -> Bool
     {
         // Until the event is settled, a second offer would count in its receipt.
@@ -137,8 +138,9 @@ package final class PriorityRepeats {
         var (isComplete, repeats, isCharged): (Bool, Bool, Bool) = (true, false, false)
         // All that share the key's allowance get their repeat for one charge.
         lazy var keyHasRoom: Bool = allowance.charge(.key(keyState.keyHandles.first), now: now)
+        let followers: FollowerBudgets = keyState.subscribers.channels.isEmpty ? .unknown : followerBudgets(keyState)
         func takeRoom(for subscriber: Subscriber, _ need: Need) -> Bool {
-            guard let token = subscriber as? TokenEntry else { return hasFrequentChannels(keyState) || keyHasRoom }
+            guard let token = subscriber as? TokenEntry else { return followers == .large || keyHasRoom }
             let device: DeviceName = token.row.deviceName(app: token.destination.app)
             switch need {
             case .severalCards:
@@ -151,7 +153,7 @@ package final class PriorityRepeats {
                 || allowance.charge(.device(device.hashValue), now: now)
         }
         for subscriber in keyState.audience(of: state) {
-            guard let need = need(of: subscriber) else { continue }
+            guard let need = need(of: subscriber), subscriber is TokenEntry || followers != .small else { continue }
             guard !subscriber.lacks(state), takeRoom(for: subscriber, need) else {
                 isComplete = false
                 continue

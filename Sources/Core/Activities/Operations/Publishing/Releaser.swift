@@ -30,7 +30,7 @@ package final class Releaser {
         guard mayRelease else { return }
         cards.takeTurns()
         events.reminders.sendDue()
-        events.repeats.sendDue(hasFrequentChannels: cards.queries.hasFrequentChannels)
+        events.repeats.sendDue(followerBudgets: cards.queries.followerBudgets)
         var due = released
         released = []
         events.scheduler.takeDue(into: &due)
