@@ -89,10 +89,12 @@ import Wire
     }
 
     @Test mutating func theCountSurvivesAnExportAndImport() throws {
-        addFans(0..<3)
+        // A fan's token is its name, and an export needs hexadecimal ones.
+        stadium.add(["aa", "bb", "cc"].map { Stadium.fan($0) })
         try put()
         try replaceChannel()
-        addFans(3..<5)
+        stadium.add([Stadium.fan("dd")])
+        stadium.run()
         let (lines, now) = (try stadium.export(), stadium.driver.now)
         stadium = Stadium(renewAfter: 0, fans: [])
         stadium.driver.now = now.advanced(byMilliseconds: 20_000)
