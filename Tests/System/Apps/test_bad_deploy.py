@@ -144,7 +144,7 @@ class BadDeployTests(unittest.TestCase):
         reset = cluster.attempt("activity reset --prefix late --remove --yes")
         self.assertIn("skips 1 with a scheduled start (later)", reset.stderr)
         self.assertIn("1 whose backend publishes events (late-bus)", reset.stderr)
-        self.assertIn("Reset 1 activity", reset.stdout)
+        self.assertIn("Reset 1 activity", reset.stderr)
         cluster.run("activity forget late-bus --yes")
         cluster.call(f"POST {APP}/activities/later/schedule/cancel", {})
         shown = cluster.call(f"GET {APP}/activities/later")

@@ -29,6 +29,7 @@ LINES = f"""
     channel create c; channel list; channel show c; channel reconcile; channel restore c --id YQ== --dry-run
     channel reconcile --delete YQ== --dry-run; publish --channel c --id e update.json; get --channel c
     event show e --channel c; trace e --channel c; trace e --activity c = 1; shards --channel c; names; why c
+    channel end c --yes; channel reset c --yes
     channel forget c = 64; channel forget c --yes; channel delete c --dry-run; channel delete c --yes
     channel delete c --dry-run
     device add --user u --device d --topic t --start-token {"ab" * 32}; device list; topic show t

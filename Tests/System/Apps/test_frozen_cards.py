@@ -34,14 +34,15 @@ class FrozenCardTests(unittest.TestCase):
         return "".join(found["text"] for found in ack.get("warnings", []) if found["rule"] == "cards-not-reached")
 
     def why(self, subject: str) -> Any:
-        return json.loads(self.bench.attempt(f"why {subject} -o json").stdout)
+        """Each call is a new connection, so a wait for it must pause to stay within `connections_per_minute`."""
+        return json.loads(self.bench.run(f"why {subject} -o json", statuses=(0, 1)))
 
     def shows(self, phone: int, state: dict[str, int]) -> None:
         wait_for(f"{state}", lambda: state in [card["state"] for card in self.bench.phone(phone)["cards"]], 60)
 
     def named_command(self, name: str, fact: str) -> str:
         """The command on which the ack, `why` and `status` agree."""
-        wait_for(fact, lambda: fact in self.why(name)["verdict"], 60)
+        wait_for(fact, lambda: fact in self.why(name)["verdict"], 60, pause=1)
         [command] = re.findall("`carillon (activity .+?)`", self.put(name)[1])
         self.assertIn(command, self.why(name)["advice"])
         status = self.bench.run("status")
@@ -67,7 +68,7 @@ class FrozenCardTests(unittest.TestCase):
         bench.control("lose-channel", channel=bench.call(f"GET {APP}/activities/match")["funnel"]["channel_id"])
         self.put("match")
 
-        wait_for("the ferry's card", lambda: "no longer changes" in self.why("ferry")["verdict"], 60)
+        wait_for("the ferry's card", lambda: "no longer changes" in self.why("ferry")["verdict"], 60, pause=1)
         self.end("ferry")
         command = self.named_command("ship", "1 card of ship no longer changes")
         bench.call(f"POST {APP}/devices", {"user": "cal", "device": "d", "os_version": "18.2"})
@@ -75,7 +76,7 @@ class FrozenCardTests(unittest.TestCase):
 
         command = self.named_command("match", "1 card of match no longer changes")
         ben = self.follow("ben", "match", os_version="18.2")
-        wait_for("the later card", lambda: bench.phone(ben)["cards"] and self.why("ben")["is_well"], 60)
+        wait_for("the later card", lambda: bench.phone(ben)["cards"] and self.why("ben")["is_well"], 60, pause=1)
         self.assertNotIn("lost", json.dumps(self.why("ben")))
         self.assertIn("channel was lost", self.why("ann")["verdict"])
         self.repair("match", command, [ann, ben])

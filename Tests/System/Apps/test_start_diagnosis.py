@@ -80,7 +80,7 @@ class StartDiagnosisTests(unittest.TestCase):
         self.begin("identify_cards = true")
         self.cluster.run(f"import {backup}")
         for text in ("on", "mixed"):
-            self.expect(text, 1, "The channel of mixed was lost")
+            self.expect(text, 1, "of mixed no longer changes?, because (its|their) broadcast channel was lost")
 
     def test_an_id_of_an_earlier_run_is_named(self):
         self.begin("identify_cards = true")

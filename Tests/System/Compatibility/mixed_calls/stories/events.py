@@ -132,6 +132,8 @@ def events_on_a_channel(play: Play) -> None:
     play.expect(cem, state={"n": 1}, channel=channel_id)
     play.on_app("channel list", role="admin", after=play.prefix, limit=1, only=("channels",))
     play.on_channel("forget")
+    if play.offers("permanent"):
+        play.on_channel("channel create", permanent=True)
     play.on_channel("channel delete")
 
 
