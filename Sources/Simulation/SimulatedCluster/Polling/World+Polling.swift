@@ -28,6 +28,11 @@ extension World {
     mutating func checkAtRest(_ polling: Polling) {
         wait(for: "the backoff after the faults") { polling.reportedAt != nil }
         advance(to: max(time, (polling.reportedAt ?? time) + Self.repairMilliseconds))
+        // A sick connection outlasts the faults until a push meets it, so it can swallow the repeated start too.
+        if let reportedAt = polling.reportedAt, scheme.startsSufferedAt.contains(where: { $0 >= reportedAt }) {
+            for activity in polling.activities { activity.reportMissingCards() }
+            advance(to: time + Self.repairMilliseconds)
+        }
         for case let text? in polling.activities.map({ $0.problemAtRest() }) { fail(.putsAreIdempotent, nil, text) }
         polling.beginCounting()
         advance(to: time + Polling.countedMilliseconds)
