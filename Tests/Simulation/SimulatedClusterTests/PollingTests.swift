@@ -5,7 +5,7 @@ import Wire
 
 /// Two replicas of a polling backend through faults (I40). `Tests/Scripts/soak.sh` runs many more seeds.
 @Suite struct PollingTests {
-    @Test(arguments: [(3, 4), (2, .max)] as [(UInt64, Int)])
+    @Test(arguments: [(13, 4), (2, .max)] as [(UInt64, Int)])
     func repeatedAndLateCallsChangeNothing(seed: UInt64, splitThreshold: Int) throws {
         var options = SimulationOptions()
         (options.nodes, options.plan, options.splitThreshold) = (3, .polling, splitThreshold)
