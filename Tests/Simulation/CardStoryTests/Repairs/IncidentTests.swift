@@ -1,8 +1,10 @@
 import Foundation
 import Testing
 
-/// `CARILLON_INCIDENTS=1..50` chooses the seeds. A failure prints a short history, and `CARILLON_TRACE=1` its trace.
+/// `CARILLON_INCIDENTS=1..50` chooses the seeds. A failure prints a short history. `CARILLON_TRACE=1` traces all.
 @MainActor @Suite(.serialized, .enabled(if: CardStoryTests.given == nil)) struct IncidentTests {
+    private static let isTraced = CardStoryTests.environment["CARILLON_TRACE"] != nil
+
     @Test func aCorrectBackendGetsTheRightCardsOrWhyNamesTheRepair() async throws {
         let bounds = (CardStoryTests.environment["CARILLON_INCIDENTS"] ?? "1..40").split(separator: "..").compactMap {
             UInt64($0)
@@ -10,7 +12,7 @@ import Testing
         let seeds = try #require(bounds.first)...#require(bounds.last)
         var (repairs, failures) = ([String: Int](), 0)
         for seed in seeds {
-            let run = IncidentRun(Incident(seed: seed))
+            let run = IncidentRun(Incident(seed: seed), isTraced: Self.isTraced)
             if await run.play() != nil {
                 failures += 1
                 await record(Incident(seed: seed))
@@ -60,7 +62,7 @@ import Testing
             shorter.history.remove(at: index)
             if await IncidentRun(shorter).play() != nil { incident = shorter }
         }
-        let failure = await IncidentRun(incident, isTraced: CardStoryTests.environment["CARILLON_TRACE"] != nil).play()
+        let failure = await IncidentRun(incident, isTraced: Self.isTraced).play()
         let steps =
             incident.history.map { "after \(Time.text($0.pause)), \($0.step)" } + [
                 "then \(incident.call(Incident.state))"
