@@ -40,7 +40,7 @@
     case openings = 19
     /// The `ChannelEntry.createdAt` of the channel that a key's events were published to. Row key: `Key.nameBytes`.
     case channelOrigin = 20
-    /// What a key remembers of its runs, its last `put` and its alerts (`RunMemory`). Row key: `Key.nameBytes`.
+    /// What a key remembers of its runs, its last `put` and its alerts (`RunRecord`). Row key: `Key.nameBytes`.
     case runs = 21
 
     // Rows of the node itself, not of a shard.

@@ -16,7 +16,7 @@ extension TransferRecord {
         /// The events that began the latest instances, oldest first.
         package var openings: [InstanceOpening] = []
         package var timeline: StoredTimeline?
-        package var runs: RunMemory?
+        package var runs: RunRecord?
 
         package init() {}
 

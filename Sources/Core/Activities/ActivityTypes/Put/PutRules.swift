@@ -3,20 +3,6 @@ package import Wire
 
 /// Decides what a `put` or an `end` does (Docs/Put.md). It is pure. Times are in milliseconds since 1970.
 package struct PutRules {
-    /// The activity's latest run.
-    package enum Run: Equatable {
-        /// The name has had no event.
-        case none
-        /// `isShown` is false if the newest event is never sent, as after a restore, or has expired.
-        case open(isShown: Bool)
-        /// The automatic end has ended the run, which its backend may still think open.
-        case lapsed
-        /// `isSent` is false if the end came from a backup, so that phones may lack it.
-        case ended(at: Int64, isSent: Bool)
-
-        package var isOpen: Bool { if case .open = self { true } else { false } }
-    }
-
     /// What becomes of the previous run when another opens.
     package enum Succession: Equatable {
         /// It is over already, or there was none.
@@ -46,6 +32,12 @@ package struct PutRules {
         case close
         /// The end is for another run than the latest, which is remembered as over.
         case retire
+        /// The backend agrees with an admin's end, so a reset by prefix must leave the run alone.
+        case confirm(endedAt: Int64)
+        /// The backend ends a run that an admin has ended and reset, so late calls are kept out again.
+        case undoReset
+        /// A repeated end adds `allow_reopen`.
+        case waive
         case skip
     }
 
@@ -58,29 +50,32 @@ package struct PutRules {
     private let call: PutDigest
     private let revision: Int64?
     package let memory: RunMemory
-    package let run: Run
+    package let phase: RunPhase
     private let now: Int64
 
-    package init(call: PutDigest, revision: Int64?, memory: RunMemory, run: Run, now: Int64) {
-        (self.call, self.revision, self.memory, self.run, self.now) = (call, revision, memory, run, now)
+    package init(call: PutDigest, revision: Int64?, memory: RunMemory, phase: RunPhase, now: Int64) {
+        assert(phase.admits(memory.closure), "the phase contradicts the memory")
+        (self.call, self.revision, self.memory, self.phase, self.now) = (call, revision, memory, phase, now)
     }
 
     /// Whether the call names another run than the latest.
     package var namesOtherRun: Bool { call.run != 0 && call.run != memory.run && !adoptsName }
 
     /// An open run without a name takes the first that it gets, unless that is for cards of another type.
-    private var adoptsName: Bool { run.isOpen && memory.run == 0 && !changesType }
+    private var adoptsName: Bool { phase.isOpen && memory.run == 0 && !changesType }
 
     private var changesType: Bool {
         call.startsCards && memory.attributesType != 0 && call.attributesType != memory.attributesType
     }
 
-    private var isForOthers: Bool { call.audience != 0 && memory.audience != 0 && call.audience != memory.audience }
+    private var isForOthers: Bool {
+        call.audience != 0 && memory.audience != .none && !memory.hasStartedAudience(of: call)
+    }
 
     /// Whether the call reopens a run that was reset, for people who have had its alerts. They have not if the reset
     /// has repaired a wrong audience, or a type of which no card could appear.
     private var resumesResetRun: Bool {
-        call.run != 0 && call.run == memory.resetRun && !run.isOpen && !isForOthers && !changesType
+        call.run != 0 && call.run == memory.resetRun && !phase.isOpen && !isForOthers && !changesType
     }
 
     /// Whether the call's `run` shows that it is no retry, although an earlier call had its `id`.
@@ -90,7 +85,7 @@ package struct PutRules {
 
     /// Whether a retry may still start the names that it adds.
     package var letsRetryAddNames: Bool {
-        run == .open(isShown: true) && !namesOtherRun && !namesEndedRun && !changesType
+        phase == .open(isShown: true) && !namesOtherRun && !namesEndedRun && !changesType
     }
 
     // MARK: Put
@@ -101,19 +96,19 @@ package struct PutRules {
         if namesEndedRun {
             return .refuse(PutRefusal(Fault(.ended, "this run has ended; give the next one another `run`"), .runEnded))
         }
-        if namesOtherRun || !run.isOpen, timelineEnd ?? .max <= now {
+        if namesOtherRun || !phase.isOpen, timelineEnd ?? .max <= now {
             return .refuse(PutRefusal(Fault(.ended, "the timeline's end has passed, so the call opens no run"), nil))
         }
         if resumesResetRun { return .open(.resumes) }
         if namesOtherRun {
             // The former run's users must not see a run that is meant for others.
-            return .open(!run.isOpen ? .follows : call.startsCards || isForOthers ? .replaces : .keepsCards)
+            return .open(!phase.isOpen ? .follows : call.startsCards || isForOthers ? .replaces : .keepsCards)
         }
         if let fault = revisionFault { return .refuse(PutRefusal(fault, .revision)) }
-        switch run {
-        case .none: return .open(.follows)
+        switch phase {
+        case .unused, .reopenable: return .open(.follows)
         case .lapsed: return .open(.resumes)
-        case .ended(let time, _): return decidePut(afterEndAt: time, hasWaitingCards: hasWaitingCards)
+        case .cutShort(let end), .ended(let end): return decidePut(afterEndAt: end.at, hasWaitingCards: hasWaitingCards)
         case .open(let isShown):
             if let fault = typeFault { return .refuse(PutRefusal(fault, .attributesType)) }
             return isShown && call.content == memory.content ? .skip : .update
@@ -133,13 +128,13 @@ package struct PutRules {
 
     private var namesEndedRun: Bool {
         guard call.run != 0 else { return false }
-        if case .ended = run, call.run == memory.run { return true }
+        if phase.isOver, call.run == memory.run { return true }
         return memory.pastRuns.contains(call.run)
     }
 
     private var revisionFault: Fault? {
         guard let revision, let highest = memory.revision else { return nil }
-        if case .ended = run, revision <= highest {
+        if phase.isOver, revision <= highest {
             let cause: String = "revision \(revision) is not above the ended run's revision \(highest)"
             return Fault(.superseded, "\(cause); to number from the start again, give a new `run`")
         }
@@ -175,11 +170,51 @@ package struct PutRules {
 
     package func decideEnd() -> EndDecision {
         if memory.pastRuns.contains(call.run) { return .skip }
-        switch run {
-        case .none: return .end
-        case .lapsed: return namesOtherRun && memory.run != 0 ? .retire : .close
-        case .ended(_, let isSent): return namesOtherRun ? .retire : isSent ? .skip : .end
+        switch phase {
+        case .unused: return .end
         case .open: return namesOtherRun ? .retire : revisionFault.map { .refuse(PutRefusal($0, .revision)) } ?? .end
+        case .lapsed: return namesOtherRun && memory.run != 0 ? .retire : .close
+        case .cutShort(let end), .ended(let end), .reopenable(let end):
+            return namesOtherRun ? .retire : end.isSent ? decideRepeatedEnd() : .end
         }
+    }
+
+    /// The cards have had their end, so the call can change only what the name remembers.
+    private func decideRepeatedEnd() -> EndDecision {
+        switch phase {
+        case .cutShort(let end): .confirm(endedAt: end.at)
+        case .reopenable(let end) where end.isAdmins: .undoReset
+        case .ended where call.allowsReopen && memory.closure == .byEvent: .waive
+        default: .skip
+        }
+    }
+
+    /// What the name remembers once an `end` has been carried out, apart from its alert.
+    package func memory(after decision: EndDecision) -> RunMemory {
+        var next: RunMemory = memory
+        switch decision {
+        case .refuse: break
+        case .retire: next.addPastRun(call.run)
+        case .skip: next.markEndedByBackend(call.run)
+        case .confirm(let time):
+            next.markEndedByBackend(call.run)
+            next.closure = .confirmed(at: time)
+        case .undoReset:
+            next.markEndedByBackend(call.run)
+            if !call.allowsReopen { next.closure = .confirmed(at: now) }
+            next.raiseRevision(to: revision)
+        case .waive:
+            next.markEndedByBackend(call.run)
+            next.closure = .waived(at: now)
+        case .end, .close:
+            if decision == .close { next.closure = .confirmed(at: now) }
+            if call.allowsReopen { next.closure = .waived(at: now) }
+            // A ride that is cancelled before its first `put` must not cost the next ride its card.
+            let mayEndPlainEvents: Bool = call.run == 0 && phase != .unused
+            if !mayEndPlainEvents { next.usesPut = true }
+            if call.run != 0 { next.run = call.run }
+            next.raiseRevision(to: revision)
+        }
+        return next
     }
 }

@@ -5,11 +5,6 @@ extension RunMemory {
     /// An alert is not sent again within this time, even if other calls came between, as from a flapping source.
     private static let quietMilliseconds: Int64 = 60_000
 
-    package init(instance: UInt32) {
-        self.init()
-        self.instance = instance
-    }
-
     // MARK: Runs
 
     /// The memory with which another run begins in `instance`.
@@ -30,13 +25,10 @@ extension RunMemory {
         return next
     }
 
-    /// Lets a call without `run` follow the end at once. Two minutes allow for the clock of the next owner.
-    package mutating func allowReopening(now: Int64) { endedAt = now - 2 * PutRules.lateCallMilliseconds }
-
     /// Records that another run follows this one, although its backend has not ended it.
     package mutating func markReplaced() {
         guard run != 0, !replacedRuns.contains(run) else { return }
-        replacedRuns = (replacedRuns.filter(pastRuns.contains) + [run]).suffix(Self.pastRunsMax)
+        replacedRuns = (replacedRuns.filter(pastRuns.contains) + [run]).suffix(RunRecord.pastRunsMax)
     }
 
     /// Records the backend's own `end` of a run, after which its calls are stragglers.
@@ -49,22 +41,21 @@ extension RunMemory {
         (revision, replacedRuns) = (nil, [])
         guard hasEnded else { return }
         if run != 0 { (resetRun, run) = (run, 0) }
-        allowReopening(now: now)
+        closure = .waived(at: now)
     }
 
-    /// Keeps the call's audience from being started until a minute after the end of the previous run. The inverted
-    /// hash matches no call, so the first one after that minute starts it.
-    package mutating func holdAudience(of call: PutDigest, endedAt time: Int64) {
-        (audience, grownAt) = (~call.audience, time)
-    }
+    /// Whether the call's audience is the one that the previous call has started.
+    package func hasStartedAudience(of call: PutDigest) -> Bool { audience == .started(call.audience) }
 
+    /// Whether the call's audience is not to be started yet.
     package func holdsAudience(of call: PutDigest, now: Int64) -> Bool {
-        audience == ~call.audience && abs(now - grownAt) < PutRules.lateCallMilliseconds
+        guard case .held(call.audience, let endedAt) = audience else { return false }
+        return abs(now - endedAt) < PutRules.lateCallMilliseconds
     }
 
     package mutating func addPastRun(_ run: UInt64) {
         guard run != 0, !pastRuns.contains(run) else { return }
-        pastRuns = (pastRuns + [run]).suffix(Self.pastRunsMax)
+        pastRuns = (pastRuns + [run]).suffix(RunRecord.pastRunsMax)
     }
 
     package mutating func raiseRevision(to other: Int64?) {
@@ -81,7 +72,7 @@ extension RunMemory {
         // An alert that shows nothing must not use up the ID of the real one.
         if call.hasBlankAlert, call.alertID != 0 { return !alertIDs.contains(call.alertID) }
         guard call.alert != 0, call.alertID == 0 ? !isRepeat : admitAlert(withID: call.alertID) else { return false }
-        recentAlerts = (recentAlerts + [SentAlert(call.alert, at: now)]).suffix(Self.recentAlertsMax)
+        recentAlerts = (recentAlerts + [RunRecord.SentAlert(call.alert, at: now)]).suffix(RunRecord.recentAlertsMax)
         return true
     }
 
@@ -94,7 +85,7 @@ extension RunMemory {
     /// Records an `alert_id`. Returns whether the run has not had it yet.
     package mutating func admitAlert(withID id: UInt64) -> Bool {
         guard !alertIDs.contains(id) else { return false }
-        alertIDs = (alertIDs + [id]).suffix(Self.alertIDsMax)
+        alertIDs = (alertIDs + [id]).suffix(RunRecord.alertIDsMax)
         return true
     }
 }

@@ -44,7 +44,7 @@ package struct StagedRows: Sendable {
             guard Openings(stored: value[...]) != nil else { return false }
             openings.append((shard, stored))
         case .runs:
-            guard RunMemory(stored: value[...]) != nil else { return false }
+            guard RunRecord(stored: value[...]) != nil else { return false }
             runs.append((shard, stored))
         case .channelOrigin:
             guard let time = SmallRows.decodeOrigin(value) else { return false }

@@ -5,7 +5,7 @@ package import CarillonPrimitives
 import LiveActivity
 package import Wire
 
-/// A key's `RunMemory`, and what belongs to it but is not worth a write.
+/// A key's `RunRecord`, and what belongs to it but is not worth a write.
 final class RunState {
     /// The key and value of the row, which the shard's table shares.
     let row: [UInt8]
@@ -23,11 +23,16 @@ extension KeyState {
     private static let unclaimedEndID: [UInt8] = Array("carillon-unclaimed-end".utf8)
 
     /// The memory as it is stored; nil if the key has none.
-    package var storedRunMemory: RunMemory? { runs.flatMap { RunMemory(stored: $0.row.dropFirst(stem.bytes.count)) } }
+    package var runRecord: RunRecord? { runs.flatMap { RunRecord(stored: $0.row.dropFirst(stem.bytes.count)) } }
 
     /// The memory of the newest instance, with its highest revision from any source.
-    package var runMemory: RunMemory {
-        var memory: RunMemory = storedRunMemory ?? RunMemory(instance: instance)
+    package var runMemory: RunMemory { runMemory(for: nil) }
+
+    /// The same, as a `put` or an `end` sees it.
+    package func runMemory(for call: PutDigest?) -> RunMemory {
+        let dueAt: Int64 = newest?.record.dueAtMilliseconds ?? 0
+        var memory: RunMemory =
+            runRecord.map { RunMemory($0, newestDueAt: dueAt, call: call) } ?? RunMemory(instance: instance)
         if memory.instance == instance {
             memory.raiseRevision(to: runs?.clockRevision)
         } else {
@@ -43,31 +48,33 @@ extension KeyState {
     package var usesPut: Bool { hasRunMemory && runMemory.usesPut }
 
     /// Replaces the memory. Returns the row or deletion to write; nil if the key neither had nor gets one.
-    package func setRunMemory(_ memory: RunMemory?) -> RowContent? {
-        guard memory != nil || runs != nil else { return nil }
-        let row: RowContent = row(.runs, memory?.stored)
-        runs = memory == nil ? nil : RunState(row: row.bytes, startsCheckedAt: runs?.startsCheckedAt)
+    package func setRunRecord(_ record: RunRecord?) -> RowContent? {
+        guard record != nil || runs != nil else { return nil }
+        let row: RowContent = row(.runs, record?.stored)
+        runs = record == nil ? nil : RunState(row: row.bytes, startsCheckedAt: runs?.startsCheckedAt)
         return row
     }
 
-    /// Loads the row of a `RunMemory`, which must be well-formed. It is ignored if the key has no event.
+    /// Loads the row of a `RunRecord`, which must be well-formed. It is ignored if the key has no event.
     package func restore(runs row: RowContent) {
         if newest != nil { runs = RunState(row: row.bytes) }
     }
 
-    package func latestRun(_ memory: RunMemory, now: Moment) -> PutRules.Run {
-        guard let newest else { return .none }
+    package func runPhase(_ memory: RunMemory, now: Moment) -> RunPhase {
+        guard let newest else { return .unused }
         guard hasEnded, scheduledEnd(now: now) == nil else {
             return .open(isShown: !hasEnded && !newest.isExpired(now: now))
         }
-        if memory.endedAt == 0, wasEndedForIdleness { return .lapsed }
-        let time: Int64 = memory.endedAt == 0 ? newest.record.dueAtMilliseconds : memory.endedAt
-        return .ended(at: time, isSent: !newest.isRetired)
+        let end = RunPhase.End(
+            at: newest.record.dueAtMilliseconds, isSent: !newest.isRetired, isAdmins: newest.isAdminEnd)
+        return RunPhase(after: end, isAutomatic: wasEndedForIdleness, closure: memory.closure)
     }
 
     /// Whether an admin or the automatic end has ended the run, and neither its backend nor a reset has closed it
     /// since.
-    package var isCutShort: Bool { (newest?.isAdminEnd == true || wasEndedForIdleness) && runMemory.endedAt == 0 }
+    package var isCutShort: Bool {
+        (newest?.isAdminEnd == true || wasEndedForIdleness) && runMemory.closure == .byEvent
+    }
 
     package var dispute: Dispute? { calls?.dispute }
 

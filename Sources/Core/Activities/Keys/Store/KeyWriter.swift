@@ -67,13 +67,15 @@ package final class KeyWriter {
         if let row = keyState.setOpenings(openings) { context.buffer.write(keyState.shard, row) }
     }
 
-    /// Stores the key's `RunMemory`; nil deletes it.
-    package func write(runs memory: RunMemory?, of keyState: KeyState) {
-        var memory: RunMemory? = memory
+    package func write(runs memory: RunMemory, of keyState: KeyState) { write(runRecord: memory.record, of: keyState) }
+
+    /// Stores the key's `RunRecord`; nil deletes it.
+    package func write(runRecord: RunRecord?, of keyState: KeyState) {
+        var record: RunRecord? = runRecord
         // Release 0.8 cannot read a row that has these.
-        if !context.featureLevel.supports(.putRepairs) { memory?.replacedRuns = [] }
-        if !context.featureLevel.supports(.resetRuns) { memory?.resetRun = 0 }
-        if let row = keyState.setRunMemory(memory) { context.buffer.write(keyState.shard, row) }
+        if !context.featureLevel.supports(.putRepairs) { record?.replacedRuns = [] }
+        if !context.featureLevel.supports(.resetRuns) { record?.resetRun = 0 }
+        if let row = keyState.setRunRecord(record) { context.buffer.write(keyState.shard, row) }
     }
 
     /// Schedules a key's outcomes to be written with the next batch, or after `settlementMilliseconds` at the latest.

@@ -43,8 +43,7 @@ package struct AdminEnds {
                 do throws(Fault) { try end(keyState, input) } catch { guard error.code == .ended else { throw error } }
             }
             var memory: RunMemory = keyState.runMemory
-            let run: PutRules.Run = keyState.latestRun(memory, now: context.now)
-            let hasEnded: Bool = input.removesCards || !run.isOpen && run != .lapsed
+            let hasEnded: Bool = input.removesCards || keyState.runPhase(memory, now: context.now).isOver
             memory.reset(hasEnded: hasEnded, keepsEndedRuns: skipsEnded, now: context.now.wallMilliseconds)
             keyState.forgetCalls()
             keys.writer.touchRecord(keyState)
@@ -73,7 +72,7 @@ package struct AdminEnds {
         // This end stands in for an unsent or refused one of the backend, which counts as having ended its run.
         if isEndedByBackend(keyState) || keyState.hasUnappliedEnd {
             var memory: RunMemory = keyState.runMemory
-            memory.endedAt = context.now.wallMilliseconds
+            memory.closure = .confirmed(at: context.now.wallMilliseconds)
             keys.writer.write(runs: memory, of: keyState)
         }
         if keyState.hasUnsentAlert, keyState.hasRunMemory {

@@ -41,7 +41,7 @@ package struct ChannelRepairs {
             keys.writer.touchRecord(keyState)
             guard hasEnded else { return }
             var memory: RunMemory = keyState.runMemory
-            memory.allowReopening(now: context.now.wallMilliseconds)
+            memory.closure = .waived(at: context.now.wallMilliseconds)
             keys.writer.write(runs: memory, of: keyState)
         }
     }

@@ -263,7 +263,10 @@ package final class Publisher {
         else { return Self.retryMilliseconds }
         // This instance is no run of its own, so the memory stays that of the last one.
         var memory: RunMemory = keyState.runMemory
-        if case .ended(let time, _) = keyState.latestRun(memory, now: now) { memory.endedAt = time }
+        switch keyState.runPhase(memory, now: now) {
+        case .cutShort(let former), .ended(let former): memory.closure = .confirmed(at: former.at)
+        case .unused, .open, .lapsed, .reopenable: break
+        }
         memory.instance = instance
         _ = accept(end, keyState, instance: instance)
         events.writer.write(runs: memory, of: keyState)

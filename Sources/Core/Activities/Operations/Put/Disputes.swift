@@ -43,16 +43,16 @@ struct Disputes {
     /// Records a call that its `id` has made a retry. Returns the ack's warnings.
     func recordRetry(isShown: Bool) -> [Fault] {
         // A restored state is not sent, so later cards lack it.
-        guard !isShown || rules.run == .open(isShown: false) else { return accept(differenceDispute(rules.memory)) }
+        guard !isShown || rules.phase == .open(isShown: false) else { return accept(differenceDispute(rules.memory)) }
         let insists: Bool = keyState.changeCalls { $0.insists(onID: EventID.mark(of: input.event.eventID), now: now) }
         let isOvertaken: Bool = isEnd || isNewestOwn && !insists
-        let isStraggler: Bool = isLate(.retry) && !(insists && rules.run.isOpen)
+        let isStraggler: Bool = isLate(.retry) && !(insists && rules.phase.isOpen)
         return accept(Dispute(.retry, repair(of: .retry), isLate: isStraggler || isOvertaken))
     }
 
     /// Records a call whose plan has been carried out. Returns the ack's warnings.
     func record(_ plan: PutPlan) -> [Fault] {
-        if isEnd, plan.result == .unchanged, rules.run.isOpen {
+        if isEnd, plan.result == .unchanged, rules.phase.isOpen {
             // The end of an earlier run is usual, unless its calls were just being refused or ignored.
             let earlier: Dispute? = keyState.dispute
             let wasRefused: Bool = namesReplacedRun && earlier?.isRoutine == false
@@ -97,7 +97,7 @@ struct Disputes {
     private func isLate(_ cause: Dispute.Cause) -> Bool {
         if cause == .paused || namesReplacedRun { return false }
         if rules.memory.pastRuns.contains(call.run) { return true }
-        guard case .ended = rules.run else { return false }
+        guard rules.phase.isOver else { return false }
         return keyState.newest?.isAdminEnd == true ? !keyState.isCutShort : isNewestOwn
     }
 
@@ -116,7 +116,7 @@ struct Disputes {
     private func difference(_ memory: RunMemory) -> Dispute.Cause? {
         guard let audience = input.audience, !keyState.hasEnded else { return nil }
         let starts: UInt64? = cards.revisionOfStarts(in: keyState)
-        if starts == nil, call.audience == memory.audience, call.attributes == memory.attributes { return nil }
+        if starts == nil, memory.hasStartedAudience(of: call), call.attributes == memory.attributes { return nil }
         let basis: UInt64 = StableHash.of(words: UInt64(keyState.instance), starts ?? 0, call.audience, call.attributes)
         if let known = keyState.calls?.comparison, known.basis == basis { return known.difference }
         let found: Dispute.Cause? = cards.difference(from: call, for: audience, in: keyState)

@@ -40,7 +40,7 @@ struct PutPlanner {
 
     func plan() throws(PutRefusal) -> PutPlan {
         let memory: RunMemory = rules.memory
-        guard input.event.event != .end else { return try planEnd(rules.decideEnd(), memory) }
+        guard input.event.event != .end else { return try planEnd(rules.decideEnd()) }
         let hasWaitingCards: Bool = keyState?.waitingCards != nil
         var plan: PutPlan =
             switch rules.decidePut(timelineEnd: input.timelineEnd, hasWaitingCards: hasWaitingCards) {
@@ -54,12 +54,14 @@ struct PutPlanner {
         if call.run != 0 { plan.memory.run = call.run }
         plan.memory.raiseRevision(to: input.event.revision)
         noteAudience(in: &plan)
+        assert(!plan.memory.pastRuns.contains(call.run), "an accepted put names a run that is over")
+        assert(plan.result != .opened || plan.memory.closure == .byEvent, "a new run has the end of the last one")
         return plan
     }
 
     /// The plan of a retry that adds names. Their start carries the current state. Nil if it adds none.
     func planNewcomers() throws(PutRefusal) -> PutPlan? {
-        guard rules.letsRetryAddNames, call.audience != rules.memory.audience, let audience = input.audience,
+        guard rules.letsRetryAddNames, !rules.memory.hasStartedAudience(of: call), let audience = input.audience,
             !rules.memory.holdsAudience(of: call, now: now), case let names = newNames(in: audience), !names.isEmpty
         else { return nil }
         var plan = PutPlan(result: .updated, memory: rules.memory)
@@ -82,7 +84,7 @@ struct PutPlanner {
 
     private func planOpening(_ succession: PutRules.Succession, after former: RunMemory) throws(PutRefusal) -> PutPlan {
         var former: RunMemory = former
-        if succession != .resumes, rules.run.isOpen || keyState?.isCutShort == true { former.markReplaced() }
+        if succession != .resumes, rules.phase.isOpen || keyState?.isCutShort == true { former.markReplaced() }
         // `Putter` sets the instance once the event has been checked.
         let memory: RunMemory =
             succession == .resumes ? former.forResumedRun(in: former.instance) : former.forNextRun(in: former.instance)
@@ -111,10 +113,10 @@ struct PutPlanner {
         var plan: PutPlan = try planOpening(.follows, after: former)
         // A call for other people is no repeat, whatever it shows.
         guard let keyState, let audience = input.audience,
-            call.audience == former.audience || cards.hasNamed(audience, in: keyState)
+            former.hasStartedAudience(of: call) || cards.hasNamed(audience, in: keyState)
         else { return plan }
         plan.start = nil
-        plan.memory.holdAudience(of: call, endedAt: endedAt)
+        plan.memory.audience = .held(call.audience, formerRunEndedAt: endedAt)
         return plan
     }
 
@@ -188,7 +190,7 @@ struct PutPlanner {
     private func serveAudience(in plan: inout PutPlan) throws(PutRefusal) {
         guard let audience = input.audience, let keyState else { return }
         if plan.result == .unchanged, plan.memory.holdsAudience(of: call, now: now) { return }
-        if call.audience != plan.memory.audience, case let names = newNames(in: audience), !names.isEmpty {
+        if !plan.memory.hasStartedAudience(of: call), case let names = newNames(in: audience), !names.isEmpty {
             plan.result = .updated
             return try addStart(for: names, alerts: input.hasAlert, to: &plan)
         }
@@ -204,7 +206,7 @@ struct PutPlanner {
     }
 
     private func addStart(for names: StartTargets, alerts: Bool, to plan: inout PutPlan) throws(PutRefusal) {
-        (plan.memory.audience, plan.memory.grownAt) = (call.audience, now)
+        (plan.memory.audience, plan.memory.grownAt) = (.started(call.audience), now)
         if !names.isEmpty { plan.start = try makeStart(for: names, alerts: alerts) }
     }
 
@@ -229,37 +231,16 @@ struct PutPlanner {
 
     // MARK: End
 
-    private func planEnd(_ decision: PutRules.EndDecision, _ memory: RunMemory) throws(PutRefusal) -> PutPlan {
-        var plan = PutPlan(result: .unchanged, memory: memory)
+    private func planEnd(_ decision: PutRules.EndDecision) throws(PutRefusal) -> PutPlan {
+        var plan = PutPlan(result: .unchanged, memory: rules.memory(after: decision))
         switch decision {
         case .refuse(let refusal): throw refusal
-        case .skip:
-            plan.memory.markEndedByBackend(call.run)
-            guard case .ended(let time, _) = rules.run, !rules.namesOtherRun else { return plan }
-            // The backend agrees with an admin's end, so a reset by prefix must leave the run alone.
-            if keyState?.isCutShort == true { plan.memory.endedAt = time }
-            // A reset has dated its end back. The backend's own must keep late calls out again.
-            if let end = keyState?.newest, end.isAdminEnd, time < end.record.dueAtMilliseconds {
-                if !call.allowsReopen { plan.memory.endedAt = now }
-                plan.memory.raiseRevision(to: input.event.revision)
-            }
-            if call.allowsReopen, keyState?.newest?.isAdminEnd == false, memory.endedAt == 0 {
-                plan.memory.allowReopening(now: now)
-            }
-            return plan
-        case .retire:
-            plan.memory.addPastRun(call.run)
-            return plan
-        case .close: plan.memory.endedAt = now
-        case .end: plan.event = makeEvent(remembering: &plan.memory)
+        case .retire, .confirm, .undoReset, .waive, .skip: break
+        case .close: plan.result = .ended
+        case .end:
+            plan.result = .ended
+            plan.event = makeEvent(remembering: &plan.memory)
         }
-        plan.result = .ended
-        if call.allowsReopen { plan.memory.allowReopening(now: now) }
-        // A ride that is cancelled before its first `put` must not cost the next ride its card.
-        let mayEndPlainEvents: Bool = call.run == 0 && keyState?.newest != nil
-        if !mayEndPlainEvents { plan.memory.usesPut = true }
-        if call.run != 0 { plan.memory.run = call.run }
-        plan.memory.raiseRevision(to: input.event.revision)
         return plan
     }
 

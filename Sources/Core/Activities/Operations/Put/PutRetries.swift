@@ -25,7 +25,7 @@ struct PutRetries {
     /// Whether the cards still show what the call states.
     var isShown: Bool {
         input.event.event == .end
-            ? !rules.run.isOpen : rules.run.isOpen && input.call.digest.content == rules.memory.content
+            ? !rules.phase.isOpen : rules.phase.isOpen && input.call.digest.content == rules.memory.content
     }
 
     /// The earlier call's ack; nil if its ID is free again. It throws if that call had other content.

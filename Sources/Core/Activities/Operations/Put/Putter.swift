@@ -37,10 +37,10 @@ package final class Putter {
         let origin: UInt64 = input.event.origin
         guard context.writableShard(of: input.event.key, origin) != nil else { return }
         let keyState: KeyState? = events.keys.states[input.event.key]
-        let memory: RunMemory = keyState?.runMemory ?? RunMemory()
+        let memory: RunMemory = keyState?.runMemory(for: input.call.digest) ?? RunMemory()
         let rules = PutRules(
             call: input.call.digest, revision: input.event.revision, memory: memory,
-            run: keyState?.latestRun(memory, now: context.now) ?? .none, now: context.now.wallMilliseconds)
+            phase: keyState?.runPhase(memory, now: context.now) ?? .unused, now: context.now.wallMilliseconds)
         let planner = PutPlanner(
             context: context, events: events, cards: cards, input: input, keyState: keyState, rules: rules)
         do throws(PutRefusal) {
@@ -116,7 +116,7 @@ package final class Putter {
         var known: RunMemory = planner.rules.memory
         if input.call.digest.hasClockRevision, let revision = plan.memory.revision {
             keyState.raiseClockRevision(to: revision)
-            known.revision = revision
+            known.raiseRevision(to: revision)
         }
         if plan.memory != known { events.writer.write(runs: plan.memory, of: keyState) }
         guard let newest = newestEvent(of: keyState) else { return context.outbox.refuseMoved(input.event.origin) }

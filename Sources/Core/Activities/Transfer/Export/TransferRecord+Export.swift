@@ -82,7 +82,7 @@ extension TransferRecord {
             return recent
         }
         (record.openings, record.timeline) = (keyState.openings.all, keyState.timeline)
-        record.runs = keyState.storedRunMemory
+        record.runs = keyState.runRecord
         self = .state(record)
     }
 }

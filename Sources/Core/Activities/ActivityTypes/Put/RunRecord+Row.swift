@@ -1,22 +1,22 @@
 package import Wire
 
-/// The stored form of a `RunMemory`.
-extension RunMemory {
+/// The row of a `RunRecord`.
+extension RunRecord {
     package static let layoutVersion: UInt8 = 3
 
-    /// The lowest version that holds this memory. Release 0.8 reads version 1, and 0.9 reads version 2.
+    /// The lowest version that holds this record. Release 0.8 reads version 1, and 0.9 reads version 2.
     private var neededVersion: UInt8 { resetRun != 0 ? 3 : replacedRuns.isEmpty ? 1 : 2 }
 
     /// Decodes the value of a row; nil if it is malformed.
     package init?(stored value: ArraySlice<UInt8>) {
-        var memory = RunMemory()
-        guard Coder.decode(part: value, { memory.code(row: &$0) }) else { return nil }
-        self = memory
+        var record = RunRecord()
+        guard Coder.decode(part: value, { record.code(row: &$0) }) else { return nil }
+        self = record
     }
 
     package var stored: [UInt8] {
-        var memory: RunMemory = self
-        return Coder.encode { memory.code(row: &$0) }
+        var record: RunRecord = self
+        return Coder.encode { record.code(row: &$0) }
     }
 
     private mutating func code(row coder: inout Coder) {
