@@ -41,11 +41,11 @@ import Wire
     }
 
     @Test(arguments: [
-        (Phase.open, Call.end, RunClosure.byEvent), (.open, .endThatAllowsReopen, .waived(at: now)),
-        (.lapsed, .end, .confirmed(at: now)), (.lapsed, .endThatAllowsReopen, .waived(at: now)),
+        (Phase.open, Call.end, RunClosure.byEvent), (.open, .endThatAllowsReopen, .waived),
+        (.lapsed, .end, .confirmed(at: now)), (.lapsed, .endThatAllowsReopen, .waived),
         (.cutShort, .end, .confirmed(at: now - 1_000)), (.cutShort, .endOfOtherRun, .byEvent),
-        (.justEnded, .endThatAllowsReopen, .waived(at: now)), (.reset, .end, .confirmed(at: now)),
-        (.reset, .endThatAllowsReopen, .waived(at: now - 500)),
+        (.justEnded, .endThatAllowsReopen, .waived), (.reset, .end, .confirmed(at: now)),
+        (.reset, .endThatAllowsReopen, .waived),
     ])
     func anEndClosesTheRun(_ phase: Phase, _ call: Call, _ closure: RunClosure) {
         let rules = rules(call, in: phase)
@@ -54,21 +54,21 @@ import Wire
 
     @Test func theStoredFormIsThatOfEarlierReleases() {
         var memory = RunMemory()
-        memory.closure = .waived(at: Self.now)
+        memory.closure = .waived
         memory.audience = .held(7, formerRunEndedAt: 1_000)
-        let record = memory.record
+        let record = memory.record(newestDueAt: Self.now)
         #expect((record.endedAt, record.audience, record.grownAt) == (Self.now - 120_000, ~7, 1_000))
 
         var call = PutDigest()
         call.audience = 7
         let read = RunMemory(record, newestDueAt: Self.now, call: call)
         #expect(read.closure == memory.closure && read.audience == memory.audience)
-        #expect(RunMemory(record, newestDueAt: Self.now, call: nil).record == record)
+        #expect(RunMemory(record, newestDueAt: Self.now, call: nil).record(newestDueAt: Self.now) == record)
     }
 
     @Test(arguments: Phase.allCases) func aMemoryComesBackFromItsRow(_ phase: Phase) throws {
         let memory = rules(.put, in: phase).memory
-        let record = try #require(RunRecord(stored: memory.record.stored[...]))
+        let record = try #require(RunRecord(stored: memory.record(newestDueAt: Self.now - 1_000).stored[...]))
         #expect(RunMemory(record, newestDueAt: Self.now - 1_000, call: nil) == memory)
     }
 
@@ -118,8 +118,8 @@ import Wire
         memory.addPastRun(9)
         memory.raiseRevision(to: 5)
         if phase == .open || phase == .restored { return (memory, .open(isShown: phase == .open)) }
-        if phase == .reset { memory.reset(hasEnded: true, keepsEndedRuns: false, now: Self.now - 500) }
-        if phase == .mayReopen { memory.closure = .waived(at: Self.now - 1_000) }
+        if phase == .reset { memory.reset(hasEnded: true, keepsEndedRuns: false) }
+        if phase == .mayReopen { memory.closure = .waived }
         let end = RunPhase.End(
             at: Self.now - (phase == .endedLongAgo ? 60_000 : 1_000), isSent: phase != .endUnsent,
             isAdmins: phase == .cutShort || phase == .reset)

@@ -149,7 +149,7 @@ enum StoredRows {
             ("timeline", .timeline, name, timeline.stored), ("tombstone", .record, name + [0], nil),
             ("channel-origin", .channelOrigin, name, SmallRows.encodeOrigin(1_000)),
             ("openings", .openings, name, Openings([InstanceOpening()]).stored),
-            ("runs", .runs, name, RunMemory(instance: 2).record.stored),
+            ("runs", .runs, name, RunMemory(instance: 2).record(newestDueAt: 0).stored),
         ]
         var table = ShardTable()
         table.watermark = ShardVersion(epoch: 3, count: 9)

@@ -34,6 +34,15 @@ import Wire
         #expect(try poller.put(2, run, Poller.anna) == "opened" && poller.pushes().last == "1 start 2")
     }
 
+    @Test(arguments: [0, 300]) func theBackendsEndKeepsLateCallsOutAgain(resetAfter seconds: Int64) throws {
+        try poller.put(1, Poller.anna)
+        try poller.endAll()
+        poller.wait(seconds: seconds)
+        try poller.reset()
+        #expect(try poller.end() == "unchanged")
+        #expect(try poller.put(1, Poller.anna) == "refused: ended")
+    }
+
     @Test func withRemoveOnlyTheNextCallsAudienceStartsAfterAPause() throws {
         try poller.pause()
         try poller.put(1, run, #""topics":["t"],"attributes_type":"T""#)

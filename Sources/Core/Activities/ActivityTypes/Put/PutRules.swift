@@ -205,10 +205,9 @@ package struct PutRules {
             next.raiseRevision(to: revision)
         case .waive:
             next.markEndedByBackend(call.run)
-            next.closure = .waived(at: now)
+            next.closure = .waived
         case .end, .close:
-            if decision == .close { next.closure = .confirmed(at: now) }
-            if call.allowsReopen { next.closure = .waived(at: now) }
+            next.closure = call.allowsReopen ? .waived : decision == .close ? .confirmed(at: now) : .byEvent
             // A ride that is cancelled before its first `put` must not cost the next ride its card.
             let mayEndPlainEvents: Bool = call.run == 0 && phase != .unused
             if !mayEndPlainEvents { next.usesPut = true }

@@ -6,7 +6,7 @@ package import Wire
 ///
 /// | State | Stored as |
 /// |---|---|
-/// | `RunClosure.waived` | An `endedAt` that is dated back, so that the minute after the end has passed |
+/// | `RunClosure.waived` | An `endedAt` before the end itself, so that the minute after it has passed |
 /// | `RunAudience.held` | The inverted hash, which matches no call, and the former run's end in `grownAt` |
 extension RunMemory {
     /// How far a waived end is dated back. The second minute allows for the clock of the next owner.
@@ -32,11 +32,7 @@ extension RunMemory {
         grownAt = record.grownAt
         recentAlerts = record.recentAlerts
         alertIDs = record.alertIDs
-        if record.endedAt != 0 {
-            let isDatedBack: Bool = record.endedAt < newestDueAt
-            closure =
-                isDatedBack ? .waived(at: record.endedAt + Self.waiverMilliseconds) : .confirmed(at: record.endedAt)
-        }
+        if record.endedAt != 0 { closure = record.endedAt < newestDueAt ? .waived : .confirmed(at: record.endedAt) }
         if let call, record.audience == ~call.audience {
             audience = .held(call.audience, formerRunEndedAt: record.grownAt)
         } else if record.audience != 0 {
@@ -44,7 +40,7 @@ extension RunMemory {
         }
     }
 
-    package var record: RunRecord {
+    package func record(newestDueAt: Int64) -> RunRecord {
         assert(max(pastRuns.count, replacedRuns.count) <= RunRecord.pastRunsMax, "more runs than a row can hold")
         assert(alertIDs.count <= RunRecord.alertIDsMax, "more alert IDs than a row can hold")
         assert(recentAlerts.count <= RunRecord.recentAlertsMax, "more alerts than a row can hold")
@@ -66,8 +62,9 @@ extension RunMemory {
         record.alertIDs = alertIDs
         switch closure {
         case .byEvent: break
-        case .confirmed(let time): record.endedAt = time
-        case .waived(let time): record.endedAt = time - Self.waiverMilliseconds
+        // The node that accepted the event may have had a faster clock.
+        case .confirmed(let time): record.endedAt = max(time, newestDueAt)
+        case .waived: record.endedAt = newestDueAt - Self.waiverMilliseconds
         }
         switch audience {
         case .none: break

@@ -36,12 +36,12 @@ extension RunMemory {
 
     /// Forgets what refuses calls. An open run keeps its name, its audience and its alerts. With `keepsEndedRuns`,
     /// the earlier runs that their backend has ended stay refused.
-    package mutating func reset(hasEnded: Bool, keepsEndedRuns: Bool, now: Int64) {
+    package mutating func reset(hasEnded: Bool, keepsEndedRuns: Bool) {
         pastRuns = keepsEndedRuns ? pastRuns.filter { !replacedRuns.contains($0) } : []
         (revision, replacedRuns) = (nil, [])
         guard hasEnded else { return }
         if run != 0 { (resetRun, run) = (run, 0) }
-        closure = .waived(at: now)
+        closure = .waived
     }
 
     /// Whether the call's audience is the one that the previous call has started.

@@ -79,7 +79,7 @@ package enum RunClosure: Hashable, Sendable {
     /// The backend has ended the run, although the event that ended the cards is not its own.
     case confirmed(at: Int64)
     /// A reset or `allow_reopen` has waived the minute in which calls count as late.
-    case waived(at: Int64)
+    case waived
 }
 
 /// The users, devices and topics of a run's previous call, by their hash.

@@ -16,7 +16,7 @@ extension KeyState {
     }
 
     /// Whether this is a channel that has ended, and that an admin has reset since.
-    package var isResetChannel: Bool { isChannel && hasRunMemory && runMemory.closure != .byEvent }
+    package var isResetChannel: Bool { isChannel && hasRunMemory && runMemory.closure == .waived }
 
     /// Records a refusal for `why`, if this is a channel and a retry would be refused too. `knowsRepairs` says whether
     /// the cluster can end and reset channels.

@@ -30,9 +30,8 @@ extension KeyState {
 
     /// The same, as a `put` or an `end` sees it.
     package func runMemory(for call: PutDigest?) -> RunMemory {
-        let dueAt: Int64 = newest?.record.dueAtMilliseconds ?? 0
         var memory: RunMemory =
-            runRecord.map { RunMemory($0, newestDueAt: dueAt, call: call) } ?? RunMemory(instance: instance)
+            runRecord.map { RunMemory($0, newestDueAt: newestDueAt, call: call) } ?? RunMemory(instance: instance)
         if memory.instance == instance {
             memory.raiseRevision(to: runs?.clockRevision)
         } else {
@@ -41,6 +40,9 @@ extension KeyState {
         memory.raiseRevision(to: newest?.record.revision)
         return memory
     }
+
+    /// When the newest event was due, in milliseconds since 1970; 0 before the first.
+    var newestDueAt: Int64 { newest?.record.dueAtMilliseconds ?? 0 }
 
     package var hasRunMemory: Bool { runs != nil }
 

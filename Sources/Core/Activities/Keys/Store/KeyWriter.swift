@@ -67,7 +67,10 @@ package final class KeyWriter {
         if let row = keyState.setOpenings(openings) { context.buffer.write(keyState.shard, row) }
     }
 
-    package func write(runs memory: RunMemory, of keyState: KeyState) { write(runRecord: memory.record, of: keyState) }
+    /// Call it after accepting the end that the memory is about, because its closure is stored relative to that.
+    package func write(runs memory: RunMemory, of keyState: KeyState) {
+        write(runRecord: memory.record(newestDueAt: keyState.newestDueAt), of: keyState)
+    }
 
     /// Stores the key's `RunRecord`; nil deletes it.
     package func write(runRecord: RunRecord?, of keyState: KeyState) {

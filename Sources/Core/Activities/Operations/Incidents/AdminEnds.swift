@@ -44,7 +44,7 @@ package struct AdminEnds {
             }
             var memory: RunMemory = keyState.runMemory
             let hasEnded: Bool = input.removesCards || keyState.runPhase(memory, now: context.now).isOver
-            memory.reset(hasEnded: hasEnded, keepsEndedRuns: skipsEnded, now: context.now.wallMilliseconds)
+            memory.reset(hasEnded: hasEnded, keepsEndedRuns: skipsEnded)
             keyState.forgetCalls()
             keys.writer.touchRecord(keyState)
             keys.writer.write(runs: memory, of: keyState)
@@ -69,18 +69,15 @@ package struct AdminEnds {
         let seconds: Int32 = context.settings.lifecycles[keyState.account.app]?.dismissAfterSeconds ?? -1
         let end: PublishInput = keyState.makeAdminEnd(input, dismissAfterSeconds: seconds, now: context.now)
         let instance: UInt32 = try publisher.checks.check(end, end.key, keyState).get()
+        let former: RunMemory = keyState.runMemory
+        var memory: RunMemory = former
         // This end stands in for an unsent or refused one of the backend, which counts as having ended its run.
         if isEndedByBackend(keyState) || keyState.hasUnappliedEnd {
-            var memory: RunMemory = keyState.runMemory
             memory.closure = .confirmed(at: context.now.wallMilliseconds)
-            keys.writer.write(runs: memory, of: keyState)
         }
-        if keyState.hasUnsentAlert, keyState.hasRunMemory {
-            var memory: RunMemory = keyState.runMemory
-            memory.forgetLastAlert()
-            keys.writer.write(runs: memory, of: keyState)
-        }
+        if keyState.hasUnsentAlert { memory.forgetLastAlert() }
         _ = publisher.accept(end, keyState, instance: instance)
+        if memory != former { keys.writer.write(runs: memory, of: keyState) }
     }
 
     private func isEndedByBackend(_ keyState: KeyState) -> Bool {

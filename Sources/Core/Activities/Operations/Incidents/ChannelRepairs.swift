@@ -41,7 +41,7 @@ package struct ChannelRepairs {
             keys.writer.touchRecord(keyState)
             guard hasEnded else { return }
             var memory: RunMemory = keyState.runMemory
-            memory.closure = .waived(at: context.now.wallMilliseconds)
+            memory.closure = .waived
             keys.writer.write(runs: memory, of: keyState)
         }
     }

@@ -263,10 +263,8 @@ package final class Publisher {
         else { return Self.retryMilliseconds }
         // This instance is no run of its own, so the memory stays that of the last one.
         var memory: RunMemory = keyState.runMemory
-        switch keyState.runPhase(memory, now: now) {
-        case .cutShort(let former), .ended(let former): memory.closure = .confirmed(at: former.at)
-        case .unused, .open, .lapsed, .reopenable: break
-        }
+        // The cards have waited longer than any call counts as late.
+        if keyState.runPhase(memory, now: now).isOver { memory.closure = .waived }
         memory.instance = instance
         _ = accept(end, keyState, instance: instance)
         events.writer.write(runs: memory, of: keyState)
