@@ -98,6 +98,10 @@ extension FeatureLevel {
         case replacingStarts
         /// Storing which run an admin has reset.
         case resetRuns
+        /// Remembering an alert of `put` by what it shows, instead of by its spelling.
+        case shownAlerts
+        /// `stale_at_ms` in a `put`.
+        case staleDates
         /// Storing `stale_from_event` with a scheduled start.
         case staleDateOrigins
         case timelines
@@ -124,7 +128,7 @@ extension FeatureLevel {
             case .channelOrigins, .keptFacts, .longEvents, .openings, .timelineOptions: .release06
             case .incidentCommands, .put, .staleDateOrigins: .release08
             case .putRepairs: .release09
-            case .resetRuns: .release010
+            case .resetRuns, .shownAlerts, .staleDates: .release010
             case .cardChannels: .release010
             case .fullPhones, .guestErasure, .partitionParity, .replacingStarts, .timelines, .waitTimes: .release05
             }

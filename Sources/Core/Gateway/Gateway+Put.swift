@@ -31,7 +31,7 @@ extension Gateway {
             let call = Call(
                 caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt,
                 subject: handled?.subject)
-            accept(review.routed, inspection, call, app: app, core, now: now)
+            accept(review.routed(at: core.featureLevel), inspection, call, app: app, core, now: now)
             return nil
         }
     }

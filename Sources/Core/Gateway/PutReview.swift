@@ -1,3 +1,4 @@
+import CarillonCoreTypes
 import Codes
 import LiveActivity
 import Wire
@@ -36,11 +37,14 @@ struct PutReview {
     }
 
     /// The call as it is passed to the owner: without its body, and without the null fields of its payloads.
-    var routed: Publish {
+    func routed(at level: FeatureLevel) -> Publish {
+        var digest: PutDigest = call.digest
+        // An older owner would not find the alert that it remembers, and ring again.
+        if level.supports(.shownAlerts) { digest.switchSpelling() }
         var routed: Publish = event.routed
         (routed.audience, routed.fallback) = (publish.audience, publish.fallback)
         routed.put = PutCall(
-            digest: call.digest, start: start?.routed.payload ?? [], attributesType: call.attributesType)
+            digest: digest, start: start?.routed.payload ?? [], attributesType: call.attributesType)
         return routed
     }
 

@@ -58,13 +58,14 @@ package struct PutBody {
             revision: try fields.integer("revision", in: Int64.min...Int64.max), fallback: try fields.flag("fallback"),
             lifecycle: try LifecycleOptions(&fields))
         digest.run = StableHash.of(try fields.label("run"))
-        digest.alert = StableHash.of(json: alert)
+        digest.alert = content.blankAlert.map { StableHash.of(json: $0) } ?? content.alertHash.written
         digest.hasBlankAlert = content.blankAlert != nil
         digest.alertID = alert == nil ? 0 : StableHash.of(content.alertID)
     }
 
     private mutating func end() throws(WireFault) -> Publish {
         digest.allowsReopen = try fields.flag("allow_reopen")
+        noteOtherSpelling(shownContent: 0)
         event.put = PutCall(body: fields.bytes, digest: digest, start: [], attributesType: [])
         return event
     }
@@ -74,11 +75,20 @@ package struct PutBody {
         digest.hasClockRevision = try fields.flag("revision_is_clock")
         let ignored: [String] = try fields.strings("ignore_changes", entries: Self.ignoredKeysMax)
         digest.ignoresNestedKey = content.nests(anyOf: ignored)
-        let timeline: UInt64 = try readTimeline(ignoring: ignored)
-        digest.content = StableHash.of(words: content.hash(ignoring: ignored), event.lifecycle.stableHash, timeline)
+        let timeline: AlertHash = try readTimeline(ignoring: ignored)
+        let own: AlertHash = content.hash(ignoring: ignored)
+        let lifecycle: UInt64 = event.lifecycle.stableHash
+        digest.content = StableHash.of(words: own.written, lifecycle, timeline.written)
+        noteOtherSpelling(shownContent: StableHash.of(words: own.shown, lifecycle, timeline.shown))
         let (type, start): (String, [UInt8]) = try readAudience()
         event.put = PutCall(body: fields.bytes, digest: digest, start: start, attributesType: Array(type.utf8))
         return event
+    }
+
+    private mutating func noteOtherSpelling(shownContent: UInt64) {
+        let shown = PutDigest.Spelling(
+            content: shownContent, alert: content.alert == nil ? digest.alert : content.alertHash.shown)
+        if shown != digest.spelling { digest.otherSpelling = shown }
     }
 
     /// Returns the attributes type and the start's payload, which are empty if the call starts no cards.
@@ -104,8 +114,8 @@ package struct PutBody {
     }
 
     /// Returns the hash of the entries.
-    private mutating func readTimeline(ignoring keys: [String]) throws(WireFault) -> UInt64 {
-        var hash = StableHash()
+    private mutating func readTimeline(ignoring keys: [String]) throws(WireFault) -> AlertHash {
+        var (written, shown) = (StableHash(), StableHash())
         var index: Int = -1
         let entries: [TimelineEntry] = try fields.objects(
             "timeline", entries: TimelineEntry.countMax, limits: Self.limits
@@ -117,16 +127,24 @@ package struct PutBody {
                 var entry = try TimelineEntry(&fields)
                 entry.payload = content.payload(of: isEnd ? .end : .update, alert: content.alert)
                 if content.blankAlert != nil { entry.alertID = "" }
-                hash.add(entry.atMilliseconds)
-                hash.add(content.hash(ignoring: keys))
-                hash.add(StableHash.of(words: isEnd ? 1 : 0, entry.fallback ? 1 : 0, entry.lifecycle.stableHash))
+                let hash: AlertHash = content.hash(ignoring: keys)
+                written.add(entry, content: hash.written, isEnd: isEnd)
+                shown.add(entry, content: hash.shown, isEnd: isEnd)
                 return entry
             } catch {
                 throw WireFault(error.code, error.detail, field: TimelineEntry.path(index, error.field))
             }
         }
         event.timeline = entries.isEmpty ? nil : entries
-        return hash.value
+        return AlertHash(written: written.value, shown: shown.value)
+    }
+}
+
+extension StableHash {
+    fileprivate mutating func add(_ entry: TimelineEntry, content: UInt64, isEnd: Bool) {
+        add(entry.atMilliseconds)
+        add(content)
+        add(StableHash.of(words: isEnd ? 1 : 0, entry.fallback ? 1 : 0, entry.lifecycle.stableHash))
     }
 }
 

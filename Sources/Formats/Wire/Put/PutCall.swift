@@ -27,6 +27,17 @@ package final class PutCall: Hashable, Sendable {
 
 /// The parts of a call that its owner compares with earlier calls. Each hash is 0 if the call lacks that part.
 package struct PutDigest: Hashable, Sendable {
+    /// The hashes that depend on how the call's alerts are hashed (`AlertHash`).
+    package struct Spelling: Hashable, Sendable {
+        package var content: UInt64
+        package var alert: UInt64
+
+        package init(content: UInt64, alert: UInt64) {
+            self.content = content
+            self.alert = alert
+        }
+    }
+
     /// Everything that the cards show, now or later, apart from the state's `ignore_changes`.
     package var content: UInt64 = 0
     package var run: UInt64 = 0
@@ -45,10 +56,23 @@ package struct PutDigest: Hashable, Sendable {
     package var ignoresNestedKey: Bool = false
     /// Whether an `end` lets the next `put` open a run at once.
     package var allowsReopen: Bool = false
+    /// The other kind of `content` and `alert`, which the name may remember from before or after an upgrade. Nil if the
+    /// kinds agree. A decoded call has the written kind in those fields, and the shown kind here.
+    package var otherSpelling: Spelling?
 
     package init() {}
 
     package var startsCards: Bool { attributesType != 0 }
+
+    var spelling: Spelling { Spelling(content: content, alert: alert) }
+
+    /// Exchanges the two kinds, so that the owner stores the other.
+    package mutating func switchSpelling() {
+        guard let other = otherSpelling else { return }
+        otherSpelling = spelling
+        content = other.content
+        alert = other.alert
+    }
 }
 
 /// The mesh encoding.
@@ -69,6 +93,12 @@ extension PutCall {
             coder.field(&digest.hasBlankAlert)
             coder.field(&digest.ignoresNestedKey)
             coder.field(&digest.allowsReopen)
+        }
+        if coder.meshMinor >= 10 {
+            coder.optional(&digest.otherSpelling, blank: PutDigest.Spelling(content: 0, alert: 0)) { spelling, coder in
+                coder.field(&spelling.content)
+                coder.field(&spelling.alert)
+            }
         }
         coder.bytes(&start, limit: ProducerProtocol.payloadBytesMax)
         coder.bytes(&type, limit: ProducerProtocol.attributesTypeBytesMax)

@@ -10,6 +10,7 @@ struct PutContent {
     let alert: [UInt8]?
     /// An alert that has neither. It is never sent, but still decides the call's priority.
     let blankAlert: [UInt8]?
+    let alertHash: AlertHash
     let alertID: String
     private let relevanceScore: [UInt8]?
 
@@ -18,14 +19,16 @@ struct PutContent {
         let written: [UInt8]? = fields.isUnset("alert") ? nil : try fields.object("alert")
         blankAlert = written.flatMap(UnsetAlert.normalized)
         alert = blankAlert == nil ? written : nil
+        alertHash = AlertHash(of: alert)
         alertID = fields.isUnset("alert_id") ? "" : try fields.label("alert_id")
         relevanceScore = try fields.number("relevance_score")
     }
 
-    func hash(ignoring keys: [String]) -> UInt64 {
-        StableHash.of(
-            words: StableHash.of(json: state, ignoring: keys), StableHash.of(json: alert),
-            alert == nil ? 0 : StableHash.of(alertID), StableHash.of(json: relevanceScore))
+    func hash(ignoring keys: [String]) -> AlertHash {
+        let stateHash: UInt64 = StableHash.of(json: state, ignoring: keys)
+        let idHash: UInt64 = alert == nil ? 0 : StableHash.of(alertID)
+        let scoreHash: UInt64 = StableHash.of(json: relevanceScore)
+        return alertHash.map { StableHash.of(words: stateHash, $0, idHash, scoreHash) }
     }
 
     /// Whether one of `keys` is not a key of the state, but names something inside one of its values.

@@ -15,6 +15,17 @@ struct UnsetAlert: JSONVisitor {
         return visitor.isPlain ? alert : Array(plainForm.utf8)
     }
 
+    /// The alert without its unset fields, such as `"sound":null`, so that all spellings of what it shows are equal.
+    /// The arguments of a localized text stay, because their position counts.
+    static func removingUnsetFields(from alert: [UInt8]) -> [UInt8] {
+        guard var fields = RawObject(alert, limits: PutBody.limits) else { return alert }
+        for name in fields.names {
+            guard let value = fields[name] else { continue }
+            fields[name] = normalized(value) == nil ? removingUnsetFields(from: value) : nil
+        }
+        return fields.bytes
+    }
+
     mutating func name(_ range: Range<Int>, escaped: Bool, depth: Int, in bytes: Span<UInt8>) {
         // The linter refuses `loc-key` and its like beside the title.
         for offset in range where bytes[offset] == UInt8(ascii: "-") { isPlain = false }

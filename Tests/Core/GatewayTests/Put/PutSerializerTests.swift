@@ -1,7 +1,14 @@
+import CarillonCluster
+import CarillonCoreTypes
 import CarillonDelivery
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
 import LiveActivity
 import Testing
 import Wire
+
+@testable import CarillonOwner
 
 /// Bodies as the serializers of Go, PHP, Java and .NET write them.
 @Suite struct PutSerializerTests {
@@ -61,5 +68,44 @@ import Wire
         #expect(registered?.warnings.map(\.rule) == expected)
         try poller.put(1, #""users":["u2"],"attributes_type":"T""#)
         #expect(poller.warnings.filter { $0 != "no-devices" } == expected)
+    }
+
+    private static let spellings = [
+        #"{"title":"Hello"}"#, #"{"title":"Hello","sound":null}"#, #"{"body":"","sound":"","title":"Hello"}"#,
+        #"{"title":"Hello","body":{"loc-key":"","loc-args":[]}}"#,
+    ]
+
+    @Test(arguments: [false, true]) func anAlertInAnotherSpellingIsTheSame(isInTimeline: Bool) throws {
+        let origin = poller.node.wallMilliseconds
+        let results = try (Self.spellings.prefix(3) + Self.spellings.prefix(3)).map { spelling in
+            poller.wait(seconds: 61)
+            let alert = #""alert":\#(spelling)"#
+            return try poller.put(1, isInTimeline ? #""timeline":[\#(poller.entry(900, from: origin, alert))]"# : alert)
+        }
+        #expect(results == ["opened"] + Array(repeating: "unchanged", count: 5))
+        #expect(poller.pushes() == [isInTimeline ? "1 update 1" : "1 update 1 Hello"])
+    }
+
+    @Test func onlyUnsetFieldsAreLeftOutOfTheHash() {
+        let others = [#"{"title":"Hello","sound":"a"}"#, #"{"loc-args":["","a"]}"#, #"{"loc-args":["a",""]}"#]
+        let hashes = (Self.spellings + others).map { AlertHash(of: Array($0.utf8)) }
+        #expect(hashes.prefix(4).allSatisfy { $0.shown == hashes[0].written })
+        #expect(Set(hashes.map(\.shown)).count == 4)
+    }
+
+    @Test(arguments: [FeatureLevel.release09, .release010]) func nothingRingsAgainAtTheUpgrade(_ first: FeatureLevel)
+        throws
+    {
+        let alert = #""alert":\#(Self.spellings[1])"#
+        poller.node.core.owner.featureLevel = first
+        try poller.put(1, alert)
+        let key = try #require(Key(app: "shop", kind: .activity, name: "match"))
+        let stored = try #require(poller.node.core.owner.events.keys.states[key]?.runRecord)
+        let hash = AlertHash(of: Array(Self.spellings[1].utf8))
+        #expect(stored.alert == (first == .release09 ? hash.written : hash.shown))
+        poller.node.core.owner.featureLevel = first == .release09 ? .release010 : .release09
+        poller.wait(seconds: 61)
+        #expect(try [poller.put(1, alert), poller.put(2, alert)] == ["unchanged", "updated"])
+        #expect(poller.pushes() == ["1 update 1 Hello", "1 update 2"])
     }
 }

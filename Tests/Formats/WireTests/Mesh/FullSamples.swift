@@ -201,6 +201,7 @@ enum FullSamples {
         (digest.audience, digest.attributes, digest.attributesType) = (68, 69, 70)
         (digest.hasID, digest.hasClockRevision) = (true, true)
         (digest.hasBlankAlert, digest.ignoresNestedKey, digest.allowsReopen) = (true, true, true)  // Since 2.9
+        digest.otherSpelling = PutDigest.Spelling(content: 71, alert: 72)  // Since 2.10
         publish.put = PutCall(digest: digest, start: payload, attributesType: [0x53])
         publish.audience = audience
     }

@@ -38,6 +38,7 @@ extension KeyState {
             memory = memory.forNextRun(in: instance)
         }
         memory.raiseRevision(to: newest?.record.revision)
+        if let call { memory.adoptSpelling(of: call) }
         return memory
     }
 

@@ -131,7 +131,8 @@ struct PutPlanner {
     /// For the first `put` of a run that ordinary events have served so far, the newest of them is the previous call.
     private var alertOfNewestEvent: UInt64 {
         guard let newest = keyState?.newest, newest.isDue(now: context.now), !newest.isCancelled else { return 0 }
-        return StableHash.of(json: newest.alert)
+        let hash = AlertHash(of: newest.alert)
+        return hash.shown == call.alert || hash.shown == call.otherSpelling?.alert ? call.alert : hash.written
     }
 
     private func planRepeat(_ memory: RunMemory) throws(PutRefusal) -> PutPlan {
