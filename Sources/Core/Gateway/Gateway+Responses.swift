@@ -97,7 +97,7 @@ extension Gateway {
         let notes: [WireFinding] = findings.filter {
             $0.severity == .info && (opensRun || $0.rule != PhoneDoubt.lowPriority.rawValue)
         }
-        ack.notes = Array(notes.prefix(ProducerProtocol.findingsMax - ack.warnings.count))
+        ack.notes = Array((ack.notes + notes).prefix(ProducerProtocol.findingsMax - ack.warnings.count))
         for warning in warnings where !ack.repeated { counters.warnings[warning.rule, default: 0] += 1 }
         return .message(.ack(ack))
     }

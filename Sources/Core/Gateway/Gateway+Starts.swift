@@ -76,6 +76,9 @@ extension Gateway {
         if !level.supports(.putRepairs), publish.put?.digest.allowsReopen == true {
             return "`allow_reopen` needs every node to be newer than 0.8"
         }
+        if !level.supports(.staleDates), publish.isPutWithStaleDate {
+            return "`stale_at_ms` needs every node to be newer than 0.9"
+        }
         if publish.timeline != nil, !level.supports(.timelines) {
             return "An event with `timeline` needs every node to be newer than 0.4"
         }

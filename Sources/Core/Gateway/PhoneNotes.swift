@@ -28,6 +28,8 @@ struct PhoneNotes {
     func mayArriveStale(_ start: Publish, _ report: PayloadReport) -> Bool {
         let due: Int64 = max(nowMilliseconds, start.notBeforeMilliseconds ?? 0) / 1_000
         guard let staleAt = report.staleDateSeconds ?? staleDate(of: start, due: due) else { return false }
+        // A date that has passed is left out of the start.
+        guard staleAt > due else { return false }
         let usual: Int32? = start.expiresAtMilliseconds == nil ? defaults.startExpirationSeconds : nil
         let kept: Int32 = start.lifecycle.startExpirationSeconds ?? usual ?? 0
         let expiry: Int64 = start.noStore ? due : due + (kept > 0 ? Int64(kept) : storedSeconds)
@@ -44,6 +46,13 @@ struct PhoneNotes {
 }
 
 extension WireFinding {
+    static let priorityLowered = WireFinding(
+        rule: "priority-lowered", severity: .info, path: "priority",
+        text:
+            "This update has priority 5, because the activity's `priority_10_per_hour` leaves no room for it. A locked "
+            + "iPhone may show it minutes late. Pass `priority` 10 only for the changes that matter.",
+        line: 0, column: 0)
+
     init(note doubt: PhoneDoubt, at path: String? = nil) {
         self.init(
             rule: doubt.rawValue, severity: .info, path: path ?? doubt.path, text: doubt.text, line: 0, column: 0)

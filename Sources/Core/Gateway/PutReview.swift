@@ -8,7 +8,8 @@ struct PutReview {
     /// The names in a payload, and those that the caller wrote instead. A longer name comes before its prefix.
     private static let fieldNames: [(payload: String, body: String)] = [
         ("aps.content-state", "state"), ("aps.alert", "alert"), ("aps.attributes-type", "attributes_type"),
-        ("aps.attributes", "attributes"), ("aps.relevance-score", "relevance_score"), ("content-state", "state"),
+        ("aps.attributes", "attributes"), ("aps.relevance-score", "relevance_score"),
+        ("aps.stale-date", "stale_at_ms"), ("content-state", "state"),
     ]
 
     private let publish: Publish
@@ -75,9 +76,11 @@ struct PutReview {
         return found.map(Self.reworded).filter { !isUsual($0) }
     }
 
-    /// A poller states its whole plan in every call, past entries too, and an unset alert is never sent.
+    /// A poller states its whole plan in every call, past entries and a past stale date too, and an unset alert is never
+    /// sent.
     private func isUsual(_ warning: WireFinding) -> Bool {
-        warning.rule == Code.timelineInPast.slug || call.digest.hasBlankAlert && warning.path.hasPrefix("alert")
+        warning.rule == Code.timelineInPast.slug || warning.rule == Code.staleInPast.slug
+            || call.digest.hasBlankAlert && warning.path.hasPrefix("alert")
     }
 
     /// Lines and columns are dropped, because they refer to a payload that the caller has never seen.

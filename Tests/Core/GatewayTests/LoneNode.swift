@@ -52,9 +52,14 @@ final class LoneNode {
     /// What APNs has accepted.
     var pushes: [(item: PushItem, destination: Destination)] = []
 
-    init(owner: OwnerSettings = OwnerSettings(apps: ["shop"]), _ change: (inout GatewaySettings) -> Void = { _ in }) {
+    init(
+        owner: OwnerSettings = OwnerSettings(apps: ["shop"]), priority10PerHour: Int? = nil,
+        _ change: (inout GatewaySettings) -> Void = { _ in }
+    ) {
+        var coreSettings = NodeCoreSettings(core: owner, clusterName: "test", voters: ["n1"])
+        coreSettings.admission.priority10PerHour = priority10PerHour
         core = NodeCore(
-            settings: NodeCoreSettings(core: owner, clusterName: "test", voters: ["n1"]),
+            settings: coreSettings,
             description: NodeDescription(name: "n1", control: "", data: "", producers: ""), random: 1)
         let scores = AccessControl.Grant(apps: ["shop"], prefixes: ["match/"], devices: [], starts: ["fan-"])
         let phones = AccessControl.Grant(apps: ["shop"], prefixes: [""], devices: [""], starts: [])

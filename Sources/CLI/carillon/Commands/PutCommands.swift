@@ -42,6 +42,7 @@ enum PutCommands {
             .text("user", "ID", "All devices of this user, or those of --device.").repeatable(),
             .text("device", "ID", "A device of the only --user, or of the --user at the same position.").repeatable(),
             .duration("stale-after", "Set stale-date this far ahead; 0s for none."),
+            .text("stale-at", "TIME", "Set stale-date to a time like 2027-03-01T18:30:00Z, or in seconds since 1970."),
             .flag("stale-from-event", "Count --stale-after from this call, not from the timeline's next entry."),
             .duration("end-after-idle", "End the run if no call follows within this time; 0s for never."),
             .duration("start-expiration", "How long APNs stores a start for an offline phone."),
@@ -81,6 +82,7 @@ enum PutCommands {
         (request.id, request.revision) = (try invocation.eventID(), try invocation.revision())
         request.options = try options(invocation, lifecycle: invocation.lifecycle())
         request.ignoreChanges = invocation.all("ignore-changes")
+        request.staleAtMilliseconds = try invocation.seconds("stale-at").map { $0 * 1_000 }
         request.usesClockRevision = false
         if let path = invocation.text("timeline") {
             request.encodedTimeline = try TimelineFile.putEntries(path: path, nowMilliseconds: Clock.wallMilliseconds())

@@ -50,6 +50,8 @@ public struct PutRequest: Sendable {
     public var attributes: [UInt8]?
     /// Keys of the state whose change alone sends nothing.
     public var ignoreChanges: [String] = []
+    /// When the cards turn stale, in milliseconds since 1970. It takes the place of `staleAfterSeconds`.
+    public var staleAtMilliseconds: Int64?
     /// Future states, the earliest first. A call without them clears the pending ones.
     public var timeline: [Entry] = []
     /// Your version of the state, if several processes call for one name. Nil uses the time in microseconds.
@@ -80,6 +82,7 @@ public struct PutRequest: Sendable {
         body.identity(run: run, id: id, revision: isClock ? Self.nextRevision() : revision)
         body.flag("revision_is_clock", isClock)
         body.texts("ignore_changes", ignoreChanges)
+        body.integer("stale_at_ms", staleAtMilliseconds)
         if let audience { body.audience(audience) }
         body.text("attributes_type", attributesType)
         try body.json("attributes", attributes)

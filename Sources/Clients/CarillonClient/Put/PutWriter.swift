@@ -94,7 +94,7 @@ struct PutWriter {
         do throws(WireFault) { return try PutBody.decode(bytes, as: kind, for: target) } catch { throw error.fault }
     }
 
-    private mutating func integer(_ name: String, _ number: (some BinaryInteger)?) {
+    mutating func integer(_ name: String, _ number: (some BinaryInteger)?) {
         if let number { writer.member(name, Int64(number)) }
     }
 

@@ -143,6 +143,8 @@ class PutOptions(TypedDict, total=False):
     """None is needed. A call with a known one changes nothing."""
     priority: Literal[5, 10]
     relevance_score: float
+    stale_at: datetime | None
+    """When the cards turn stale. It takes the place of `stale_after_s`."""
     stale_after_s: Seconds
     stale_from_event: bool
     end_after_idle_s: Seconds
@@ -186,6 +188,8 @@ def put(activity: str, state: _Object, *, alert: Alert | None = None, **options:
         fields |= {"revision": _clock.next_revision(), "revision_is_clock": True}
     if fields.get("timeline") is not None:
         fields["timeline"] = [_plain_entry(entry) for entry in _entries(fields["timeline"])]
+    if (moment := fields.pop("stale_at", None)) is not None:
+        fields["stale_at_ms"] = unix_microseconds(moment) // 1000
     return _plain_event("put", activity, {"state": state, "alert": alert, **fields})
 
 

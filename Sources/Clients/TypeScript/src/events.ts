@@ -80,6 +80,8 @@ export interface PutOptions extends Partial<Pick<StartOptions, ContentOption | L
   run?: string | number;
   /** The alert is sent once per run. Without it, an alert is sent if it differs from the previous call's. */
   alert_id?: string | number;
+  /** When the cards turn stale. It takes the place of `stale_after_s`. */
+  stale_at?: Date;
   /** Keys of the state whose change alone sends nothing. */
   ignore_changes?: readonly string[];
   /** Entries from `events.at`, the earliest first. A call without them clears the pending ones. */
@@ -129,7 +131,9 @@ export const events = {
   put(activity: string, state: object, options: PutOptions = {}): CarillonEvent {
     const revision = options.revision == null ? { revision: nextRevision(), revision_is_clock: true } : {};
     const timeline = checkedTimeline(options.timeline)?.map(plainEntry);
-    return plainEvent("put", activity, { ...options, ...revision, timeline, state });
+    const { stale_at, ...others } = options;
+    const date = stale_at == null ? {} : { stale_at_ms: unixMilliseconds(stale_at, "stale_at") };
+    return plainEvent("put", activity, { ...others, ...revision, ...date, timeline, state });
   },
   start(activity: string, state: object, options: StartOptions): CarillonEvent {
     return createEvent("start", activity, state, options);

@@ -12,6 +12,9 @@ extension Schema {
             .flag("revision_is_clock", "The revision is only the time of the call, and not worth a write of its own."),
             .flag("end", "The entry ends the run."),
             .flag("allow_reopen", "Let a `put` without `run` open the next run at once, instead of after a minute."),
+            .integer(
+                "stale_at_ms", ActivityOperation.timesMilliseconds,
+                "When the cards turn stale, in milliseconds since 1970. It takes the place of `stale_after_s`."),
             RouteMember(
                 name: "ignore_changes", kind: .array(.text(ProducerProtocol.textBytesMax)),
                 meaning: "Keys of the state, such as a time of day, whose change alone sends nothing."),

@@ -66,7 +66,7 @@ package enum PhoneDoubt: String, CaseIterable, Sendable {
             "An iPhone's card may not ring for the alert of an end. Send it in an update, and then end without it."
         case .staleStart:
             "An iPhone that was offline may drop a start that is stale when it arrives. "
-                + "Set `start_expiration_s` to `stale_after_s` or less."
+                + "Set `start_expiration_s` so that the start expires before its stale date."
         case .endWithoutState: "An iPhone may ignore an end without a state. Pass the final state."
         case .lowPriority:
             "A locked iPhone may hold back updates of priority 5 for many minutes. "

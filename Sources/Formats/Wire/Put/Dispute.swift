@@ -30,6 +30,9 @@ package struct Dispute: Hashable, Sendable {
         case forget
     }
 
+    /// Fewer refusals in a row are usual when two producers race, or one retries.
+    package static let lastingRefusalsMin: Int = 3
+
     package let cause: Cause
     package var repair: Repair
     /// Whether the calls follow the backend's own end or newer state, as stragglers do.
@@ -45,6 +48,10 @@ package struct Dispute: Hashable, Sendable {
 
     /// Whether a correct backend causes this too, so that it is stated without alarming anybody.
     package var isRoutine: Bool { isLate || cause.isDifference }
+
+    /// Whether so few calls had an old revision that a slower replica of the backend explains them. A reset would then
+    /// let that replica set the cards back, so none is advised.
+    package var mayBeSlowerReplica: Bool { cause == .revision && isLate && count < Self.lastingRefusalsMin }
 
     package func command(app: String, activity: String) -> String {
         let target: String = "--yes --app \(ShellWord.quoted(app)) \(ShellWord.argument(activity))"

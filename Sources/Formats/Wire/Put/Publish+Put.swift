@@ -34,6 +34,12 @@ extension Publish {
         }
     }
 
+    /// Whether this is a `put` with `stale_at_ms`.
+    package var isPutWithStaleDate: Bool {
+        put != nil && lifecycle.staleAfterSeconds == 0
+            && RawObject(RawObject(payload)?["aps"] ?? [])?["stale-date"] != nil
+    }
+
     /// The same call in compact JSON; nil if it is compact already, or too small for its spelling to matter.
     package var compactedCall: Publish? {
         guard let put, let event else { return nil }

@@ -16,7 +16,7 @@ package struct PutBody {
     package static let putFields: [String] =
         callFields + runningFields + [
             "revision_is_clock", "ignore_changes", "timeline", "topics", "users", "devices", "channel_storage",
-            "attributes_type", "attributes", "start_expiration_s",
+            "attributes_type", "attributes", "start_expiration_s", "stale_at_ms",
         ]
     /// Stands in for the ID of a call that has none, until the owner names its event.
     private static let missingID = EventID(checked: Array("put".utf8))
@@ -73,6 +73,13 @@ package struct PutBody {
     private mutating func put() throws(WireFault) -> Publish {
         guard content.state != nil else { throw fields.fault("state", "missing") }
         digest.hasClockRevision = try fields.flag("revision_is_clock")
+        if content.staleDate != nil {
+            guard event.lifecycle.staleAfterSeconds == nil else {
+                throw fields.fault("stale_at_ms", "cannot be combined with `stale_after_s`")
+            }
+            // No refresh can move the date, so the app's `stale_after_s` must cause none.
+            event.lifecycle.staleAfterSeconds = 0
+        }
         let ignored: [String] = try fields.strings("ignore_changes", entries: Self.ignoredKeysMax)
         digest.ignoresNestedKey = content.nests(anyOf: ignored)
         let timeline: AlertHash = try readTimeline(ignoring: ignored)

@@ -12,6 +12,8 @@ struct PutContent {
     let blankAlert: [UInt8]?
     let alertHash: AlertHash
     let alertID: String
+    /// In seconds since 1970, as APNs takes it.
+    let staleDate: Int64?
     private let relevanceScore: [UInt8]?
 
     init(_ fields: inout HeaderReader) throws(WireFault) {
@@ -22,10 +24,21 @@ struct PutContent {
         alertHash = AlertHash(of: alert)
         alertID = fields.isUnset("alert_id") ? "" : try fields.label("alert_id")
         relevanceScore = try fields.number("relevance_score")
+        staleDate = try Self.staleDate(&fields)
+    }
+
+    private static func staleDate(_ fields: inout HeaderReader) throws(WireFault) -> Int64? {
+        guard let time = try fields.integer("stale_at_ms", in: Int64.min...Int64.max) else { return nil }
+        guard ActivityOperation.timesMilliseconds.contains(time) else {
+            throw fields.fault("stale_at_ms", "must be a time in milliseconds since 1970")
+        }
+        return (time + 999) / 1_000
     }
 
     func hash(ignoring keys: [String]) -> AlertHash {
-        let stateHash: UInt64 = StableHash.of(json: state, ignoring: keys)
+        var stateHash: UInt64 = StableHash.of(json: state, ignoring: keys)
+        // A call without the date keeps the hash that earlier releases have stored for it.
+        if let staleDate { stateHash = StableHash.of(words: stateHash, UInt64(staleDate)) }
         let idHash: UInt64 = alert == nil ? 0 : StableHash.of(alertID)
         let scoreHash: UInt64 = StableHash.of(json: relevanceScore)
         return alertHash.map { StableHash.of(words: stateHash, $0, idHash, scoreHash) }
@@ -75,6 +88,7 @@ struct PutContent {
         append(#","content-state":"#, state)
         append(#","alert":"#, alert)
         append(#","relevance-score":"#, relevanceScore)
+        append(#","stale-date":"#, staleDate.map { Array(String($0).utf8) })
         return payload
     }
 }

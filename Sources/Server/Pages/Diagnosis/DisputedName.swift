@@ -52,6 +52,9 @@ struct DisputedName {
     }
 
     private var advice: String {
+        if dispute.mayBeSlowerReplica {
+            return "That is usual for a late \(noun). If the next ones are refused too, this will name the repair."
+        }
         let line: String =
             isChannel
             ? dispute.command(app: key.app, channel: key.name) : dispute.command(app: key.app, activity: key.name)

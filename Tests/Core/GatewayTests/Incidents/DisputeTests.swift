@@ -50,6 +50,18 @@ import Wire
         #expect(lockedOut == 0)
     }
 
+    @Test func anOldRevisionIsUsualUntilItsRefusalsPersist() throws {
+        try poller.put(5, #""revision":5"#)
+        for count in 1...3 {
+            try poller.put(4, #""revision":4"#)
+            #expect(try poller.dispute()?.isRoutine == (count < 3))
+            #expect(poller.nack?.text.contains(count < 3 ? "usual for a late call" : "activity reset") == true)
+        }
+        try poller.put(5, #""revision":5"#)
+        try poller.end(#""revision":4"#)
+        #expect(try poller.dispute()?.isRoutine == false)
+    }
+
     @Test func namingUsersOneAtATimeIsOnlyADifference() throws {
         try poller.put(1, Poller.anna)
         #expect(try poller.dispute() == nil)

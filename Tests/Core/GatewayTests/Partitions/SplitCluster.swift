@@ -11,11 +11,15 @@ final class SplitCluster {
     let key: Key
     private var eventCount: Int = 0
 
-    init(gatherMilliseconds: Int64 = 0, _ change: (inout OwnerSettings) -> Void = { _ in }) throws {
+    init(
+        gatherMilliseconds: Int64 = 0, priority10PerHour: Int? = nil, _ change: (inout OwnerSettings) -> Void = { _ in }
+    ) throws {
         var settings = OwnerSettings(apps: ["shop"])
         (settings.partitions.threshold, settings.partitions.countMin, settings.partitions.ownersMin) = (20, 4, 1)
         change(&settings)
-        node = LoneNode(owner: settings) { $0.gatherMilliseconds = gatherMilliseconds }
+        node = LoneNode(owner: settings, priority10PerHour: priority10PerHour) {
+            $0.gatherMilliseconds = gatherMilliseconds
+        }
         key = try #require(Key(app: "shop", kind: .activity, name: "match"))
         node.acceptsPushes = true
         _ = node.greet(Principal(user: "ops", credential: "ops", role: .admin))

@@ -1,3 +1,4 @@
+import CarillonDelivery
 import Testing
 import Wire
 
@@ -44,5 +45,19 @@ import Wire
             isNoted.append(ack.notes.contains { $0.rule == "priority-5" })
         }
         #expect(isNoted == [!isUrgent, false])
+    }
+
+    @Test func everyUpdateBeyondTheAllowanceNotesItsLoweredPriority() throws {
+        let poller = try Poller(priority10PerHour: 2)
+        try poller.startCard()
+        var notes: [[String]?] = []
+        let calls = [(1, ""), (2, ""), (3, #","alert":{}"#), (4, "," + Self.alert), (5, ""), (5, "")]
+        for (state, alert) in calls {
+            try poller.put(state, #""priority":10"# + alert)
+            notes.append(poller.ack?.notes.map(\.rule))
+            poller.wait(seconds: 2)
+        }
+        #expect(notes == [[], [], ["priority-lowered"], [], ["priority-lowered"], []])
+        #expect(poller.node.pushes.map(\.item.priority) == [10, 10, 5, 10, 5])
     }
 }

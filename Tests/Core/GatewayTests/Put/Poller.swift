@@ -13,8 +13,10 @@ final class Poller {
     private(set) var ack: Ack?
     private(set) var nack: Nack?
 
-    init(identifiesCards: Bool = true, _ change: (inout OwnerSettings) -> Void = { _ in }) throws {
-        cluster = try SplitCluster { settings in
+    init(
+        identifiesCards: Bool = true, priority10PerHour: Int? = nil, _ change: (inout OwnerSettings) -> Void = { _ in }
+    ) throws {
+        cluster = try SplitCluster(priority10PerHour: priority10PerHour) { settings in
             if identifiesCards { settings.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 0) }
             change(&settings)
         }

@@ -31,15 +31,18 @@ package struct CallHistory {
     /// An `end` that has left the cards running. Its backend may never call again, so only an end settles it.
     package var unappliedEnd: Dispute? { dispute.flatMap { $0.repair == .end && !$0.isRoutine ? $0 : nil } }
 
-    /// Records a call. Nil means that it was carried out as stated.
-    package mutating func record(_ latest: Dispute?, now: Int64) {
+    /// Records a call. Nil means that it was carried out as stated. `isOvertaken` means that it is a `put` with a lower
+    /// revision than the open run's, which counts as late until such refusals persist.
+    package mutating func record(_ latest: Dispute?, isOvertaken: Bool = false, now: Int64) {
         let earlier: Int = dispute.flatMap { $0.cause == latest?.cause ? $0.count : nil } ?? 0
         if latest?.cause != .retry { retry = nil }
         // A straggler must not hide that the backend's current calls are refused.
         let isRefusing: Bool = streak.map { now - $0.lastAt <= Self.gapMax } ?? false
         if latest?.isLate == true, isRefusing || unappliedEnd != nil { return }
+        let followsLastingDispute: Bool = dispute?.isRoutine == false
         dispute = latest
         dispute?.count = earlier + 1
+        if isOvertaken, !followsLastingDispute, earlier + 1 < Dispute.lastingRefusalsMin { dispute?.isLate = true }
         dispute?.lastAt = now
         guard let latest, latest.cause.refusal != nil, !latest.isRoutine else { return streak = nil }
         guard var longer = streak, now - longer.lastAt <= Self.gapMax else {

@@ -81,6 +81,14 @@ package struct PriorityAllowance {
         store(hour, of: keyState, now: now)
     }
 
+    /// Whether `charge` would demote the key's newest event now.
+    package func demotesNewest(of keyState: KeyState, now: Int64) -> Bool {
+        guard let perHour, let event = keyState.newest, event.record.priority == 10, Self.isPlain(event),
+            keyState.subscribers.count(of: event.record.instance, at: .apns) > 0
+        else { return false }
+        return hour(of: keyState, instance: event.record.instance, now: now).count >= perHour
+    }
+
     private mutating func store(_ hour: Hour, of keyState: KeyState, now: Int64) {
         let app = Int(keyState.account.app)
         while apps.count <= app { apps.append(App()) }

@@ -6,9 +6,6 @@ import Wire
 
 /// Refusals of a channel's events that last until an admin lifts them (Docs/Decisions/0029).
 extension KeyState {
-    /// Fewer refusals in a row are usual when producers race or retry.
-    private static let lastingRefusalsMin: Int = 3
-
     /// Whether `carillon channel reset` has let this event follow the end as if it had `begin`. An event that names
     /// its instance means that one.
     func isReopenedByReset(for event: PublishInput) -> Bool {
@@ -31,7 +28,7 @@ extension KeyState {
         let repair: Dispute.Repair = needsForget ? .forget : event.event == .end ? .end : .reset
         let count: Int = 1 + (dispute.flatMap { $0.cause == cause ? $0.count : nil } ?? 0)
         // A backend may never repeat a refused end, so one is enough.
-        let isLate: Bool = hasEnded && hasBackendsEnd || event.event != .end && count < Self.lastingRefusalsMin
+        let isLate: Bool = hasEnded && hasBackendsEnd || event.event != .end && count < Dispute.lastingRefusalsMin
         changeCalls { $0.record(Dispute(cause, repair, isLate: isLate), now: now.wallMilliseconds) }
     }
 

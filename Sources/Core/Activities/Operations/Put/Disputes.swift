@@ -30,14 +30,16 @@ struct Disputes {
         guard var cause = refusal.cause else { return refusal.fault }
         if cause == .runEnded, namesReplacedRun { cause = .runReplaced }
         let dispute = Dispute(cause, repair(of: cause), isLate: isLate(cause))
-        store(dispute)
+        store(dispute, isOvertaken: cause == .revision && !isEnd && !rules.phase.isOver)
         guard cause != .paused else { return refusal.fault }
         let fault: Fault = refusal.fault
         var detail: String = fault.detail.isEmpty ? fault.code.meaning : fault.detail + "."
         if cause == .runReplaced { detail = "this run has ended, because another `run` has replaced it." }
         let isEndedByAdmin: Bool = keyState.newest?.isAdminEnd == true && !rules.memory.pastRuns.contains(call.run)
         if fault.code == .ended, isEndedByAdmin { detail = "an admin has ended the activity." }
-        return Fault(fault.code, "\(detail) \(advice(dispute))", at: fault.place)
+        let isUsual: Bool = cause == .revision && keyState.dispute?.mayBeSlowerReplica == true
+        return Fault(
+            fault.code, "\(detail) \(isUsual ? "That is usual for a late call." : advice(dispute))", at: fault.place)
     }
 
     /// Records a call that its `id` has made a retry. Returns the ack's warnings.
@@ -79,9 +81,9 @@ struct Disputes {
         return keyState.changeCalls { $0.admitsWarnings(now: now) } ? warnings : []
     }
 
-    private func store(_ dispute: Dispute?) {
+    private func store(_ dispute: Dispute?, isOvertaken: Bool = false) {
         guard dispute != nil || keyState.dispute != nil else { return }
-        keyState.changeCalls { $0.record(dispute, now: now) }
+        keyState.changeCalls { $0.record(dispute, isOvertaken: isOvertaken, now: now) }
         lockouts.review(keyState, now: context.now)
     }
 

@@ -94,6 +94,14 @@ def put_with_a_timeline(play: Play) -> None:
     play.expect(ann, state={"n": 2}, status="ended")
 
 
+def put_with_a_stale_date(play: Play) -> None:
+    ann = card_of_app(play, "ann")
+    date = {"stale_at_ms": play.after(HOUR)} if play.offers("stale_at_ms") else {}
+    for _ in range(2):
+        play.on_activity("put", state={"n": 1}, **date)
+    play.expect(ann, state={"n": 1})
+
+
 def put_after_an_end(play: Play) -> None:
     ann = card_of_app(play, "ann")
     play.on_activity("put", state={"n": 1})
@@ -147,4 +155,5 @@ STORIES = [
     *map(Story, (put_with_only_an_audience, put_with_only_notifications, put_with_a_timeline)),
     *map(Story, (put_repeated_through_every_node, put_with_mistakes)),
     Story(put_after_an_end, WITH_BATCHES),
+    Story(put_with_a_stale_date, WITH_BATCHES),
 ]

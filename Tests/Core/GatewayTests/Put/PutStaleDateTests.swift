@@ -1,0 +1,60 @@
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonOwner
+import LiveActivity
+import Testing
+import Wire
+
+@Suite struct PutStaleDateTests {
+    private let poller: Poller
+    private let origin: Int64
+
+    init() throws {
+        poller = try Poller { $0.lifecycles[0] = LifecycleOptions(staleAfterSeconds: 90) }
+        origin = poller.node.wallMilliseconds / 1_000
+    }
+
+    private func staleAt(_ seconds: Int64) -> String { #""stale_at_ms":\#((origin + seconds) * 1_000)"# }
+
+    /// The pushes' stale dates, in seconds from the origin.
+    private var dates: [Int64?] {
+        poller.node.pushes.map { item, _ in
+            let payload = item.payload
+            return (try? JSONValue(parsing: payload.span))?["aps"]?["stale-date"]?.integer.map { $0 - origin }
+        }
+    }
+
+    @Test func aFixedDateCostsNoPushEvenAfterItHasPassed() throws {
+        try poller.startCard()
+        #expect(try poller.put(1, staleAt(300)) == "opened")
+        for _ in 0..<5 {
+            poller.wait(seconds: 90)
+            #expect(try poller.put(1, staleAt(300)) == "unchanged" && poller.warnings == [])
+        }
+        #expect(try poller.put(1, staleAt(900)) == "updated")
+        #expect(dates == [300, 900])
+    }
+
+    @Test func aLaterStartHasTheDateUntilItHasPassed() throws {
+        try poller.cluster.addFollowers(1..<4)
+        for users in [#""u1""#, #""u1","u2""#, #""u1","u2","u3""#] {
+            try poller.put(1, staleAt(300), #""users":[\#(users)],"attributes_type":"T""#)
+            poller.wait(seconds: 200)
+        }
+        let starts = zip(dates, poller.pushes()).filter { $1.contains("start") }
+        #expect(starts.first?.0 == 300 && starts.last?.0 == nil && starts.last?.1 == "3 start 1")
+    }
+
+    @Test(arguments: [#""stale_at_ms":1800000000"#, #""stale_at_ms":1800000000000,"stale_after_s":60"#])
+    func secondsAndASecondDateAreRefused(fields: String) throws {
+        #expect(try poller.put(1, fields) == "refused: bad-field" && poller.nack?.text.contains("stale_at_ms") == true)
+    }
+
+    @Test func itWaitsForTheUpgrade() throws {
+        poller.node.core.owner.featureLevel = .release09
+        #expect(try poller.put(1, staleAt(300)) == "refused: upgrade-incomplete")
+        #expect(try poller.put(1, #""stale_after_s":0"#) == "opened")
+    }
+}
