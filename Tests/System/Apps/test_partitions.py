@@ -38,6 +38,10 @@ class PartitionTests(unittest.TestCase):
         tokens = {(line.get("partition"), line["token"]) for line in lines if line["type"] == "token"}
         return Counter(partition for partition, _ in tokens)
 
+    def exported_channels(self, backup: str) -> set[tuple[str, int]]:
+        lines = [json.loads(line) for line in backup.splitlines()]
+        return {(line["channel"], line["instance"]) for line in lines if line["type"] == "activity_channel"}
+
     def test_a_split_activity_reaches_every_phone(self) -> None:
         phones = self.cluster.control("add-devices", count=COUNT, app=BUNDLE, tokens="start", attributes_type="Match", ios=17)
         follower = {"device": "d", "os_version": "17.2", "topics": ["red"]}
@@ -63,7 +67,9 @@ class PartitionTests(unittest.TestCase):
         self.cluster.call(f"DELETE {MATCH}/state")
         self.assertEqual(self.exported_tokens(self.cluster.run("export")), Counter())
         self.cluster.run("import --resume -", backup)
-        self.assertEqual(self.exported_tokens(self.cluster.run("export")), sizes)
+        restored = self.cluster.run("export")
+        self.assertEqual(self.exported_tokens(restored), sizes)
+        self.assertEqual(self.exported_channels(restored), self.exported_channels(backup))
 
         self.cluster.stop(["n3"], kill=True)
         wait_for("the failover", self.has_failed_over)

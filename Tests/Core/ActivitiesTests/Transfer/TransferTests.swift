@@ -70,6 +70,21 @@ import Wire
         #expect(target.started == ["cc"])
     }
 
+    @Test(arguments: [false, true]) mutating func aForgottenMatchGetsItsChannelBack(crashes: Bool) throws {
+        play()
+        let lines = try source.export()
+        source.send(.forget(origin: 1, key: CoreDriver.activity()))
+        source.run()
+        try source.restore(lines, resumes: true)
+        #expect(try source.export() == lines)
+        if crashes { source.crash() }
+        source.run(after: 120_000)
+        source.arrived = []
+        source.publish(Stadium.goal("next", revision: 8))
+        source.run()
+        #expect(source.arrived.map(\.address) == ["Q0g=", "0b"] && source.unwantedChannels.isEmpty)
+    }
+
     @Test mutating func anInterruptedImportStartsNobody() throws {
         source.publish(Stadium.start())
         source.run()

@@ -71,7 +71,7 @@ package struct CardImporter {
         return true
     }
 
-    package func isLinked(_ channel: Key) -> Bool { channels.isLinked(channel) }
+    package func isLinked(_ channel: Key, to instance: UInt32) -> Bool { channels.isLinked(channel, to: instance) }
 
     package func link(_ channel: Key, _ row: ActivityChannelRow, in shard: UInt16, to keyState: KeyState?) {
         context.buffer.write(shard, .activityChannel, Array(channel.nameBytes), row.bytes)

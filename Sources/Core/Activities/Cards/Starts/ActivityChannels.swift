@@ -56,7 +56,11 @@ final class ActivityChannels {
         bindings.values.map { ($0.shard, $0.key, $0.row) }
     }
 
-    func isLinked(_ channel: Key) -> Bool { bindings[channel] != nil }
+    /// Whether an imported link of this channel to `instance` would add nothing. A channel that outlives its forgotten
+    /// activity is linked again, because the restored cards still follow it.
+    func isLinked(_ channel: Key, to instance: UInt32) -> Bool {
+        bindings[channel].map { $0.row.instance != 0 || instance == 0 } ?? false
+    }
 
     /// The names of the channels that the newest instance has asked for.
     func names(of keyState: KeyState) -> [Key] { current(of: keyState).map(\.key) }

@@ -82,7 +82,7 @@ extension RecordImporter {
         else { throw Fault(.badField, "`channel` must be a name that begins with auto/", at: "channel") }
         if channel.isOfMutedChannel { try require(.cardControl) }
         let keyState: KeyState? = try find(link.key)
-        guard !cards.importer.isLinked(channel) else { return false }
+        guard !cards.importer.isLinked(channel, to: link.instance) else { return false }
         if let keyState, keyState.newest != nil, link.instance > keyState.instance {
             throw conflict(keyState, link.instance)
         }
