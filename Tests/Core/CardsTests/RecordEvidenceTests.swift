@@ -50,6 +50,7 @@ import Wire
         }
         row("after five minutes", .checked)
         row("not before", .running) { $0.now -= 1 }
+        row("not long after, when the answer may have changed", .running) { $0.now += minute }
         row("not if it is valid", .running) { $0.card.floor = 1 }
         row("not by a list before the start", .running) { $0.card.sentAt = now }
         row("on a channel", .checked) { $0.card.isOnChannel = true }

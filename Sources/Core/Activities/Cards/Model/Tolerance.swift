@@ -12,6 +12,8 @@ enum Tolerance {
     /// A card that is listed as running although it must go is taken to have gone this long after the list. The phone
     /// may not report it.
     static let unreportedStop: Int64 = 5 * minute
+    /// For how long after that the rules still stand for what the app was told. Full phones are scanned more often.
+    static let checkReview: Int64 = minute
 
     // MARK: Lists
 

@@ -25,13 +25,15 @@ package struct RunningCard {
         // A start that was taken for lost, and repeated, may have arrived after all. Its card is no predecessor.
         let old: (generation: Int, sentAt: Int64) =
             card.predecessor ?? (Int(card.generation) - Int(card.repeats) - 1, beganAt)
-        if generation <= old.generation { return fate(asPredecessorOf: card, sentAt: old.sentAt, now: now) }
+        if generation <= old.generation {
+            return fate(asPredecessorOf: card, sentAt: old.sentAt, loadedAt: loadedAt, now: now)
+        }
         if hasRunOut(sentAt: card.sentAt, now: now) { return .stopped }
         guard generation == card.generation, sent.hasEndedCard, listedAt <= sent.since else { return .running }
         return max(sent.since, loadedAt) + Tolerance.endLead <= now ? .stopped : .running
     }
 
-    private func fate(asPredecessorOf card: Card, sentAt: Int64, now: Int64) -> Fate {
+    private func fate(asPredecessorOf card: Card, sentAt: Int64, loadedAt: Int64, now: Int64) -> Fate {
         let mayHavePassedOnItsPlace: Bool = listedAt < card.sentAt
         if mayHavePassedOnItsPlace { return .running }
         if hasRunOut(sentAt: sentAt, now: now) { return .stopped }
@@ -39,7 +41,10 @@ package struct RunningCard {
         if hasSuccessor { return .stopped }
         // Only the app removes a card on a channel, and it may not have run since the restart.
         if card.isOnChannel, card.fate == .restarted { return .running }
-        return card.hasRetired(generation) ? .checked : .running
+        // The app has checked its cards right after the list. If the rules change their answer later, as when the
+        // hourly limit lifts, it has not heard of that.
+        let isSoonAfterCheck: Bool = now < max(listedAt + Tolerance.unreportedStop, loadedAt) + Tolerance.checkReview
+        return card.hasRetired(generation) && isSoonAfterCheck ? .checked : .running
     }
 
     private func hasRunOut(sentAt: Int64, now: Int64) -> Bool {
