@@ -104,6 +104,25 @@ import Wire
         #expect(try poller.dispute()?.repair == .end && poller.dispute()?.isRoutine == false)
     }
 
+    @Test func callsThatGoOnLongAfterSuchAnEndNeedAReset() throws {
+        for run in [3, 2, 3] { try poller.put(run, #""run":\#(run)"#) }
+        try poller.end(#""run":3"#)
+        try repeatForSixMinutes { try poller.put(3, #""run":3"#) }
+        #expect(try poller.dispute()?.repair == .reset)
+    }
+
+    @Test func anEndAfterIgnoredRetriesOfAnEndedRunNeedsAnAdminsEnd() throws {
+        try poller.put(1, #""run":1"#)
+        try poller.end(#""run":1"#)
+        try poller.put(2, #""run":2,"id":"a""#)
+        try poller.put(3, #""run":2"#)
+        for _ in 0..<2 {
+            poller.wait(seconds: 61)
+            #expect(try poller.put(2, #""run":1,"id":"a""#) == "unchanged")
+        }
+        #expect(try poller.end(#""run":1"#) == "unchanged" && poller.dispute()?.repair == .end)
+    }
+
     @Test(arguments: [false, true]) func aRunThatAnEventHasFollowedCounts(afterAdmin: Bool) throws {
         try poller.put(1, #""run":1"#)
         if afterAdmin { try poller.endAll() }

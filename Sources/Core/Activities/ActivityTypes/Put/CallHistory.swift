@@ -18,11 +18,15 @@ package struct CallHistory {
     private static let gapMax: Int64 = 20 * minute
 
     package private(set) var dispute: Dispute?
+    /// The `run` of the last call that was disputed as no straggler.
+    package var disputedRun: UInt64?
     /// The sequence of the event that opened the run, if that has kept the cards of an earlier one.
     package var runBeganAt: UInt64 = 0
     /// The last comparison of a call with the cards, and a hash of what it depended on.
     package var comparison: (basis: UInt64, difference: Dispute.Cause?)?
     private var streak: Streak?
+    /// How many late calls have followed `dispute` without taking its place.
+    private var hiddenCount: Int = 0
     private var retry: (id: UInt64, firstAt: Int64)?
     private var warnedAt: Int64?
 
@@ -38,7 +42,8 @@ package struct CallHistory {
         if latest?.cause != .retry { retry = nil }
         // A straggler must not hide that the backend's current calls are refused.
         let isRefusing: Bool = streak.map { now - $0.lastAt <= Self.gapMax } ?? false
-        if latest?.isLate == true, isRefusing || unappliedEnd != nil { return }
+        if latest?.isLate == true, isRefusing || hidesStraggler(now: now) { return hiddenCount += 1 }
+        hiddenCount = 0
         let followsLastingDispute: Bool = dispute?.isRoutine == false
         dispute = latest
         dispute?.count = earlier + 1
@@ -52,6 +57,14 @@ package struct CallHistory {
         longer.lastAt = now
         longer.count += 1
         streak = longer
+    }
+
+    /// Whether an end that has left the cards running stays in view. If calls for a run go on long after its end, their
+    /// backend was not done with it after all.
+    private func hidesStraggler(now: Int64) -> Bool {
+        guard let end = unappliedEnd else { return false }
+        let goesOn: Bool = hiddenCount + 1 >= Dispute.lastingRefusalsMin && now - end.lastAt >= Self.lockoutMilliseconds
+        return end.cause != .otherRun || !goesOn
     }
 
     /// Whether calls have been refused for five minutes, and still come at their pace.

@@ -57,7 +57,8 @@ struct Disputes {
         if isEnd, plan.result == .unchanged, rules.phase.isOpen {
             // The end of an earlier run is usual, unless its calls were just being refused or ignored.
             let earlier: Dispute? = keyState.dispute
-            let wasRefused: Bool = namesReplacedRun && earlier?.isRoutine == false
+            let isOfDisputedRun: Bool = namesReplacedRun || call.run == keyState.calls?.disputedRun
+            let wasRefused: Bool = isOfDisputedRun && earlier?.isRoutine == false
             guard wasRefused || earlier?.isRoutine != false else { return [] }
             return accept(Dispute(.otherRun, .end, isLate: !wasRefused))
         }
@@ -83,7 +84,10 @@ struct Disputes {
 
     private func store(_ dispute: Dispute?, isOvertaken: Bool = false) {
         guard dispute != nil || keyState.dispute != nil else { return }
-        keyState.changeCalls { $0.record(dispute, isOvertaken: isOvertaken, now: now) }
+        keyState.changeCalls { history in
+            history.record(dispute, isOvertaken: isOvertaken, now: now)
+            if dispute?.isRoutine == false { history.disputedRun = call.run }
+        }
         lockouts.review(keyState, now: context.now)
     }
 
