@@ -70,7 +70,7 @@ services:
           test -e data/keys/$$owner.key || carillon keys new --role $${owner%/*} $${owner#*/}
         done
         # Files appear whole: nodes may read them at any time.
-        give() { cp -p $$1 $$2.part; mv $$2.part $$2; }
+        give() { cp -p $$1 $$2.part; sync $$2.part; mv $$2.part $$2; sync $${2%/*}; }
         for owner in $$owners; do
           home=keys-of/$${owner#*/}
           mkdir -p $$home/node $$home/producer $$home/reader $$home/admin
@@ -80,7 +80,7 @@ services:
         done
         # What was withdrawn goes last: a key that has another file by now (carillon keys rotate) stays let in.
         for file in keys-of/*/*/*; do
-          test -e data/keys/$${file#keys-of/*/} || rm -f $$file
+          test -e data/keys/$${file#keys-of/*/} || { rm -f $$file; sync $${file%/*}; }
         done
     volumes:
       - keys:/var/lib/carillon/data/keys

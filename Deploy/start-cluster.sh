@@ -116,7 +116,7 @@ prepare_cluster() {
         done
     fi
     container run --rm --network none --volume "$volume-shared:$shared" --entrypoint /bin/sh "$image" \
-        -ec "umask 077; test -s $shared/secret || openssl rand -hex 32 >$shared/secret"
+        -ec "umask 077; test -s $shared/secret || openssl rand -hex 32 >$shared/secret; sync $shared/secret $shared"
 }
 
 # A change of size alone restarts nothing. Otherwise a file that an option names may have changed.

@@ -1,5 +1,6 @@
 internal import CLinux
 import Codes
+internal import Loops
 
 /// An exclusive lock on a data directory. The kernel releases it when the process ends, however it ends.
 final class DirectoryLock: Sendable {
@@ -62,11 +63,10 @@ final class DirectoryLock: Sendable {
 
     /// Makes the directory and those above it, readable by the owner only. One that is there is left as it is.
     static func makeDirectory(_ path: String) throws(Fault) {
-        var prefix = path.hasPrefix("/") ? "/" : ""
-        for part in path.split(separator: "/") {
-            prefix += (prefix.isEmpty || prefix == "/" ? "" : "/") + part
-            guard mkdir(prefix, 0o700) != 0, crl_errno() != EEXIST, access(prefix, F_OK) != 0 else { continue }
-            throw Fault(.storageUnusable, "cannot create the directory: \(reason())", at: prefix)
+        do throws(Fault) {
+            try DurableFiles(failingWith: .storageUnusable).makeDirectory(path, mode: 0o700)
+        } catch {
+            throw Fault(.storageUnusable, "cannot create the directory: \(error.detail)", at: error.place)
         }
     }
 }

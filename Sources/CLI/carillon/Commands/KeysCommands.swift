@@ -145,12 +145,6 @@ enum KeysCommands {
 
     /// Creates a directory and its parents.
     static func makeDirectory(_ directory: String) throws(Fault) {
-        var path = directory.hasPrefix("/") ? "" : "."
-        for part in directory.split(separator: "/") {
-            path += "/" + part
-            if mkdir(path, 0o755) != 0, crl_errno() != EEXIST {
-                throw Fault(.certificateNotWritten, String(cString: strerror(crl_errno())), at: path)
-            }
-        }
+        try DurableFiles(failingWith: .certificateNotWritten).makeDirectory(directory, mode: 0o755)
     }
 }

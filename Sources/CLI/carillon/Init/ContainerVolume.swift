@@ -123,7 +123,7 @@ struct ContainerVolume {
         try? makePrivate(keys.secretFile(.producer, NewCluster.producer))
         // The key of a former single node would stay valid between nodes.
         if secret != nil, nodeKey != node {
-            for path in [keys.publicFile(.node, node), keys.secretFile(.node, node)] { unlink(path) }
+            for path in [keys.publicFile(.node, node), keys.secretFile(.node, node)] { try? VolumeFile(path).remove() }
         }
     }
 

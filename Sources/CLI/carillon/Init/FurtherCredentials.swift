@@ -50,11 +50,7 @@ struct FurtherCredentials {
     }
 
     private static func delete(_ paths: some Sequence<String>) throws(Fault) {
-        for path in paths {
-            guard unlink(path) == 0 || crl_errno() == ENOENT else {
-                throw Fault(.outputUnwritable, String(cString: strerror(crl_errno())), at: path)
-            }
-        }
+        for path in paths { try VolumeFile(path).remove() }
     }
 
     private static func keyFiles(of credential: ContainerCredential, _ keys: KeySettings) -> [String] {

@@ -1,6 +1,5 @@
 internal import CLinux
 internal import CarillonLocalCluster
-internal import CarillonTerminal
 internal import CarillonWeb
 internal import Codes
 internal import Loops
@@ -98,6 +97,6 @@ struct InitPlace {
     }
 
     private func write(_ bytes: [UInt8], to path: String, mode: UInt32) throws(Fault) {
-        try CommandFiles.write(bytes, to: path, permissions: mode, replace: false).get()
+        try DurableFiles(failingWith: .outputUnwritable).create(bytes, at: path, mode: mode)
     }
 }

@@ -1,9 +1,12 @@
 internal import CLinux
 internal import CarillonTerminal
 internal import Codes
+internal import Loops
 
 /// A small text file on a container's volume.
 struct VolumeFile {
+    private static let files = DurableFiles(failingWith: .outputUnwritable)
+
     let path: String
 
     init(_ path: String) { self.path = path }
@@ -15,19 +18,12 @@ struct VolumeFile {
         exists ? SavedText(try CommandFiles.read(path, bytesMax: 1 << 20).get()).string : nil
     }
 
-    func remove() throws(Fault) {
-        guard unlink(path) == 0 || crl_errno() == ENOENT else {
-            throw Fault(.outputUnwritable, String(cString: strerror(crl_errno())), at: path)
-        }
-    }
+    func remove() throws(Fault) { try Self.files.remove(path) }
 
-    /// Replaces the file atomically, unless it already has this text.
+    /// Replaces the file atomically and durably, unless it already has this text.
     func store(_ text: String, mode: UInt32) throws(Fault) {
         guard try read() != text else { return }
         try KeysCommands.makeDirectory(InitPlace(configuration: path).directory)
-        try CommandFiles.write(Array(text.utf8), to: path + ".part", permissions: mode).get()
-        guard rename(path + ".part", path) == 0 else {
-            throw Fault(.outputUnwritable, String(cString: strerror(crl_errno())), at: path)
-        }
+        try Self.files.replace(Array(text.utf8), at: path, mode: mode)
     }
 }

@@ -77,22 +77,19 @@ public final class ProviderKey: @unchecked Sendable {  // the EVP_PKEY is never 
 
     /// Writes the private key to a new file that only its owner may read. Fails with `providerKeyNotWritten`.
     public func write(to path: String) throws(Fault) {
-        // A temporary file has mode 600 from its first moment, and link() refuses a path that exists.
-        var temporary = Array((path + ".XXXXXX").utf8CString)
-        let file = mkstemp(&temporary)
-        guard file >= 0 else { throw notWritten(path) }
-        defer {
-            close(file)
-            unlink(temporary)
-        }
-        let bytes = privatePEM()
-        guard CLinux.write(file, bytes, bytes.count) == bytes.count, fsync(file) == 0, link(temporary, path) == 0
-        else { throw notWritten(path) }
+        try DurableFiles(failingWith: .providerKeyNotWritten).create(privatePEM(), at: path, mode: 0o600)
     }
 }
 
-private func notWritten(_ path: String) -> Fault {
-    Fault(.providerKeyNotWritten, String(cString: strerror(crl_errno())), at: path)
+/// The public half of a key, in DER.
+func publicBytes(of key: OpaquePointer) -> [UInt8] {
+    var bytes = [UInt8](repeating: 0, count: max(0, Int(i2d_PUBKEY(key, nil))))
+    guard !bytes.isEmpty else { return [] }
+    bytes.withUnsafeMutableBufferPointer { buffer in
+        var cursor: UnsafeMutablePointer<UInt8>? = buffer.baseAddress
+        _ = i2d_PUBKEY(key, &cursor)
+    }
+    return bytes
 }
 
 func readPrivateKey(_ pem: UnsafeRawBufferPointer) -> OpaquePointer? {

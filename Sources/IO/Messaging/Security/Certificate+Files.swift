@@ -56,6 +56,8 @@ extension Certificate {
 
 /// Files of certificates: small, read and written whole.
 enum CertificateFile {
+    static let files = DurableFiles(failingWith: .certificateNotWritten)
+
     /// A certificate file's bytes and permissions.
     struct Content {
         var bytes: [UInt8]
@@ -94,14 +96,6 @@ enum CertificateFile {
     }
 
     static func write(_ text: String, path: String, mode: UInt32) throws(Fault) {
-        let file = crl_open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
-        guard file >= 0 else { throw Fault(.certificateNotWritten, errorText(), at: path) }
-        defer { close(file) }
-        let bytes = Array(text.utf8)
-        guard CLinux.write(file, bytes, bytes.count) == bytes.count, fsync(file) == 0 else {
-            throw Fault(.certificateNotWritten, errorText(), at: path)
-        }
+        try files.create(Array(text.utf8), at: path, mode: mode)
     }
-
-    static func errorText() -> String { String(cString: strerror(crl_errno())) }
 }

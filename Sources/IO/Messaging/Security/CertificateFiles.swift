@@ -88,10 +88,8 @@ public struct CertificateFiles: Sendable {
             }
         }
         // Rename the secret first: both keys are accepted until the public file is replaced.
-        for (path, place) in [(nextSecretPath, secretPath), (nextPublicPath, publicPath)]
-        where access(path, F_OK) == 0 && rename(path, place) != 0 {
-            throw Fault(.certificateNotWritten, CertificateFile.errorText(), at: place)
-        }
+        try move(nextSecretPath, to: secretPath)
+        try move(nextPublicPath, to: publicPath)
     }
 
     /// Begins to roll back a key rotation: renames the new secret to `asidePath`, so that its owner uses the old key
@@ -114,19 +112,11 @@ public struct CertificateFiles: Sendable {
     }
 
     private func move(_ path: String, to place: String) throws(Fault) {
-        guard access(path, F_OK) != 0 || rename(path, place) == 0 else {
-            throw Fault(.certificateNotWritten, CertificateFile.errorText(), at: place)
-        }
+        if access(path, F_OK) == 0 { try CertificateFile.files.move(path, to: place) }
     }
 
     /// Abandons a key rotation by deleting the `NAME.next` files, so that the new key is no longer accepted.
     public func takeBackChange() throws(Fault) {
-        for path in [nextSecretPath, asidePath, nextPublicPath] { try remove(path) }
-    }
-
-    private func remove(_ path: String) throws(Fault) {
-        guard unlink(path) == 0 || crl_errno() == ENOENT else {
-            throw Fault(.certificateNotWritten, CertificateFile.errorText(), at: path)
-        }
+        for path in [nextSecretPath, asidePath, nextPublicPath] { try CertificateFile.files.remove(path) }
     }
 }

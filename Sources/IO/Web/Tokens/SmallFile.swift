@@ -27,14 +27,6 @@ enum SmallFile {
 
     /// Writes a new file; throws if it already exists.
     static func write(_ text: String, to path: String) throws(Fault) {
-        let file = crl_open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o644)
-        guard file >= 0 else { throw Fault(.certificateNotWritten, errorText(), at: path) }
-        defer { close(file) }
-        let bytes = Array(text.utf8)
-        guard CLinux.write(file, bytes, bytes.count) == bytes.count, fsync(file) == 0 else {
-            throw Fault(.certificateNotWritten, errorText(), at: path)
-        }
+        try DurableFiles(failingWith: .certificateNotWritten).create(Array(text.utf8), at: path, mode: 0o644)
     }
-
-    static func errorText() -> String { String(cString: strerror(crl_errno())) }
 }

@@ -65,7 +65,7 @@ public struct SimulatorCredentials: Sendable, Hashable {
         guard (try? readFile(providerKeyPath)) != providerKey else { return }
         try makePrivateDirectory(directory)
         // The provider key goes first and returns last, so that the next start completes an interrupted change.
-        unlink(providerKeyPath)
+        try removeFile(providerKeyPath)
         let account: [UInt8] = SimulatedServiceAccount.file(
             keyPEM: try SeededKeys.rsa(seed: seed("simulator account key", 256)),
             idSeed: try seed("simulator account ID", 40))
@@ -90,7 +90,7 @@ public struct SimulatorCredentials: Sendable, Hashable {
             ).certificatePEM
         }
         try writeFile(authorityPath, authorities, mode: 0o644)
-        for path in [secondAccountKeyPath, secondKeyPath] where seed == nil { unlink(path) }
+        for path in [secondAccountKeyPath, secondKeyPath] where seed == nil { try removeFile(path) }
     }
 
     private static func providerKey(from seed: (String, Int) throws(Fault) -> [UInt8]) throws(Fault) -> [UInt8] {
