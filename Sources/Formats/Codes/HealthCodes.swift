@@ -332,7 +332,7 @@ extension Code {
         tokenEnds, diskSlow, rowsSpoilt, clusterRefounded, dataGivenUp, restoredStart, fileRefused,
         memoryFull, memoryShort, memoryPressure, cpuShort, phonesRefused,
         limitReached, limitNear, appPaused, clockUnlikeAPNs, stampsAhead, memoryFlooded, tlsUnusable,
-        certificateExpired, certificateEnds, credentialsDiffer,
+        certificateExpired, certificateEnds, credentialsDiffer, providerKeysDiffer,
         restartNeeded, configurationsDiffer, configurationsChange, troubleUnknown, warningUnknown,
     ]
 }

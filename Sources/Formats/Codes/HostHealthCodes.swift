@@ -179,6 +179,13 @@ extension Code {
         220, "credentials-differ", "The nodes accept different tokens or keys from a caller.",
         "Finish the rotation, or give every node the same credential variables or key files.", isWarning: true)
 
+    /// Normal during a rotation. A node that has missed one works until its key is revoked.
+    public static let providerKeysDiffer: Code = condition(
+        291, "provider-keys-differ", "The nodes send with different APNs or FCM keys.",
+        "Give every node the same key and key ID, check them there with carillon doctor, and run carillon reload. A "
+            + "key in a variable needs a restart. Do not revoke the former key until this warning has cleared.",
+        isWarning: true)
+
     /// Only a warning, because the upgrade that causes it must be able to go on, and to end it.
     public static let messagesUndecodable: Code = condition(
         250, "messages-undecodable",

@@ -125,6 +125,15 @@ public final class ProviderService: Sendable {
         for loop in loops { loop.thread.wakeup.signal() }
     }
 
+    /// Identifies the signing keys that each app uses now, by app index. It has no secret.
+    package var keyIdentities: [[UInt8]] {
+        contexts.map { context in
+            let own: [UInt8] = context.tokens.signer.identity
+            let other: [UInt8] = context.other?.tokens.signer.identity ?? own
+            return other == own ? own : own + other
+        }
+    }
+
     /// Sets the lease. Sending stops as soon as it ends: queued items stay queued, and connections with unsent requests
     /// are closed so that those cannot arrive late.
     public func lease(_ lease: SendingLease) {

@@ -6,10 +6,17 @@ struct ProviderTokenSigner: Sendable {
     let key: ProviderKey
     let keyID: String
     let teamID: String
+    /// Tells this key and ID from any other, and has no secret.
+    let identity: [UInt8]
+
+    init(key: ProviderKey, keyID: String, teamID: String) {
+        (self.key, self.keyID, self.teamID) = (key, keyID, teamID)
+        identity = publicBytes(of: key.pointer) + keyID.utf8
+    }
 
     /// Whether both signers have the same key, key ID and team.
     func isSame(as other: ProviderTokenSigner) -> Bool {
-        keyID == other.keyID && teamID == other.teamID && key.publicPEM() == other.key.publicPEM()
+        identity == other.identity && teamID == other.teamID
     }
 
     /// Signs a JWT whose `iat` is `issuedAtSeconds` since 1970. Returns its header, claims and signature in base64url.

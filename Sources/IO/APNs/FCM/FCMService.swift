@@ -78,6 +78,9 @@ package final class FCMService: Sendable {
     /// The Firebase project ID of each app that sends to Android, by app index.
     package var projectNames: [UInt16: String] { state.withLock { $0.keys.access.mapValues(\.account.project) } }
 
+    /// Identifies the service account's key that each app uses now, by app index. It has no secret.
+    package var keyIdentities: [UInt16: [UInt8]] { state.withLock { $0.keys.access.mapValues(\.account.identity) } }
+
     /// The quota of each project. If its apps are configured with different ones, the lowest applies.
     package var quotas: [Quota] {
         projects(state.withLock { $0.keys }).map { apps in

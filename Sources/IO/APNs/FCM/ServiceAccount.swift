@@ -11,6 +11,8 @@ final class ServiceAccount: @unchecked Sendable {  // OpenSSL never changes a ke
     let project: String
     /// A warning if other users can read the key file; otherwise nil. The key is still used.
     let exposure: Fault?
+    /// Tells this account and key from any other, and has no secret.
+    let identity: [UInt8]
     private let email: String
     private let keyID: String
     private let pem: [UInt8]
@@ -53,6 +55,7 @@ final class ServiceAccount: @unchecked Sendable {  // OpenSSL never changes a ke
         }
         (self.project, self.email, self.pem, self.key, self.exposure) = (project, email, pem, key, exposure)
         keyID = json["private_key_id"]?.string ?? ""
+        identity = publicBytes(of: key) + "\(project) \(email)".utf8
     }
 
     private static func otherCredentials(_ json: JSONValue) -> String? {

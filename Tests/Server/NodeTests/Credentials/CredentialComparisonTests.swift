@@ -59,6 +59,27 @@ import Testing
         #expect(credentials.gate[digest] == .revoked && credentials.unconfirmed.isEmpty)
     }
 
+    /// Nil is a node of 0.9, and an empty mark a node without the app.
+    @Test(arguments: [(CredentialReport.Kind.apnsKey, "APNs"), (.fcmKey, "FCM")])
+    func onlyNodesThatReportAProviderKeyAreCompared(kind: CredentialReport.Kind, provider: String) throws {
+        func conditions(_ marks: String?...) throws -> [HealthCondition] {
+            let responses: [NodeResponse] = try marks.enumerated().map { index, mark in
+                var status = StatusReport()
+                let entries: [CredentialReport.Entry]? = mark.map {
+                    $0.isEmpty ? [] : [.init(owner: "app.a", mark: $0)]
+                }
+                status.credentials = CredentialReport(entries.map { [kind: $0] } ?? [:]).byKind
+                return NodeResponse(name: "n\(index + 1)", result: .success(try NodeResponse.read(status.bytes).get()))
+            }
+            return ClusterHealth(responses).conditions.filter { $0.about.hasPrefix("app.a") }
+        }
+        #expect(try conditions("x", "x", nil, "").isEmpty)
+        let found: [HealthCondition] = try conditions("x", "x", "y", nil)
+        #expect(found.map(\.code) == [.providerKeysDiffer] && !Code.providerKeysDiffer.isUnhealthy)
+        #expect(
+            found.first?.text == "the nodes use different \(provider) keys for [app.a]: one on n1, n2; another on n3")
+    }
+
     @Test func aDifferenceIsAWarningThatNamesTheNodes() throws {
         #expect(try warnings("ab", "bA", nil) == [])
         #expect(try warnings("a", "a", "") == ["the HTTP token of [producer.server] is missing on n3"])

@@ -189,7 +189,7 @@ import Wire
         let together: Set<Code> = [
             .nodeStopping, .nodeForgotten, .nodeUnlisted, .nodeUnheard, .nodeUnasked, .nodeAbsent, .clustersDiffer,
             .coordinatorsDiffer, .copiesMissing, .copiesFew, .configurationsDiffer, .configurationsChange,
-            .credentialsDiffer, .quorumLost, .troubleUnknown, .warningUnknown,
+            .credentialsDiffer, .providerKeysDiffer, .quorumLost, .troubleUnknown, .warningUnknown,
         ]
         #expect(Set(rules.map(\.code)).union(together) == Set(Code.troubles), "no row of the table is never told")
     }
