@@ -186,6 +186,9 @@ extension NodeCore {
     /// The members that vote.
     package var voters: [NodeID] { log.voters }
 
+    /// The names of the `voters`, including those that this node has not heard from since it started.
+    package var voterNames: [String] { voters.map { knownName(of: $0) ?? log.storedVoterNames[$0] ?? "\($0)" } }
+
     /// The index of the last Raft log entry that is applied on this node.
     package var stateIndex: UInt64 { log.stateIndex }
 

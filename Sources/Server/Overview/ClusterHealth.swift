@@ -78,7 +78,7 @@ public struct ClusterHealth: Sendable {
     private mutating func adviseOnSilence(_ responses: [NodeResponse]) {
         let listed: [String] = responses.flatMap { $0.status?.members ?? [] }.map(\.name)
         let enrolled: [String] = responses.flatMap { $0.status?.cluster?.enrolled ?? [] }
-        let members = Set<String>(enrolled.isEmpty ? listed : enrolled)
+        let members: Set<String> = Set(enrolled.isEmpty ? listed : enrolled).union(Self.awaitedVoters(responses))
         let silent = Set<String>(conditions.filter { $0.code == .nodeSilent }.map(\.about))
         for (index, condition) in conditions.enumerated() {
             if condition.code == .nodeSilent {
@@ -95,7 +95,7 @@ public struct ClusterHealth: Sendable {
     private static func silence(of name: String, _ fault: Fault, among responses: [NodeResponse]) -> HealthCondition {
         let text = "\(name) is not responding (\(fault.code.slug))"
         let enrolled: [String] = responses.flatMap { $0.status?.cluster?.enrolled ?? [] }
-        if !enrolled.isEmpty, !enrolled.contains(name) {
+        if !enrolled.isEmpty, !enrolled.contains(name), !awaitedVoters(responses).contains(name) {
             return HealthCondition(.nodeAbsent, about: name, "\(name) is not a member of the cluster")
         }
         let rows = responses.flatMap { $0.status?.members ?? [] }.filter { $0.name == name }
@@ -105,6 +105,12 @@ public struct ClusterHealth: Sendable {
         let isHeard = !isMissed && rows.contains { $0.isAlive }
         guard isHeard || fault.code != .noAnswer else { return HealthCondition(.nodeSilent, about: name, text) }
         return HealthCondition(.nodeUnasked, about: name, isHeard ? "\(text), but its peers can reach it" : text)
+    }
+
+    /// Without a coordinator, a restarted node lists as enrolled at most the members of its last snapshot.
+    private static func awaitedVoters(_ responses: [NodeResponse]) -> [String] {
+        guard coordinator(in: responses) == nil else { return [] }
+        return responses.flatMap { $0.status?.unheardVoters ?? [] }
     }
 
     private static func subject(of condition: HealthCondition) -> [String] { [condition.code.id, condition.about] }

@@ -60,6 +60,7 @@ enum MemberText {
         for member in status.members {
             table.append(row(member, status.cluster, flapping))
         }
+        for name in status.unheardVoters { table.append([.init(name), .init("missing", .red), .init("voter")]) }
         return table
     }
 

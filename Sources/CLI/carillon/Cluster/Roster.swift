@@ -9,7 +9,7 @@ struct Roster: Sendable {
     /// Nodes that were drained and stopped. Commands leave them out.
     let retired: Set<String>
     let reachable: Set<String>
-    /// The members that hold replicas.
+    /// The members that hold replicas, or that vote and have not been heard from.
     let holders: Set<String>
     let zones: [String: String]
 
@@ -19,8 +19,8 @@ struct Roster: Sendable {
         guard let cluster = status.cluster, cluster.rebalance != nil, let own = status.node else { return nil }
         reachable = Set(status.members.filter(\.isAlive).map(\.name) + [own])
         retired = Set(RebalanceState([status]).spare).subtracting(reachable)
-        names = reachable.union(cluster.enrolled).subtracting(retired).sorted()
-        holders = Set(status.members.filter { $0.replicas != 0 }.map(\.name))
+        names = reachable.union(cluster.enrolled + status.unheardVoters).subtracting(retired).sorted()
+        holders = Set(status.members.filter { $0.replicas != 0 }.map(\.name) + status.unheardVoters)
         zones = Dictionary(status.members.map { ($0.name, $0.zone) }) { first, _ in first }
     }
 }

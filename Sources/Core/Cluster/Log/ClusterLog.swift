@@ -36,6 +36,9 @@ final class ClusterLog {
     /// The Raft log indexes at which the log found on disk at startup first needs each feature level above the oldest.
     /// With these, `featureLevel` is right even before those entries are applied again.
     private var storedUpgrades: [UInt64] = []
+    /// The names of the voters in the log found on disk, apart from the founders. Its entries are applied again only
+    /// once there is a coordinator, and the operator needs to know which nodes to start before that.
+    private(set) var storedVoterNames: [NodeID: String] = [:]
     private(set) var losses = ShardLosses()
 
     init(entriesKept: Int) {
@@ -87,6 +90,12 @@ final class ClusterLog {
         let stored = consensus.log.slice(from: consensus.log.baseIndex + 1, countMax: .max, bytesMax: .max)
         storedUpgrades = FeatureLevel.allCases.dropFirst().compactMap { level in
             stored.first { ClusterCommand.level(of: $0) == level }?.index
+        }
+        let later: Set<NodeID> = Set(consensus.voters.voters).subtracting(bootstrapConfig.voters.map(\.id))
+        for entry in stored where entry.kind == .command && storedVoterNames.count < later.count {
+            for case .enrol(let member) in ClusterCommand.decode(entry.payload) ?? [] where later.contains(member.id) {
+                storedVoterNames[member.id] = member.name
+            }
         }
     }
 

@@ -235,7 +235,7 @@ final class ConsoleSite {
         let status = StatusReport(json: document)
         ownName = status.node ?? ""
         let others: [String] = status.members.filter { $0.state != "left" && $0.name != ownName }.map(\.name)
-        visit.names = [ownName] + Set(others).sorted()
+        visit.names = [ownName] + Set(others + status.unheardVoters).sorted()
         let living: [String] = status.members.filter(\.isAlive).map(\.name)
         let apps: [String] = status.apps.map(\.name) + (status.android ?? []).map(\.name)
         let nodes: [String] = [ownName] + Set(living).subtracting([ownName]).sorted()

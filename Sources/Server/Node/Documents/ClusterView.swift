@@ -107,6 +107,11 @@ struct ClusterView {
                 roundTrip: core.roundTrip(to: row.member.id), clockOffset: core.clockOffset(of: row.member.id),
                 flapMilliseconds: core.flapPenalty(of: row.member.id, now: now))
         }
+        // Gossip does not survive a restart of all nodes, so only the log knows the voters that have not returned.
+        facts.voters = core.voterNames
+        for name in facts.voters where core.member(named: name) == nil && !core.isRemoved {
+            facts.members.append(NodeFacts.MemberFact(name: name, isHeard: false))
+        }
         facts.members.removeAll { $0.name != nodeName && rebalance.spare.contains($0.name) }
         (facts.owned, facts.active) = (owned - inTransit, active)
         facts.unsettledVoters = core.unsettledVoters(now: now).map { core.knownName(of: $0) ?? "\($0)" }
@@ -168,7 +173,7 @@ struct ClusterView {
             name: nodeName, id: core.id.map { "\($0)" } ?? "", generation: Int64(clamping: core.generation),
             zone: core.zone)
         cluster.coordinator = core.coordinatorID.flatMap { core.knownName(of: $0) }
-        cluster.voters = core.voters.map { core.knownName(of: $0) ?? "\($0)" }
+        cluster.voters = core.voterNames
         cluster.enrolled = core.state.present.prefix(Self.enrolledShown).map(\.member.name)
         if core.cluster == nil { cluster.founders = founders }
         cluster.rebalance = rebalance

@@ -128,6 +128,7 @@ struct NodeFacts {
     var hasCoordinator = true
     var hasLease = true
     var members: [MemberFact] = []
+    var voters: [String] = []
     /// How many shards this node owns, and how many of them it serves.
     var owned = 0
     var active = 0

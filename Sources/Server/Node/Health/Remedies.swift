@@ -26,6 +26,10 @@ struct Remedies {
         case .coordinatorMissing where facts.setup.awaitsFirstElection,
             .nodeSilent where facts.setup.awaitsFirstElection:
             return "The cluster is new. Check that each node runs, and at the address that is listed for its name."
+        case .coordinatorMissing:
+            let heard: [String] = facts.members.filter(\.isHeard).map(\.name)
+            let names: String = Set(facts.voters).subtracting(heard).sorted().joined(separator: ", ")
+            return names.isEmpty ? nil : action.replacing("the voters", with: "the missing voters: \(names)")
         case .nodeSilent:
             let members = Set<String>(facts.members.map(\.name))
             let silent: Set<String> = members.subtracting(facts.members.filter(\.isHeard).map(\.name))

@@ -1,5 +1,10 @@
 /// The members of the cluster, and the replicas on them.
 extension StatusReport {
+    /// The voters that `members` omits, because no node has heard from them since the cluster restarted.
+    package var unheardVoters: [String] {
+        Set(cluster?.voters ?? []).subtracting(members.map(\.name)).sorted()
+    }
+
     package struct Member: TypedReport {
         package var name: String = ""
         package var id: String?
