@@ -70,7 +70,7 @@ run() { # FIRST LAST OPTION...: prints what is broken among these seeds
 
 stage "soak: from seed $first"
 begun=$SECONDS next=$first round=0
-card_plans=(renewal lifecycle erasure transfer audiences futures polling channels)
+named_plans=(renewal lifecycle erasure transfer audiences futures polling channels volumes)
 while [ -z "$minutes" ] || [ $((SECONDS - begun)) -lt $((minutes * 60)) ]; do
     count=10
     if [ -n "$seeds" ]; then
@@ -79,7 +79,7 @@ while [ -z "$minutes" ] || [ $((SECONDS - begun)) -lt $((minutes * 60)) ]; do
         [ "$left" -ge "$count" ] || count=$left
     fi
     options=(--nodes $((3 + round % 4)))
-    if ((round % 2)); then options=(--nodes 5 --plan "${card_plans[round / 2 % ${#card_plans[@]}]}"); fi
+    if ((round % 2)); then options=(--nodes 5 --plan "${named_plans[round / 2 % ${#named_plans[@]}]}"); fi
     run "$next" $((next + count - 1)) "${options[@]}" || broken=$((broken + 1))
     next=$((next + count)) round=$((round + 1))
 done

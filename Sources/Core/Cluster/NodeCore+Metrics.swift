@@ -47,6 +47,12 @@ extension NodeCore {
     /// Whether the cluster has removed this node, so that nothing counts on its data directory any more.
     package var hasLeft: Bool { run?.removal.hasLeft ?? false }
 
+    /// What keeps this node from rejoining, if it runs on a data directory that a later one has replaced.
+    package var obstacleToReturn: FormerVolume.Obstacle? { run?.removal.obstacle }
+
+    /// The processes that have lately asked to join from a former data directory of a member.
+    package func formerVolumes(now: Moment) -> [FormerVolume] { run?.formerVolumes.recent(now: now) ?? [] }
+
     /// Whether the node is kept out of the cluster because its data has diverged from the cluster's, or its directory
     /// is a copy of one that another process is using.
     package var isKeptWaiting: Bool { run?.directory.isKeptWaiting ?? false }

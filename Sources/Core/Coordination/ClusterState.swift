@@ -59,6 +59,7 @@ package struct ClusterState: Hashable, Sendable {
         var changes: [ClusterChange] = []
         let (formerMembers, formerLevel): ([NodeID: EnrolledMember], FeatureLevel) = (members, featureLevel)
         for command in ClusterCommand.decode(payload) ?? [] { apply(command, into: &changes) }
+        for case .removed(let node) in changes { recordCause(ofRemoving: node) }
         assert(featureLevel >= formerLevel && formerMembers.values.allSatisfy(hasOnlyAdvanced), "the state went back")
         assert(hasDistinctMembers, "two members share a number or a name")
         return changes
@@ -123,6 +124,19 @@ package struct ClusterState: Hashable, Sendable {
             members[first] = nil
         }
         changes.append(.removed(node))
+    }
+
+    /// A replacement is a removal whose log entry also enrols a node of the same name. Any other removal retires the
+    /// name, and with it all the data directories that the node has had.
+    private mutating func recordCause(ofRemoving node: NodeID) {
+        guard featureLevel.supports(.replacedMembers), let name = members[node]?.member.name else { return }
+        if member(named: name) != nil {
+            members[node]?.isReplaced = true
+        } else {
+            for former in members.values where former.member.name == name {
+                members[former.member.id]?.isReplaced = false
+            }
+        }
     }
 
     private mutating func begin(_ generation: UInt64, of node: NodeID, into changes: inout [ClusterChange]) {
@@ -236,7 +250,10 @@ package struct ClusterState: Hashable, Sendable {
         var isPaused: Bool = false
         var appPauses: [AppPause] = []
 
-        private var hasOverrides: Bool { isPaused || !appPauses.isEmpty || members.contains { !$0.override.isEmpty } }
+        // Each optional section is written only if it, or a later one, has something to say.
+        private var hasOverrides: Bool { isPaused || hasAppPauses || members.contains { !$0.override.isEmpty } }
+        private var hasAppPauses: Bool { !appPauses.isEmpty || hasReplaced }
+        private var hasReplaced: Bool { members.contains(where: \.isReplaced) }
 
         mutating func code(_ coder: inout Coder) {
             coder.choice(&level)
@@ -253,9 +270,13 @@ package struct ClusterState: Hashable, Sendable {
             }
             coder.field(&isPaused)
             for index in members.indices { members[index].override.code(&coder) }
-            if level.supports(.incidentCommands), coder.isReading ? coder.remaining > 0 : !appPauses.isEmpty {
+            if level.supports(.incidentCommands), coder.isReading ? coder.remaining > 0 : hasAppPauses {
                 coder.list(&appPauses, limit: Int(UInt16.max), smallest: 3, blank: AppPause(app: "")) { $0.code(&$1) }
-                coder.require(!appPauses.isEmpty)
+                if level.supports(.replacedMembers), coder.isReading ? coder.remaining > 0 : hasReplaced {
+                    for index in members.indices { coder.field(&members[index].isReplaced) }
+                    coder.require(hasReplaced)
+                }
+                coder.require(hasAppPauses)
             }
             coder.require(hasOverrides)
         }

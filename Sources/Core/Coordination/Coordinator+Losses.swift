@@ -40,6 +40,17 @@ extension Coordinator {
         }
     }
 
+    /// Whether `node` is down, and every shard has an owner that serves it and enough other replicas to write.
+    package func servesEveryShard(without node: NodeID, state: ClusterState, view: [MemberRow], now: Moment) -> Bool {
+        let situation = situation(state, view, now.bootMilliseconds)
+        guard isActive, !situation.isAlive(node) else { return false }
+        let judge = ShardJudge(situation: situation, settings: settings, replicas: planReplicas, owned: [:])
+        return (0...Shard.registry).allSatisfy { shard in
+            settings.placedOnly?.contains(shard) == false
+                || judge.isServed(state.placement[shard], facts.rows[Int(shard)])
+        }
+    }
+
     /// Accepts the loss of the missing replicas of `shards`, or of all stuck shards when nil. Returns the shards
     /// affected; the others are served, or about to be.
     ///
@@ -91,6 +102,18 @@ extension ShardJudge {
         }
         return situation.now - facts.since >= settings.failoverMilliseconds
             && facts.waitingAt >= situation.now - settings.waitingMilliseconds
+    }
+
+    /// Whether the owner has a lease and has finished its failover, and a write quorum is alive.
+    func isServed(_ entry: ShardEntry, _ facts: ShardFacts.Row) -> Bool {
+        guard let owner = entry.owner, situation.has(owner, .mayAct), facts.epoch == entry.epoch, !facts.isReleased,
+            entry.replicas.count(where: { situation.has($0, .living) }) >= entry.replicasNeeded
+        else { return false }
+        if facts.isActive { return true }
+        // Without former replicas, an owner reports only once that it serves, and that message may be lost. One that is
+        // still waiting keeps saying so.
+        return entry.former.isEmpty && situation.now - facts.since >= settings.failoverMilliseconds
+            && !isUnread(entry, facts)
     }
 
     func stuck(_ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row) -> StuckShard {

@@ -10,6 +10,9 @@ package struct EnrolledMember: Hashable, Sendable {
     package var member: Member
     /// Whether the member was removed for good. Its identity never comes back.
     package var isRemoved: Bool
+    /// Whether the member was removed only because its node joined with another data directory. Such a node may rejoin
+    /// by itself, unlike one that an admin has removed. Snapshots store it apart, like `override`.
+    package var isReplaced: Bool = false
     /// An admin's drain or weight for the member. Snapshots store it apart from the other fields, so that release 0.2
     /// can still read those.
     package var override = MemberOverride()
@@ -29,7 +32,7 @@ package struct EnrolledMember: Hashable, Sendable {
     /// Whether the member wants to leave permanently. Its replicas are rebuilt elsewhere, and then it is removed.
     package var leaves: Bool { !isRemoved && member.isLeaving }
 
-    /// Encodes or decodes every field but `override`, for a snapshot.
+    /// Encodes or decodes every field but `override` and `isReplaced`, for a snapshot.
     mutating func code(_ coder: inout Coder) {
         coder.field(&number)
         coder.field(&generation)

@@ -33,6 +33,8 @@ package enum ClusterNotice: Hashable, Sendable {
     case memberRemoved(name: String)
     /// The cluster has permanently removed this node, which was not draining. It cannot rejoin.
     case removed
+    /// This node runs on a former data directory, and keeps it until the coordinator says that no shard needs it.
+    case replaced
     /// `carillon cluster recover` was run on two nodes, and the other node's Raft log has replaced this node's.
     case gaveWay
     /// This version cannot decode the coordinator's snapshot or log, so the node stops taking part.

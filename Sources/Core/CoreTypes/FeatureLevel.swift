@@ -94,6 +94,8 @@ extension FeatureLevel {
         case putRepairs
         /// The higher defaults of the `limits` settings.
         case raisedLimits
+        /// Storing that a removed member was replaced by a node of its name.
+        case replacedMembers
         /// Starts with `replace`.
         case replacingStarts
         /// Storing which run an admin has reset.
@@ -120,6 +122,7 @@ extension FeatureLevel {
             case .android, .cardControl, .partitions: .release04
             case .channelMarks, .channelRepairs: .release010
             case .formerTokens: .release08
+            case .replacedMembers: .release010
             case .overtakingEnds, .signOutSearch: .release05
             case .channelOrigins, .keptFacts, .longEvents, .openings, .timelineOptions: .release06
             case .incidentCommands, .put, .staleDateOrigins: .release08

@@ -103,7 +103,9 @@ extension Membership {
     func refuse(_ reason: RefusalReason, _ detail: String, _ member: Member) {
         counters.refusedJoins += 1
         let refusal = MembershipMessage.refused(code: reason, detail: detail)
-        effects.append(reason == .nameTaken ? .sendAside(refusal, to: member) : .send(refusal, to: member))
+        // Connections go by name, so the usual one would lead to the other node that has this name.
+        let sharesName: Bool = member.name == me.name || table.named(member.name, except: member.id) != nil
+        effects.append(sharesName ? .sendAside(refusal, to: member) : .send(refusal, to: member))
     }
 
     /// Returns whether the table has room for another row. A full table evicts a dead member whose name has a new

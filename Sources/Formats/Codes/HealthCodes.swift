@@ -315,7 +315,7 @@ extension Code {
 
     /// All codes of area T, in the order in which they are reported: causes before their consequences.
     public static let troubles: [Code] = [
-        secretWeak, addressWrong, volumeForeign, clockUnset,
+        secretWeak, addressWrong, volumeForeign, volumeReplaced, clockUnset,
         secretsDiffer,
         nodeDoubled, namesUnknown, nodeSilent, nodeStopping, nodeRemoved, nodeForgotten, nodeFlapping, nodeUnlisted,
         linkMissing, nodeUnheard, nodeUnasked, nodeAbsent, linkSick, linkSlow, nodeStranded, registryBehind,

@@ -4,7 +4,9 @@ extension [HealthCondition] {
     package var deferringToSetupMistakes: [HealthCondition] {
         let causes: [Code] = [.addressWrong, .volumeForeign, .secretsDiffer]
         let mistakes: [HealthCondition] = filter { causes.contains($0.code) }
-        guard !mistakes.isEmpty else { return self }
+        // A former volume explains only the absence of its own node, and starting the others may be the cure.
+        let formerVolumes: [HealthCondition] = filter { $0.code == .volumeReplaced }
+        guard !mistakes.isEmpty || !formerVolumes.isEmpty else { return self }
         let isCutOff: Bool = contains { [.coordinatorMissing, .quorumLost, .clusterUnmade].contains($0.code) }
         return map { condition in
             let cause: HealthCondition? =
@@ -14,7 +16,9 @@ extension [HealthCondition] {
                     mistakes.first { $0.about == condition.about } ?? (isCutOff ? mistakes.first : nil)
                 default: nil
                 }
-            guard let cause else { return condition }
+            let isAbsence: Bool = [.nodeSilent, .nodeUnasked, .nodeUnheard, .clusterUnmade].contains(condition.code)
+            let own: HealthCondition? = formerVolumes.first { isAbsence && $0.about == condition.about }
+            guard let cause = own ?? cause else { return condition }
             var advised: HealthCondition = condition
             advised.remedy = "Correct the setup first: see the warning about \(cause.about) (\(cause.code.slug))."
             return advised

@@ -16,6 +16,13 @@ extension Code {
         232, "volume-foreign", "A node runs on the volume of a different cluster than its peers.",
         "Keep the volumes of the cluster that holds your data. Restart the node that differs on its volume of that "
             + "cluster, or on an empty one.", isWarning: true)
+    /// A node was started on a data directory that it had before it joined with another one.
+    public static let volumeReplaced: Code = condition(
+        290, "volume-replaced",
+        "A node runs on a former volume. It sets that data aside and rejoins once the cluster serves every shard "
+            + "without it.",
+        "Start the other nodes if they are down, or restart this one on the volume that it used last. If that volume "
+            + "is lost and the warning stays, see 'Former volumes' in Docs/Recovery.md.", isWarning: true)
     /// The clock shows a time before this program was written, as on a machine without a battery.
     public static let clockUnset: Code = condition(
         233, "clock-unset", "A machine's clock has not been set.",

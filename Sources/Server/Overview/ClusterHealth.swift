@@ -70,8 +70,22 @@ public struct ClusterHealth: Sendable {
         checkQuorum(responses)
         subjects = Set(conditions.map(Self.subject))
         checkNextLoss(responses)
+        leaveOutHearsay(responses)
         adviseOnSilence(responses)
         conditions = conditions.map(Founders(responses).explaining).deferringToSetupMistakes
+    }
+
+    /// A node that the cluster has removed cannot relay queries. If only such nodes have responded, the silence of the
+    /// others says nothing about them.
+    private mutating func leaveOutHearsay(_ responses: [NodeResponse]) {
+        let responding: [NodeResponse] = responses.filter { $0.status != nil }
+        let areAllOutside: Bool = responding.allSatisfy { response in
+            let own: [HealthCondition] = response.status.map(Self.conditions(toldBy:)) ?? []
+            let codes: [Code] = own.filter { $0.about == response.name }.map(\.code)
+            return codes.contains(.nodeRemoved) || codes.contains(.volumeReplaced) && codes.contains(.clusterUnmade)
+        }
+        guard !responding.isEmpty, areAllOutside else { return }
+        conditions.removeAll { [.nodeSilent, .nodeUnasked, .nodeUnlisted, .shardsUnserved].contains($0.code) }
     }
 
     /// What to do about a silent node depends on how many others there are, and whether they run.

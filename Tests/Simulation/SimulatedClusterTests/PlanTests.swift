@@ -7,7 +7,7 @@ import Testing
     @Test func aboutHalfOfTheSeedsHaveAPlan() {
         let plans = (1...1000).map { NemesisPlan.drawn(seed: $0, nodes: 5) }
         #expect((400...600).contains(plans.count { $0 != .none && !$0.isStory }))
-        for plan in NemesisPlan.allCases { #expect(plans.contains(plan) == (plan != .polling), "\(plan)") }
+        #expect(Set(NemesisPlan.allCases).subtracting(plans) == [.polling, .volumes])
         #expect(plans == (1...1000).map { NemesisPlan.drawn(seed: $0, nodes: 5) })
     }
 

@@ -27,6 +27,7 @@ final class NodeRun {
     let loader: ShardLoadQueue
     let failover: Failover
     let outlines: OutlineExchange
+    let formerVolumes: FormerVolumes
 
     init(
         settings: NodeCoreSettings, description: NodeDescription, identity: NodeIdentity, store: StoreLoader,
@@ -53,6 +54,7 @@ final class NodeRun {
         channels = ChannelService(settings, me, owner, log, outbox, bridge)
         outlines = OutlineExchange(settings.outline, me, membership, log, peers)
         leadership = Leadership(me, membership, shards, log, outbox, peers, lease, health, channels, outlines)
+        formerVolumes = FormerVolumes(membership, log, outbox, leadership)
         handoff = Handoff(settings, me, owner, membership, shards, log, lease, health, bridge, peers)
         loader = ShardLoadQueue(settings, owner, shards, log)
         router = RequestRouter(me, owner, membership, shards, log, trust, removal, lease, leadership, handoff, loader)
@@ -75,7 +77,7 @@ final class NodeRun {
             random: random)
         let control = ControlReceiver(
             settings, me, generation, membership, log, outbox, trust, lease, directory, duplicates, coordination, loop,
-            bootstrap, outlines)
+            bootstrap, outlines, removal, formerVolumes)
         let replication = ReplicationReceiver(me, generation, shards, log, outbox, trust, directory, links, transport)
         inputs = InputDispatcher(
             owner, lease, bridge, health, channels, leadership, intake, loop, drain, control, replication,

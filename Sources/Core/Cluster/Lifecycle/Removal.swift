@@ -1,12 +1,27 @@
 import CarillonCoreTypes
+import Wire
 
-/// Tracks whether the cluster has removed this node, and whether the node expected that.
+/// Tracks whether the cluster has removed this node, whether the node expected that, and whether it may rejoin.
 final class Removal {
-    private let outbox: Outbox
+    private enum Standing: Equatable {
+        case member
+        case removed
+        /// The node has since joined with another data directory. See `FormerVolumes`.
+        case replaced
+        /// It is replaced, and peers have reported its successor as running throughout these milliseconds since boot.
+        case contested(ClosedRange<Int64>)
+        /// The successor has run beside this process. Taking its place as soon as it restarts would let a retired host
+        /// displace the one in service, so this process stays out.
+        case duplicate
+    }
 
-    /// Whether the cluster removed this node while it was not draining. The node learns that from peers' refusals,
-    /// since its own log may end before the removal.
-    private(set) var isRemoved: Bool = false
+    /// How long the successor must run beside this process. One that has just died counts as alive for a few seconds.
+    private static let duplicateMilliseconds: Int64 = 15_000
+    /// Reports that are further apart do not show that the successor ran in between.
+    private static let gapMilliseconds: Int64 = 10_000
+
+    private let outbox: Outbox
+    private var standing: Standing = .member
     /// Whether the cluster has removed this node, during a drain or otherwise.
     private(set) var hasLeft: Bool = false
     private var isDraining: Bool = false
@@ -15,14 +30,52 @@ final class Removal {
         self.outbox = outbox
     }
 
+    /// Whether the cluster removed this node while it was not draining. The node learns that from peers' refusals,
+    /// since its own log may end before the removal.
+    var isRemoved: Bool { standing != .member }
+
+    /// What keeps this node from rejoining by itself; nil unless it was replaced.
+    var obstacle: FormerVolume.Obstacle? {
+        switch standing {
+        case .member, .removed: nil
+        case .replaced, .contested: .shardsUnserved
+        case .duplicate: .successorRuns
+        }
+    }
+
     func noteDrain() { isDraining = true }
 
     /// Records that the cluster has removed this node. Logs it once, unless the node is draining and about to stop
     /// anyway.
     func noteOwnRemoval() {
         hasLeft = true
-        guard !isRemoved, !isDraining else { return }
-        isRemoved = true
+        guard standing != .removed, standing != .duplicate, !isDraining else { return }
+        standing = .removed
         outbox.emit(.clusterNotice(.removed))
     }
+
+    /// Handles a refusal which says that this node was replaced. Returns whether to set the directory aside and rejoin.
+    func hearOfReplacement(_ reason: RefusalReason, now: Int64) -> Bool {
+        hasLeft = true
+        guard standing != .duplicate, !isDraining else { return false }
+        if obstacle == nil {
+            standing = .replaced
+            outbox.emit(.clusterNotice(.replaced))
+        }
+        if reason == .successorRuns { contest(now: now) }
+        return reason == .dispensable
+    }
+
+    private func contest(now: Int64) {
+        var since: Int64 = now
+        if case .contested(let span) = standing, now - span.upperBound <= Self.gapMilliseconds {
+            since = min(span.lowerBound, now)
+        }
+        standing = now - since >= Self.duplicateMilliseconds ? .duplicate : .contested(since...now)
+    }
+}
+
+extension RefusalReason {
+    /// Whether the refused node runs on a data directory that a later one has replaced.
+    var isReplacement: Bool { self == .replaced || self == .successorRuns || self == .dispensable }
 }

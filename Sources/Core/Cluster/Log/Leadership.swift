@@ -160,6 +160,12 @@ final class Leadership {
         return coordinator.stuckShards(state: log.state, view: membership.rows, now: now)
     }
 
+    /// Whether the cluster serves every shard while `node` is down. Only a coordinator with a quorum can say so.
+    func servesEveryShard(without node: NodeID, now: Moment) -> Bool {
+        guard coordinatesTerm != nil, log.hasQuorum(now: now), let coordinator else { return false }
+        return coordinator.servesEveryShard(without: node, state: log.state, view: membership.rows, now: now)
+    }
+
     /// The voters that are joining, leaving or not alive; empty on a node that does not coordinate.
     func unsettledVoters(now: Moment) -> [NodeID] {
         guard coordinatesTerm != nil, let coordinator, let consensus = log.consensus,

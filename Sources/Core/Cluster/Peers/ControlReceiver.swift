@@ -20,12 +20,15 @@ final class ControlReceiver {
     private let loop: EffectLoop
     private let bootstrap: Bootstrap
     private let outlines: OutlineExchange
+    private let removal: Removal
+    private let formerVolumes: FormerVolumes
 
     init(
         _ settings: NodeCoreSettings, _ me: NodeID, _ generation: UInt64, _ membership: Membership, _ log: ClusterLog,
         _ outbox: Outbox, _ trust: PeerTrust, _ lease: LeaseKeeper, _ directory: DataDirectory,
         _ duplicates: DuplicateNodeDetector,
-        _ coordination: CoordinationReceiver, _ loop: EffectLoop, _ bootstrap: Bootstrap, _ outlines: OutlineExchange
+        _ coordination: CoordinationReceiver, _ loop: EffectLoop, _ bootstrap: Bootstrap, _ outlines: OutlineExchange,
+        _ removal: Removal, _ formerVolumes: FormerVolumes
     ) {
         self.settings = settings
         self.me = me
@@ -41,6 +44,8 @@ final class ControlReceiver {
         self.loop = loop
         self.bootstrap = bootstrap
         self.outlines = outlines
+        self.removal = removal
+        self.formerVolumes = formerVolumes
     }
 
     func receive(_ message: ControlMessage, _ header: MeshHeader, now: Moment) {
@@ -61,12 +66,7 @@ final class ControlReceiver {
                 outlines.compare(header, now: now.bootMilliseconds)
             }
         }
-        if case .membership(let message) = message {
-            guard isBelieved(message, header, now: now) else { return outbox.counters.unheard += 1 }
-            membership.handle(message, header, now: lease.clock.uncorrected(now))
-            bootstrap.greet(header, now: now)
-            return
-        }
+        if case .membership(let message) = message { return receive(membership: message, header, now: now) }
         if case .coordination(.bootstrapConfig(let bootstrapConfig)) = message, log.bootstrapConfig == nil {
             guard bootstrapConfig.name == settings.clusterName, bootstrapConfig.cluster == header.cluster else {
                 return
@@ -93,20 +93,41 @@ final class ControlReceiver {
         case .coordination(.outline(let outline, let wantsReply)):
             outlines.receive(outline, wantsReply: wantsReply, header)
         case .coordination(.directoryAsked): directory.respondToDirectoryQuery(header.sender, now: now)
+        // A peer that still knows this identity is behind, or on a former volume too. Its word must neither confirm the
+        // directory nor discard it.
+        case .coordination(.directoryKnown) where removal.isRemoved: break
         case .coordination(.directoryKnown(let mark, let standing)):
             guard directory.hearOfDirectory(mark, standing, from: header.sender, now: now) == .outdated else { return }
-            membership.leave(now: now)
-            loop.settle(now: now)
-            directory.endRun(.directoryIsOld)
+            setDirectoryAside(now: now)
         case .coordination(let message): coordination.hear(message, header, now: now)
         }
     }
 
-    /// Whether to trust a membership message. The refusals `removed` and `running` can take a node out of service or
-    /// cost it its data directory, so they are accepted only from trusted peers.
+    private func receive(membership message: MembershipMessage, _ header: MeshHeader, now: Moment) {
+        guard isBelieved(message, header, now: now) else { return outbox.counters.unheard += 1 }
+        guard !formerVolumes.intercept(message, header, now: now) else { return }
+        if case .refused(let reason, _) = message, reason.isReplacement {
+            guard header.target == me, log.bootstrapConfig != nil else { return outbox.counters.misaddressed += 1 }
+            if removal.hearOfReplacement(reason, now: now.bootMilliseconds) { setDirectoryAside(now: now) }
+            return
+        }
+        membership.handle(message, header, now: lease.clock.uncorrected(now))
+        bootstrap.greet(header, now: now)
+    }
+
+    private func setDirectoryAside(now: Moment) {
+        membership.leave(now: now)
+        loop.settle(now: now)
+        directory.endRun(.directoryIsOld)
+    }
+
+    /// Whether to trust a membership message. Some refusals can take a node out of service or cost it its data
+    /// directory, so they are accepted only from trusted peers.
     private func isBelieved(_ message: MembershipMessage, _ header: MeshHeader, now: Moment) -> Bool {
         guard case .refused(let reason, _) = message, let bootstrapConfig = log.bootstrapConfig else { return true }
-        guard reason == .removed || reason == .running && !directory.isConfirmed else { return true }
+        guard reason == .removed || reason.isReplacement || reason == .running && !directory.isConfirmed else {
+            return true
+        }
         return header.cluster == bootstrapConfig.cluster
             && trust.knowsDirectories(header.sender, now: now.bootMilliseconds)
     }

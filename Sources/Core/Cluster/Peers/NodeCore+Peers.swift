@@ -78,7 +78,7 @@ extension NodeCore {
 
 extension MembershipMessage {
     /// How the sender describes itself in the message, if it does.
-    fileprivate func introduction(of sender: NodeID) -> Member? {
+    func introduction(of sender: NodeID) -> Member? {
         func own(_ gossip: Gossip) -> Member? {
             for case .alive(let member) in gossip.updates where member.id == sender { return member }
             return nil

@@ -98,6 +98,8 @@ struct ClusterView {
         facts.isRemoved = core.isRemoved
         if core.cluster == nil { facts.awaitedVoters = founders }
         facts.setup = SetupFacts(weakSecrets: settings.weakSecrets, isClockUnset: Clock.isUnset())
+        let ownVolume: FormerVolume? = core.obstacleToReturn.map { FormerVolume(name: nodeName, obstacle: $0) }
+        facts.setup.formerVolumes = ownVolume.map { [$0] } ?? core.formerVolumes(now: now)
         facts.hasCoordinator = core.coordinatorID != nil
         facts.hasLease = core.leaseUntil > now.bootMilliseconds
         facts.members = members(core).map { row in

@@ -94,6 +94,8 @@ struct NodeFacts {
     var reachesAPNs: Bool = false
     /// Whether the cluster has removed this node for good.
     var isRemoved = false
+    /// Whether it did so because the node has since joined with another data directory.
+    var isReplaced: Bool { isRemoved && setup.formerVolumes.contains { $0.name == name } }
     /// The node names under which two processes run, each with the address of the active process (`goesOn`) and of the
     /// one that is kept out (`waits`).
     var duplicates: [(name: String, goesOn: String, waits: String)] = []

@@ -1,3 +1,4 @@
+internal import CarillonCluster
 internal import CarillonConfiguration
 internal import Codes
 
@@ -30,6 +31,20 @@ extension NodeHealth {
         }
     }
 
+    static let formerVolume = Rule(.volumeReplaced) { facts in
+        facts.setup.formerVolumes.map { volume in
+            let name: String = volume.name
+            let text: String =
+                switch volume.obstacle {
+                case .shardsUnserved:
+                    "\(name) runs on a former volume, and keeps it until the cluster serves every shard without it"
+                case .successorRuns: "a second process runs as \(name), on a former volume"
+                case .removed: "\(name) runs on a former volume, which was removed from the cluster"
+                }
+            return (name, text)
+        }
+    }
+
     static let doubledName = Rule(.nodeDoubled) { facts in
         facts.duplicates.map { name, active, waiting in
             // A command that was pasted on a second host gives both processes the same address.
@@ -41,6 +56,7 @@ extension NodeHealth {
     }
 
     static let unjoined = Rule(.clusterUnmade) { facts in
+        if facts.isReplaced { return [(facts.name, "\(facts.name) cannot join the cluster with its present data")] }
         guard !facts.isRemoved else { return [] }
         if let refusal = facts.refusal { return [(facts.name, "\(facts.name) cannot join the cluster: \(refusal)")] }
         let present: [String] = facts.members.filter(\.isHeard).map(\.name) + [facts.name]

@@ -62,8 +62,10 @@ struct NodeHealth {
 
     /// Rules for a node that belongs to no cluster.
     static let outside: [Rule] = [
-        Rule(.nodeRemoved, if: \.isRemoved) { "\($0) was started after its removal from the cluster" },
-        weakSecret, wrongAddress, unsetClock, unjoined,
+        Rule(.nodeRemoved, if: { $0.isRemoved && !$0.isReplaced }) {
+            "\($0) was started after its removal from the cluster"
+        },
+        weakSecret, wrongAddress, formerVolume, unsetClock, unjoined,
         unknownNames,
         otherSecret,
         fewDescriptors,
@@ -71,7 +73,7 @@ struct NodeHealth {
 
     /// The health rules for a node that belongs to a cluster.
     static let rules: [Rule] = [
-        weakSecret, wrongAddress, foreignVolume, unsetClock, doubledName,
+        weakSecret, wrongAddress, foreignVolume, formerVolume, unsetClock, doubledName,
         unknownNames,
         otherSecret, undecodable,
         Rule(.nodeSilent) { facts in

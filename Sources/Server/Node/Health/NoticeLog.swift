@@ -201,6 +201,9 @@ final class NoticeLog {
             let code = Code.nodeRemoved
             log.error(
                 "join rejected", ["code": .string(code.id), "text": .string("\(code.meaning) \(code.action)")])
+        case .replaced:
+            let code = Code.volumeReplaced
+            log.warning("join deferred", ["code": .string(code.id), "text": .string(code.meaning)])
         case .gaveWay:
             let code = Code.dataGivenUp
             log.error(

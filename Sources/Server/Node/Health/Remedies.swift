@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+internal import CarillonCluster
 import CarillonKeys
 internal import Codes
 import Wire
@@ -34,6 +35,8 @@ struct Remedies {
             let members = Set<String>(facts.members.map(\.name))
             let silent: Set<String> = members.subtracting(facts.members.filter(\.isHeard).map(\.name))
             return HealthCondition.remedy(forSilent: condition.about, members: members, silent: silent)
+        case .volumeReplaced:
+            return facts.setup.formerVolumes.first { $0.name == condition.about }.flatMap(Self.remedy)
         case .cardsFrozen: return facts.frozen.first { $0.subject == condition.about }?.remedy
         case .statesMissed:
             return facts.missed.names.min().map { action.replacing("NAME", with: ShellWord.argument($0)) }
@@ -72,6 +75,18 @@ struct Remedies {
         }
         return
             "Run carillon doctor --app \(app) to test the connection. Then check the network and Apple's system status."
+    }
+
+    private static func remedy(for volume: FormerVolume) -> String? {
+        switch volume.obstacle {
+        case .shardsUnserved: nil
+        case .successorRuns:
+            "Stop the process on the former volume. To use its host instead, stop the other process, then restart "
+                + "this one."
+        case .removed:
+            "Stop that process. If \(volume.name) runs nowhere else, start it on the volume that it used last, or on "
+                + "an empty one."
+        }
     }
 
     private static func checkCredentials(of app: String) -> String {

@@ -1,3 +1,4 @@
+internal import CarillonCluster
 internal import CarillonConfiguration
 
 /// The mistakes in the setup that a node has found.
@@ -20,6 +21,8 @@ struct SetupFacts {
     var wrongOwnAddress: String?
     /// The peers that run as members of another cluster.
     var foreignPeers: [String] = []
+    /// The processes that run on a former volume of a member, which may be this one.
+    var formerVolumes: [FormerVolume] = []
     /// Whether a seed has refused this node as a member of another cluster.
     var isRefusedAsForeign: Bool = false
     /// For each name that two processes use, the IP address from which the waiting one connects.

@@ -55,6 +55,8 @@ struct SetupWatch {
     }
 
     func addFacts(to facts: inout SetupFacts, now: Int64) {
+        // Peers respond to none of a removed node's pings, whatever their addresses are.
+        guard !core.isRemoved else { return }
         facts.misaddressed = addresses.misaddressedPeers(now: now) { mesh.isReachable($0, .control) }.map {
             SetupFacts.Address(node: $0.name, listed: $0.control, source: source(of: $0))
         }

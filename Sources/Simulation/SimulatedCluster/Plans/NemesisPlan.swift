@@ -65,6 +65,9 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     /// Channels are created, deleted and created again, and runs for topics follow each other, while owners briefly
     /// miss the coordinator's log.
     case channels
+    /// A node starts once without its volume, and later returns on it, sometimes while another node is down. No seed
+    /// draws it.
+    case volumes
 
     /// The plans that run a `Story` in the place of the usual producers.
     static let stories: [NemesisPlan] = [.renewal, .lifecycle, .erasure, .transfer]
@@ -82,7 +85,9 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
             // Stories take seeds that have no other plan, so that recorded seeds keep theirs.
             return nodes >= 3 && seed % 5 == 1 ? stories[Int(seed / 5) % stories.count] : .none
         }
-        let possible = allCases.filter { ![.none, .strain].contains($0) && !$0.isStory && nodes >= $0.nodesMin }
+        let possible = allCases.filter {
+            ![.none, .strain, .volumes].contains($0) && !$0.isStory && nodes >= $0.nodesMin
+        }
         return possible.isEmpty ? .none : possible[dice.below(possible.count)]
     }
 
@@ -92,7 +97,7 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
         case .none, .clocks, .gaps, .tokens, .budgets, .times, .expiry, .pairs, .fallbacks, .limits, .memory,
             .followers, .echoes, .audiences, .renewal, .lifecycle, .erasure, .transfer, .futures, .polling, .channels:
             []
-        case .votes, .tails, .voters, .fence, .moves, .drains, .losses, .disks, .links, .strain:
+        case .votes, .tails, .voters, .fence, .moves, .drains, .losses, .disks, .links, .strain, .volumes:
             [.cuts, .crashes, .restarts, .pauses, .stalls, .lostDisks, .failingDisks, .aimed]
         }
     }
@@ -104,7 +109,7 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     package var nodesNeeded: Int {
         switch self {
         case .moves, .losses: 5
-        case .votes, .tails, .voters, .fence, .gaps, .clocks, .disks, .links, .strain: 3
+        case .votes, .tails, .voters, .fence, .gaps, .clocks, .disks, .links, .strain, .volumes: 3
         case .drains, .echoes: 2
         case .none, .tokens, .budgets, .times, .expiry, .pairs, .fallbacks, .limits, .memory, .followers, .audiences,
             .renewal, .lifecycle, .erasure, .transfer, .futures, .polling, .channels:

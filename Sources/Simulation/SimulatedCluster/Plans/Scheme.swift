@@ -35,6 +35,10 @@ struct Scheme: Sendable {
     var candidacy: Candidacy?
     var siege: Siege?
     var sickness: Sickness?
+    /// The volume that a node has started without, and the identity on it.
+    var formerVolume: (node: Int, id: NodeID, disk: SimulatedDisk)?
+    /// How often a coordinator has let a node set a former volume aside.
+    var volumesDismissed: Int = 0
     var strain: Strain?
     var shortage = MemoryShortage()
     /// How much longer than usual the first sick disk takes no writes, in milliseconds.

@@ -30,6 +30,7 @@ extension World {
         case .losses: plotLosses()
         case .clocks: plotClocks()
         case .disks: plotDisks()
+        case .volumes: plotVolumes()
         case .links: plotLinks()
         case .strain: plotStrain()
         case .echoes: plotEchoes()

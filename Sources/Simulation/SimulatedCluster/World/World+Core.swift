@@ -104,6 +104,7 @@ extension World {
             if case .coordination(.lease(let request, _, _, _, _)) = message {
                 checkGrant(request, to: nodes[index], by: node)
             }
+            if case .membership(.refused(.dispensable, _)) = message { checkDispensable(nodes[index], by: node) }
             if case .coordination(.notCoordinator) = message { node.turnedAwayAt = time }
             if case .consensus(.append(_, _, _, let entries, _, _)) = message { checkPlacing(entries, by: node) }
             overhear(message, from: node.index, to: index)

@@ -55,6 +55,18 @@ import Wire
         #expect(state.member(named: "a")?.number == 3)
     }
 
+    @Test(arguments: [FeatureLevel.release09, .release010])
+    func aReplacementIsRememberedUntilTheNameIsRemoved(level: FeatureLevel) {
+        var state = ClusterState()
+        _ = apply(&state, .upgrade(level), .enrol(member(1, name: "a")))
+        _ = apply(&state, .remove(node(1)), .enrol(member(2, name: "a")))
+        #expect(state.members[node(1)]?.isReplaced == (level == .release010))
+        #expect(ClusterState(bytes: state.encode()) == state)
+        _ = apply(&state, .remove(node(2)))
+        _ = apply(&state, .enrol(member(3, name: "a")))
+        #expect(state.members.values.filter(\.isReplaced).isEmpty)
+    }
+
     @Test func aNewGenerationRaisesTheEpochsOfWhatTheNodeOwns() {
         var state = ClusterState()
         _ = apply(&state, .enrol(member(1)), .enrol(member(2)))

@@ -163,6 +163,14 @@ struct MembershipBench {
         #expect(bench.membership.counters.refusedJoins == 4)
     }
 
+    @Test func aRefusalAvoidsTheConnectionToAnotherNodeOfThatName() {
+        var bench = trio()
+        bench.effects = []
+        bench.join(MembershipBench.member(4, name: "n2"), cluster: NodeID(high: 8, low: 8))
+        #expect(
+            bench.effects.contains { if case .sendAside(.refused(.otherCluster, _), _) = $0 { true } else { false } })
+    }
+
     /// A node that was removed and has started again, and one that knows only its former run, never stopped answering
     /// each other.
     @Test func responsesGetNoResponse() {

@@ -51,6 +51,7 @@ import Wire
         (.secretWeak, "X", facts { $0.setup.weakSecrets = [WeakSecret(origin: "X", flaw: .path)] }),
         (.addressWrong, "n1", facts { $0.setup.wrongOwnAddress = "tcp://a:1" }),
         (.volumeForeign, "n3", facts { $0.setup.foreignPeers = ["n3"] }),
+        (.volumeReplaced, "n3", facts { $0.setup.formerVolumes = [FormerVolume(name: "n3", obstacle: .removed)] }),
         (.clockUnset, "n1", facts { $0.setup.isClockUnset = true }),
         (.secretsDiffer, "n2", facts { $0.refusingSeeds = ["n2"] }),
         (.messagesUndecodable, "n2 to n1", facts { $0.undecodable = [("n2", "forward-event: too short")] }),
@@ -204,6 +205,22 @@ import Wire
         let facts: NodeFacts = Self.facts { ($0.hasCoordinator, $0.setup.awaitsFirstElection) = (false, isNew) }
         let found: [HealthCondition] = NodeHealth.conditions(facts).map(Remedies(facts).added)
         #expect(found.map { $0.advice.contains("recover") } == [!isNew])
+    }
+
+    @Test func aFormerVolumeExplainsOnlyItsOwnNode() {
+        func found(_ change: (inout NodeFacts) -> Void) -> [HealthCondition] {
+            let facts: NodeFacts = Self.facts(change)
+            return NodeHealth.conditions(facts).map(Remedies(facts).added).deferringToSetupMistakes
+        }
+        let peer: [HealthCondition] = found {
+            $0.setup.formerVolumes = [FormerVolume(name: "n3", obstacle: .shardsUnserved)]
+            ($0.members[1].isHeard, $0.members[2].isHeard) = (false, false)
+        }
+        #expect(peer.filter { $0.advice.contains("(volume-replaced)") }.map(\.about) == ["n3"])
+        let own: [HealthCondition] = found {
+            ($0.isRemoved, $0.setup.formerVolumes) = (true, [FormerVolume(name: "n1", obstacle: .shardsUnserved)])
+        }
+        #expect(own.map(\.code) == [.volumeReplaced, .clusterUnmade])
     }
 
     @Test func withheldEventsNameNodeProducerAndTimeLeft() {
