@@ -55,7 +55,8 @@ class SyncTests(unittest.TestCase):
     def test_init_and_a_first_start(self) -> None:
         ports = free_ports()
         with Member("n1", ports) as member:
-            member.set(CARILLON_PEERS=f"n1=127.0.0.1:{member.ports['CONTROL']}", CARILLON_SECRET=secrets.token_hex(32))
+            peers = f"n1=127.0.0.1:{member.ports['CONTROL']},n2=127.0.0.1:{next(ports)},n3=127.0.0.1:{next(ports)}"
+            member.set(CARILLON_PEERS=peers, CARILLON_SECRET=secrets.token_hex(32), CARILLON_SIMULATOR_HOST="127.0.0.1")
             # The volume is set up first. Then the node stops, because it finds no backup.
             self.assert_synced(member, "node --container --restored", statuses=tuple(range(64, 79)))
         with Member("n1", ports) as member:
