@@ -94,6 +94,8 @@ struct NodeFacts {
     var reachesAPNs: Bool = false
     /// Whether the cluster has removed this node for good.
     var isRemoved = false
+    /// Whether it did so because the node has since joined with another data directory.
+    var isReplaced: Bool { isRemoved && setup.formerVolumes.contains { $0.name == name } }
     /// The node names under which two processes run, each with the address of the active process (`goesOn`) and of the
     /// one that is kept out (`waits`).
     var duplicates: [(name: String, goesOn: String, waits: String)] = []
@@ -128,6 +130,7 @@ struct NodeFacts {
     var hasCoordinator = true
     var hasLease = true
     var members: [MemberFact] = []
+    var voters: [String] = []
     /// How many shards this node owns, and how many of them it serves.
     var owned = 0
     var active = 0
