@@ -76,8 +76,8 @@ struct PutReview {
         return found.map(Self.reworded).filter { !isUsual($0) }
     }
 
-    /// A poller states its whole plan in every call, past entries and a past stale date too, and an unset alert is never
-    /// sent.
+    /// A poller states its whole plan in every call, past entries and a past stale date too, and an unset alert is
+    /// never sent.
     private func isUsual(_ warning: WireFinding) -> Bool {
         warning.rule == Code.timelineInPast.slug || warning.rule == Code.staleInPast.slug
             || call.digest.hasBlankAlert && warning.path.hasPrefix("alert")
