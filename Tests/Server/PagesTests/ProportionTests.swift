@@ -71,6 +71,20 @@ import Wire
         #expect(row.isLate == isLate && row.wait.contains(words))
     }
 
+    @Test(arguments: [("n3", Code.nodeSilent), ("n4", .nodeAbsent)])
+    func whyGivesTheRemedyOfStatus(silent: String, code: Code) throws {
+        let members: [NodeResponse] = nodes(["n1", "n2", "n3"]).filter { $0.name != silent }
+        let found: [NodeResponse] = members.map { NodeResponse(name: $0.name, result: .success(["is_whole": true])) }
+        func advice(after fault: Code) -> String? {
+            let failure = [NodeResponse(name: silent, result: .failure(Fault(fault)))]
+            return PlainAnswer.why("ann", found + failure, statuses: members + failure).json["advice"]?.string
+        }
+        let health = ClusterHealth(members + [NodeResponse(name: silent, result: .failure(Fault(.noAnswer)))])
+        let condition: HealthCondition = try #require(health.conditions.first { $0.code == code })
+        #expect(advice(after: .noAnswer) == "\(silent) is not responding. \(condition.advice)")
+        #expect(advice(after: .overloaded) == "\(silent) is too busy for this query. Try again shortly.")
+    }
+
     @Test func aSilentNodeGetsTheStepForItsCluster() {
         func advice(_ names: [String], _ silent: [String]) -> String {
             ClusterHealth(nodes(names, silent: silent)).conditions.first?.advice ?? ""

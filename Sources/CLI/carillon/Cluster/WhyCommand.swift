@@ -39,11 +39,15 @@ enum WhyCommand {
             guard case .failure(let fault) = response.result else { continue }
             program.console.say("\(response.name): \(fault.code == .noAnswer ? fault.code.meaning : "\(fault)")")
         }
-        let why = PlainAnswer.why(text, responses, isWide: program.console.format == .wide) { owner, app, name in
+        // The silent nodes are not asked again, which would double the wait.
+        let silent = responses.filter { $0.document == nil }
+        let statuses = silent.isEmpty ? [] : connections.ask(.status, except: silent.map(\.name)) + silent
+        let isWide = program.console.format == .wide
+        let why = PlainAnswer.why(text, responses, statuses: statuses, isWide: isWide) { owner, app, name in
             guard let target = Target(app: app, kind: .activity, name: name) else { return nil }
             return connections.ask(.name(target), except: responses.map(\.name).filter { $0 != owner }).first?.document
         } log: { query in
-            connections.ask(log: query, except: responses.filter { $0.document == nil }.map(\.name))
+            connections.ask(log: query, except: silent.map(\.name))
         }
         program.console.write(program.console.format == .json ? why.json.pretty + "\n" : why.text)
         return why.isWell ? .success : .failed

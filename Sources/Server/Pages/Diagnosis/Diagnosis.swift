@@ -1,4 +1,5 @@
 internal import CarillonAPI
+internal import CarillonOverview
 internal import Codes
 import LiveActivity
 internal import Wire
@@ -34,19 +35,26 @@ struct Diagnosis {
     private let lead: DiagnosisFinding?
     /// Sentences that name the nodes that did not respond; empty if all did.
     private let silence: String
+    /// What `carillon status` advises for those nodes; empty if it has no advice.
+    private let remedies: [String]
     /// How many shards were not searched, because none of the responding nodes serves them.
     private let unserved: Int64
     /// If the search found no device: a sentence about a JWT with a wrong signature in the last hour. Otherwise empty.
     private let stranger: String
 
     /// Analyzes the nodes' responses to the search for `text`. `events` is called to fetch the recent events of an
-    /// activity that has no update token.
-    init(_ data: PageData, text: String, events: (KeyListRow) -> [RecentEventReport] = { _ in [] }) {
+    /// activity that has no update token. `statuses` are the nodes' status responses, if `data` lacks them.
+    init(
+        _ data: PageData, text: String, statuses: [NodeResponse]? = nil,
+        events: (KeyListRow) -> [RecentEventReport] = { _ in [] }
+    ) {
         self.text = text
         let responses = data.searches(for: text)
         let documents: [SearchReport] = responses.map(\.report)
         let rows: [SearchReport.Match] = documents.flatMap(\.matches)
-        silence = data.absence(of: data.silent { $0.subject == .phone(text) })
+        let silent: [String] = data.silent { $0.subject == .phone(text) }
+        silence = data.absence(of: silent)
+        remedies = Self.remedies(for: silent.filter { !data.isBusy($0) }, statuses ?? data.nodes)
         // A node of an older release does not report how many shards it serves, and then none counts as unsearched.
         let shards: [MetricValues<ShardMetric>] = documents.compactMap(\.shards)
         let total: Int64 = shards.count == responses.count ? shards.map { $0[.total] ?? 0 }.max() ?? 0 : 0
@@ -86,6 +94,15 @@ struct Diagnosis {
         lead = disputed.first { !$0.dispute.isRoutine }?.finding(now: now)
         groups = Self.adding(
             disputed, to: RefusedEvents(data, text: text, keys: keys).added(to: found, now: now), now: now)
+    }
+
+    private static func remedies(for silent: [String], _ statuses: [NodeResponse]) -> [String] {
+        let down: [String] = statuses.filter { $0.document == nil && silent.contains($0.name) }.map(\.name)
+        guard !down.isEmpty else { return [] }
+        let conditions: [HealthCondition] = ClusterHealth(statuses).conditions
+        return down.sorted().compactMap { name in
+            conditions.first { $0.about == name }.map { down.count == 1 ? $0.advice : "\(name): \($0.advice)" }
+        }
     }
 
     private static func adding(_ disputed: [DisputedName], to groups: [Group], now: Int64) -> [Group] {
@@ -197,9 +214,11 @@ struct Diagnosis {
 
     /// The advice for an incomplete search: which nodes or shards were not searched, and what to do.
     private var unsearched: String {
+        var steps: [String] = remedies
         if unserved > 0 {
-            return "\(silence)\(Format.count(unserved, "shard")) could not be searched. Run `carillon shards`."
+            steps.append("\(Format.count(unserved, "shard")) could not be searched. Run `carillon shards`.")
         }
+        guard steps.isEmpty else { return silence + steps.joined(separator: " ") }
         return silence
             + (silence.isEmpty ? "No problem was found in the part that was searched." : "Try again shortly.")
     }

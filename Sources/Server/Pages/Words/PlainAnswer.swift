@@ -7,9 +7,10 @@ public import Wire
 public enum PlainAnswer {
     /// Explains why a phone is not updating, from the nodes' responses to a `phone` query. `activity` fetches the
     /// document of an activity from its owner, which has the outcome of an earlier start. `isWide` adds tokens and
-    /// general causes. `log` queries the event logs of the nodes that have responded.
+    /// general causes. `log` queries the event logs of the nodes that have responded. `statuses` are the responses to a
+    /// `status` query, which give the remedy for a node that has not.
     public static func why(
-        _ text: String, _ nodes: [NodeResponse], isWide: Bool = false,
+        _ text: String, _ nodes: [NodeResponse], statuses: [NodeResponse] = [], isWide: Bool = false,
         activity: (_ node: String, _ app: String, _ name: String) -> JSONValue? = { _, _, _ in nil },
         log: (LogQuery) -> [NodeResponse] = { _ in [] }
     ) -> (isWell: Bool, text: String, json: JSONValue) {
@@ -19,7 +20,7 @@ public enum PlainAnswer {
             for node in log(query) { responses[Question(log: query, of: node.name)] = node.result }
         }
         let data = PageData(own: "", nodes: nodes, responses: responses, earlier: [:], now: 0)
-        let found = Diagnosis(data, text: text) { key in
+        let found = Diagnosis(data, text: text, statuses: statuses) { key in
             activity(key.node, key.app, key.name).map { KeyPageReport(json: $0).events } ?? []
         }
         let (_, fact, advice) = found.verdict
