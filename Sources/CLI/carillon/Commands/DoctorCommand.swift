@@ -14,8 +14,9 @@ enum DoctorCommand {
         details: """
             Checks the configuration, keys, DNS, TLS, APNs credentials, clock, Broadcast capability, Firebase \
             service account and cluster, and prints one line for each with the remedy. Run it on a node's machine: it \
-            reads the provider key and connects to APNs itself. Without --token, no request reaches a phone. Exits \
-            with status 0 if no check failed, 78 if the configuration is invalid, and 1 if another check failed.
+            reads the provider key and connects to APNs itself. With only a URL, it checks the cluster's health and \
+            fails the rest. Without --token, no request reaches a phone. Exits with status 0 if no check failed, 78 \
+            if the configuration is missing or invalid, and 1 if another check failed.
             """,
         options: [
             .text("app", "APP", "Check only this app.").variable("CARILLON_APP"),
@@ -33,6 +34,12 @@ enum DoctorCommand {
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         var report = DoctorReport(console: program.console)
+        if let status = DoctorAway.exitStatus(program, invocation) {
+            report.add([DoctorAway.finding])
+            report.add(cluster(program, invocation))
+            report.finish()
+            return status
+        }
         let (valid, findings) = configuration(program)
         guard let settings = valid else {
             report.add(findings)
@@ -50,8 +57,7 @@ enum DoctorCommand {
                     app, in: settings, checksBroadcast: !skipped.contains("broadcast"), update: update,
                     timeoutMilliseconds: reach.timeoutMilliseconds))
         }
-        let excluded = DoctorDiagnosis(.cluster, .skipped, "Excluded by --skip")
-        report.add(skipped.contains("cluster") ? [excluded] : cluster(program, invocation))
+        report.add(cluster(program, invocation))
         report.finish()
         return report.hasFailed ? .failed : .success
     }
@@ -138,6 +144,9 @@ enum DoctorCommand {
     }
 
     private static func cluster(_ program: Program, _ invocation: Invocation) -> [DoctorDiagnosis] {
+        guard !invocation.all("skip").contains("cluster") else {
+            return [DoctorDiagnosis(.cluster, .skipped, "Excluded by --skip")]
+        }
         do throws(Fault) {
             let connections = try NodeConnections(program, invocation, asksAll: true)
             defer { connections.close() }

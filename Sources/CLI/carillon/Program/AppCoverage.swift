@@ -50,6 +50,7 @@ struct AppCoverage {
 
     /// Empty if they cannot be read. The command then reports the failure itself.
     private var knownApps: [String] {
+        if invocation.command == "doctor", DoctorAway.exitStatus(program, invocation) != nil { return [] }
         let isRemote: Bool = invocation.command != "doctor" && (try? RemoteCluster(program, invocation)) != nil
         guard isRemote else { return (try? program.load().get().settings.apps.map(\.name)) ?? [] }
         // An admin of some apps may still read the log of all.
