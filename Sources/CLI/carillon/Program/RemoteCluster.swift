@@ -16,7 +16,8 @@ struct RemoteCluster: Sendable {
             .variable("CARILLON_URL").repeatable(),
         .path("token-file", "FILE", "With --url: a file with the HTTP token. Or set CARILLON_TOKEN to the token.")
             .variable("CARILLON_TOKEN_FILE"),
-        .path("ca-file", "FILE", "With --url: PEM certificates to trust for HTTPS.").variable("CARILLON_CA_FILE"),
+        .path("ca-file", "FILE", "With --url: PEM certificates to trust for HTTPS, in addition to the system's.")
+            .variable("CARILLON_CA_FILE"),
         RequestHeaderList.option,
     ]
 
@@ -181,16 +182,25 @@ struct RemoteCluster: Sendable {
             code != .unknownPath, code != .unknownMethod
         else {
             let isTemporary = [429, 502, 503, 504].contains(response.status)
-            let isDenied: Bool = [302, 401, 403].contains(response.status)
-            let advice: String = isDenied ? "; if an access proxy needs credentials, pass them with --header" : ""
             throw Fault(
                 isTemporary ? .noAnswer : .urlUnusable,
-                "unexpected response with HTTP status \(response.status)" + advice)
+                "unexpected response with HTTP status \(response.status)" + Self.advice(forProxyStatus: response.status)
+            )
         }
         if response.status == 401, let tokenFault { throw tokenFault }
         var nack = Nack(
             code, sequence: nil, field: problem["field"]?.string ?? "", retryMilliseconds: problem["retry_ms"]?.integer)
         nack.text = problem["detail"]?.string ?? nack.text
         return .nack(nack)
+    }
+
+    private static func advice(forProxyStatus status: Int) -> String {
+        switch status {
+        case 302, 401, 403: "; if an access proxy needs credentials, pass them with --header"
+        case 502, 503:
+            "; the load balancer may have no ready node. Give --url a node's own address, or run the command on a "
+                + "node, as in: docker exec carillon carillon status"
+        default: ""
+        }
     }
 }

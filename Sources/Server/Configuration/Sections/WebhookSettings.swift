@@ -98,7 +98,10 @@ extension WebhookSettings: NamedSection {
             """, optional: true),
         .list("types", \.types, of: typeForm, "Message types to send."),
         .list("apps", \.apps, of: .appName, "Apps to report on; \"*\" selects all."),
-        .path("ca_file", \.caFile, "Certificate of a private authority that the receiver uses.", optional: true),
+        .path(
+            "ca_file", \.caFile,
+            "Certificate of the receiver's private authority, trusted in addition to the system's.",
+            optional: true),
         .integer("timeout_ms", \.timeoutMilliseconds, 100...120_000, "Timeout of one request."),
         .integer("retry_for_ms", \.retryMilliseconds, 1_000...86_400_000, "Age at which an unsent message is dropped."),
         .integer(
