@@ -1,4 +1,4 @@
-"""Module-level Python clients in the programs that fork them or give them new event loops. See hosts/backend.py."""
+"""Python clients in the programs that fork, patch or drop them, or give them new event loops. See hosts/."""
 
 import asyncio
 import json
@@ -48,17 +48,34 @@ class Hosts(Case):
         self.addCleanup(process.terminate)
         return process
 
-    def test_django_under_gunicorn_with_preload(self):
+    def serve(self, options, site):
+        """Makes concurrent requests to gunicorn, and returns the IDs of the workers that have served them."""
+
         def get(number):
             with urllib.request.urlopen(f"http://127.0.0.1:{listener.getsockname()[1]}/{number}", timeout=90) as page:
                 return json.load(page)["pid"]
 
         listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
-        options = f"--preload --workers 3 --max-requests 2 --timeout 90 --log-level error --bind fd://{listener.fileno()}"
-        server = self.launch(f"gunicorn {options} website", pass_fds=[listener.fileno()])
-        with ThreadPoolExecutor(6) as pool:
-            workers = set(pool.map(get, range(TASKS)))
-        self.assertGreater(len(workers - {server.pid}), 3)
+        options += f" --timeout 90 --graceful-timeout 1 --log-level error --bind fd://{listener.fileno()}"
+        server = self.launch(f"gunicorn {options} {site}", pass_fds=[listener.fileno()])
+        with ThreadPoolExecutor(TASKS) as pool:
+            return set(pool.map(get, range(TASKS))) - {server.pid}
+
+    def test_django_under_gunicorn_with_preload(self):
+        self.assertGreater(len(self.serve("--preload --workers 3 --max-requests 2", "website")), 3)
+
+    def test_django_with_a_database_under_each_kind_of_worker(self):
+        for options in ("-k sync", f"-k gthread --threads {TASKS}", "-k gevent"):
+            with self.subTest(options):
+                self.assertEqual(len(self.serve(options, "orders")), 1)
+
+    def test_greenlets_get_receipts_and_run_during_calls(self):
+        self.assertEqual(self.launch("greenlets").wait(120), 0)
+
+    def test_a_dropped_client_releases_its_thread_and_sockets(self):
+        for command in ("dropping", "gevent.monkey --module dropping"):
+            with self.subTest(command):
+                self.assertEqual(self.launch(command).wait(180), 0)
 
     def test_celerys_prefork_pool(self):
         options = "--pool prefork --concurrency 3 --max-tasks-per-child 2 --loglevel error --without-heartbeat"

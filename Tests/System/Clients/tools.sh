@@ -33,7 +33,7 @@ need_environment() { # NAME PACKAGE...: a Python environment, installed again if
 }
 
 python_dependencies() { # prints what the Python client needs with all its extras, and what its tests run it in
-    printf '%s\n' 'celery>=5.5,<6' 'django>=5.2,<6' 'gunicorn>=23' 'pydantic>=2.8,<3'
+    printf '%s\n' 'celery>=5.5,<6' 'django>=5.2,<6' 'gevent>=24.11' 'gunicorn>=23' 'pydantic>=2.8,<3'
     /usr/bin/python3 -c 'import sys, tomllib
 project = tomllib.load(sys.stdin.buffer)["project"]
 print(*project["dependencies"], *sum(project["optional-dependencies"].values(), []), sep="\n")' \

@@ -3,9 +3,8 @@
 import asyncio
 import contextlib
 import ipaddress
-import socket
-import threading
-from concurrent.futures import Future
+
+from ._threads import threads
 
 
 async def numeric_endpoints(endpoint: str) -> list[str]:
@@ -16,24 +15,27 @@ async def numeric_endpoints(endpoint: str) -> list[str]:
         return [endpoint]
     with contextlib.suppress(ValueError):
         return [_endpoint(str(ipaddress.ip_address(host.strip("[]"))), port)]
-    found: Future[list[str]] = Future()
-    found.set_running_or_notify_cancel()
+    found: asyncio.Future[list[str] | Exception] = asyncio.get_running_loop().create_future()
     try:
         # An executor's thread would keep the program from exiting while a name server is silent.
-        threading.Thread(target=_look_up, args=(host, found), name="carillon-resolver", daemon=True).start()
+        threads().start("carillon-resolver", lambda: _look_up(host, found))
     except RuntimeError:  # The interpreter is exiting.
         _look_up(host, found)
-    return [_endpoint(address, port) for address in await asyncio.wrap_future(found)]
+    if isinstance(addresses := await found, Exception):
+        raise addresses
+    return [_endpoint(address, port) for address in addresses]
 
 
 def _endpoint(address: str, port: str) -> str:
     return f"tcp://[{address}]:{port}" if ":" in address else f"tcp://{address}:{port}"
 
 
-def _look_up(host: str, result: Future[list[str]]) -> None:
+def _look_up(host: str, found: asyncio.Future[list[str] | Exception]) -> None:
+    result: list[str] | Exception
     try:
-        addresses = dict.fromkeys(str(entry[4][0]) for entry in socket.getaddrinfo(host, None, type=socket.SOCK_STREAM))
+        addresses = dict.fromkeys(str(entry[4][0]) for entry in threads().look_up(host))
+        result = sorted(addresses, key=lambda address: ":" in address)
     except (OSError, ValueError) as error:
-        result.set_exception(error)
-    else:
-        result.set_result(sorted(addresses, key=lambda address: ":" in address))
+        result = error
+    with contextlib.suppress(RuntimeError):  # The client has been closed meanwhile.
+        found.get_loop().call_soon_threadsafe(lambda: None if found.cancelled() else found.set_result(result))

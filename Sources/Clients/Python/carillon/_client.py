@@ -66,7 +66,7 @@ def _prepare(
 
 
 class Carillon:
-    """A client for one app. Share it between threads and forked processes.
+    """A client for one app. Share it between threads, greenlets and forked processes.
 
     `nodes` is a list of URLs, a string of URLs separated by commas, or a `carillon.zeromq.ZeroMQ`. Each request is
     retried across the nodes for up to `timeout_s`, and excess calls wait in a queue. A method's own `timeout_s`
@@ -86,7 +86,7 @@ class Carillon:
         self._is_closed: bool = False
         self._turns: PerProcess[Turns] = PerProcess(functools.partial(Turns, self._turn_count))
         self._transport: PerProcess[Transport] = PerProcess(
-            lambda: HTTPTransport(route) if isinstance(route, Endpoints) else ThreadedTransport(route._open())
+            lambda: HTTPTransport(route) if isinstance(route, Endpoints) else ThreadedTransport(route._open)
         )
 
     put = _sync(Operations.put)

@@ -1,6 +1,7 @@
 """State that a forked process must not share with its parent."""
 
 import os
+import weakref
 from collections.abc import Callable
 from typing import Generic, TypeVar
 
@@ -17,6 +18,18 @@ if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_count_fork)
 
 
+def _current_process() -> tuple[int, int]:
+    # A server that forks in C may skip Python's hooks, and a descendant may get the ID of a dead process.
+    return os.getpid(), _fork_count
+
+
+def on_collection(owner: object, release: Callable[[], object]) -> None:
+    """Calls `release`, which must not refer to `owner`, when this process drops it. A forked child does not."""
+    process = _current_process()
+    finalizer = weakref.finalize(owner, lambda: release() if _current_process() == process else None)
+    finalizer.atexit = False  # The program's own exit handlers may still use the owner.
+
+
 class PerProcess(Generic[_T]):
     """A value that each process creates for itself. Creating one must have no side effects.
 
@@ -29,8 +42,7 @@ class PerProcess(Generic[_T]):
         self.get()
 
     def get(self) -> _T:
-        # A server that forks in C may skip Python's hooks, and a descendant may get the ID of a dead process.
-        process = os.getpid(), _fork_count
+        process = _current_process()
         if process not in self._values:
             self._values.setdefault(process, self._create())
         return self._values[process]

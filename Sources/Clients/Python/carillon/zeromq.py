@@ -1,7 +1,6 @@
 """Connects a client over ZeroMQ instead of HTTP. Needs the extra `zeromq`."""
 
 import json
-import operator
 import os
 import re
 from collections.abc import Callable, Mapping
@@ -34,8 +33,8 @@ class ZeroMQ:
     NAME.key_secret. For an insecure cluster, pass None for all of them.
 
     With `on_receipt`, every event requests receipts, apart from `put`, and `end` with `run` or `missing_ok`. The
-    function must not block. It runs on the client's thread or, for `AsyncCarillon`, on the event loop of the latest
-    call. Receipts are lost when a connection breaks.
+    function must not block. It runs on the client's thread, in a greenlet under gevent, or, for `AsyncCarillon`, on
+    the event loop of the latest call. Receipts are lost when a connection breaks, or the client is closed or dropped.
     """
 
     def __init__(
@@ -67,7 +66,7 @@ class ZeroMQ:
         cluster._nodes = list(nodes)
         return cluster
 
-    def _open(self, dispatch: Dispatch = operator.call) -> AsyncTransport:
+    def _open(self, dispatch: Dispatch) -> AsyncTransport:
         if (on_receipt := self._on_receipt) is None:
             return _Transport(self._nodes, None)
         return _Transport(self._nodes, lambda outcome: dispatch(lambda: on_receipt(outcome)))

@@ -1,7 +1,6 @@
 """A backend with module-level clients, which it uses while it is imported. The hosts then fork it."""
 
 import asyncio
-import json
 import logging
 import os
 import sys
@@ -9,13 +8,9 @@ import uuid
 
 from asgiref.sync import async_to_sync
 from carillon import AsyncCarillon, Carillon
-from carillon.zeromq import ZeroMQ
+from routes import both, settings
 
-settings = json.loads(os.environ["BACKEND"])
-routes = [
-    {"nodes": settings["urls"], "token": settings["token"]},
-    {"nodes": ZeroMQ(settings["endpoints"], key_file=settings["key_file"])},
-]
+routes = both()
 clients = [Carillon(app="cricket", **route) for route in routes]
 async_clients = [AsyncCarillon(app="cricket", **route) for route in routes]
 crossed = []
