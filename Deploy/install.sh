@@ -67,6 +67,26 @@ need_apt() {
     fi
 }
 
+# apt's own DPkg::Lock::Timeout covers only one of its three locks.
+run_apt() { # ARGUMENT...: apt-get, which waits for up to 30 minutes while another program holds one of its locks
+    local errors status deadline=''
+    while true; do
+        status=0
+        errors=$(as_root env LC_ALL=C DEBIAN_FRONTEND=noninteractive apt-get -qq "$@" 2>&1 >/dev/null) || status=$?
+        if [ "$status" -eq 0 ] || [[ $errors != *'Could not get lock'* ]]; then break; fi
+        if [ -z "$deadline" ]; then
+            deadline=$((SECONDS + 1800))
+            echo "Waiting up to 30 minutes for apt's lock $(sed -n 's/^E: Could not get lock //p' <<<"$errors")" >&2
+        elif [ "$SECONDS" -ge "$deadline" ]; then
+            errors+=$'\n'"apt is still locked. Run this again when that process has finished."
+            break
+        fi
+        sleep 2
+    done
+    if [ -n "$errors" ]; then echo "$errors" >&2; fi
+    return "$status"
+}
+
 need_packages() { # NAME...: installs the Debian packages that are missing
     local missing=() name
     need_apt
@@ -78,8 +98,8 @@ need_packages() { # NAME...: installs the Debian packages that are missing
         return
     fi
     echo "Debian packages to install: ${missing[*]}"
-    as_root apt-get update -qq
-    as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
+    run_apt update
+    run_apt install -y --no-install-recommends "${missing[@]}"
 }
 
 need_python() { # a private environment under .build, so that nothing of the machine's Python changes
@@ -101,7 +121,7 @@ need_promtool() { # of Debian's package prometheus, without the server that the 
         (
             cd "$home"
             apt-get download -qq prometheus 2>/dev/null ||
-                { as_root apt-get update -qq && apt-get download -qq prometheus; }
+                { run_apt update && apt-get download -qq prometheus; }
             # Later releases have it in a package of its own.
             if [[ $(dpkg-deb --contents prometheus_*.deb) != *./usr/bin/promtool* ]]; then
                 rm prometheus_*.deb
@@ -124,9 +144,26 @@ need_nginx() { # of Debian's package, without the server that the package would 
     mkdir -p "$home"
     (
         cd "$home"
-        apt-get download -qq nginx 2>/dev/null || { as_root apt-get update -qq && apt-get download -qq nginx; }
+        apt-get download -qq nginx 2>/dev/null || { run_apt update && apt-get download -qq nginx; }
         dpkg-deb --fsys-tarfile nginx_*.deb | tar -x ./usr/sbin/nginx
         rm nginx_*.deb
+    )
+}
+
+need_haproxy() { # of Debian's package, without the server that the package would start
+    local home="$PWD/.build/haproxy"
+    PATH="$PATH:/usr/sbin:$home/usr/sbin"
+    export PATH
+    if haproxy -v >/dev/null 2>&1; then return; fi
+    echo "Debian package to unpack into .build/haproxy: haproxy"
+    mkdir -p "$home"
+    (
+        cd "$home"
+        run_apt update
+        apt-get download -qq haproxy
+        run_apt satisfy -y --no-install-recommends "$(dpkg-deb --field haproxy_*.deb Depends)"
+        dpkg-deb --fsys-tarfile haproxy_*.deb | tar -x ./usr/sbin/haproxy
+        rm haproxy_*.deb
     )
 }
 

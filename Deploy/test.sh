@@ -70,6 +70,8 @@ test_debug_build() {
 }
 
 test_release_build() {
+    need_haproxy
+
     stage "release build"
     build_release
     # A quick run may have left a bundle with only some suites.
