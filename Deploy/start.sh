@@ -88,7 +88,11 @@ find_engine() {
 
 build_image() {
     image=localhost/carillon:latest
-    echo "Building $image. The first build compiles the server, which takes about 15 minutes on two CPUs."
+    if "$engine" image inspect "$image" >/dev/null 2>&1; then
+        echo "Updating $image. It compiles the server only if the sources have changed."
+    else
+        echo "Building $image. The first build compiles the server, which takes about 15 minutes on two CPUs."
+    fi
     "$engine" build --file "$clone/Deploy/Dockerfile" --tag "$image" "$clone" >&2 ||
         fail 70 "The image did not build. If the compiler was killed, give the engine's virtual machine more memory."
 }
