@@ -19,9 +19,15 @@ def container_commands(page: str) -> list[str]:
     return [line.split(" # ")[0].strip() for block in blocks for line in block.strip().splitlines()]
 
 
+def laptop_function() -> str:
+    page = (ROOT / "Docs/Guides/DeliveryHosting.md").read_text()
+    (function,) = re.findall(r"^carillon\(\) \{$.*?^\}$", page, re.MULTILINE | re.DOTALL)
+    return function
+
+
 def roll_commands() -> list[str]:
     """What the manual's loop runs on each host. The hosts here get their variables as options, not from a file."""
-    (script,) = re.findall(r'ssh \$name "(.*)"', " ".join(container_commands("Upgrading.md")))
+    (script,) = re.findall(r'ssh \$name "(.*?)"', " ".join(container_commands("Upgrading.md")))
     script = script.replace("--env-file carillon.env -e CARILLON_NAME=$name", "OPTIONS").replace(" \\ ", " ")
     return [line.strip() for line in script.split("&&")]
 
@@ -84,13 +90,13 @@ class Operator:
         """Runs a command that is no part of a chore."""
         return run(ENGINE, "exec", f"chores-{node}", "carillon", *command.split(), check=check)
 
-    def create(self, node: str) -> None:
+    def create(self, node: str, options: str = "") -> None:
         address = self.addresses[node]
         # With another hardware address, its peers would need half a minute to find it again.
         place = f"--ip {address} --mac-address 02:00:00:00:01:{int(address.split('.')[-1]):02}"
         mounts = f"-v {Apple.NAME}:/apple:ro -v {self.folder}/tls:/tls:ro"
         line = re.sub(r" -[pe] \S+", "", MEMBER)
-        self.type(node, f"docker {line} {place} {mounts} OPTIONS IMAGE")
+        self.type(node, f"docker {line} {place} {mounts} {options} OPTIONS IMAGE")
         wait_for(node, lambda: "node started" in run(ENGINE, "logs", f"chores-{node}", check=False), 60, pause=0.3)
 
     def await_health(self, node: str) -> None:
@@ -104,3 +110,4 @@ class Operator:
                     self.create(node)
                 else:
                     self.type(node, line.replace("$name", node))
+        self.type("n1", container_commands("Upgrading.md")[-1].removeprefix("ssh n1 "))

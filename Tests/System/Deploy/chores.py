@@ -3,23 +3,25 @@
     Tests/Scripts/chores.sh [WORD...]
 
 It also runs with ENGINE=docker, beside an engine in a network namespace without a way out. No call may fail, and after
-each chore every card must show its latest state. Callers pause during the two disasters, as the manual asks. Arguments
-limit it to the chores whose titles contain one of them.
+each chore every card must show its latest state. Callers pause during the two disasters, as the manual asks, and while
+memory is full. Arguments limit it to the chores whose titles contain one of them.
 """
 
+import itertools
 import json
+import os
 import secrets
 import ssl
 import sys
 import tempfile
 import time
 from collections.abc import Callable
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from pathlib import Path
 
-from carillon import Carillon, sign_phone_jwt
+from carillon import BatchError, Carillon, UnavailableError, sign_phone_jwt
 from carillon.zeromq import ZeroMQ
-from chore_hosts import NETWORK, Apple, Operator, container_commands, remove
+from chore_hosts import NETWORK, Apple, Operator, container_commands, laptop_function, remove
 from chore_traffic import Caller, Cards, balance, status_of
 from clusters import ENGINE, run
 from harness import wait_for
@@ -36,7 +38,7 @@ key_file = "{Apple.KEYS}/AuthKey_SIMKEY0001.p8"
 apps = ["ride"]
 prefixes = [""]
 """
-LISTENERS = {"THIS_NODE_HTTP": "tcp://*:7781", "THIS_NODE_PHONES": "tcp://*:7771"}
+SETTINGS = {"THIS_NODE_HTTP": "tcp://*:7781", "THIS_NODE_PHONES": "tcp://*:7771", "READER_EYES_EXPORT": "true"}
 
 
 class Installation(ExitStack):
@@ -51,7 +53,7 @@ class Installation(ExitStack):
         for name in ("apple", "n1", "n2", "n3", "n4"):
             self.callback(remove, f"chores-{name}")
         self.apple = Apple()
-        self.operator = Operator(self.folder, self.apple.variables | LISTENERS | {"SECRET": secrets.token_hex(32)})
+        self.operator = Operator(self.folder, self.apple.variables | SETTINGS | {"SECRET": secrets.token_hex(32)})
         self.nodes = self.operator.addresses
         self.credentials: dict[str, str] = {}
         self.cards: dict[str, Cards] = {}
@@ -197,9 +199,43 @@ class Chores(Installation):
 
     def back_up(self) -> None:
         self.operator.type("n1", container_commands("Backup.md")[0])
-        records = map(json.loads, (self.folder / "backup.ndjson").read_text().splitlines())
+        self.verify_backup(self.folder / "backup.ndjson")
+
+    def verify_backup(self, file: Path) -> None:
+        records = map(json.loads, file.read_text().splitlines())
         names = {record["activity"] for record in records if "activity" in record}
         assert len(names) == Cards.COUNT * len(self.cards), names
+
+    def back_up_from_laptop(self) -> None:
+        """As a user who is neither root nor the image's."""
+        home = self.folder / "laptop"
+        home.mkdir()
+        os.chown(home, 1234, 1234)
+        function = laptop_function().replace("docker run", f"docker run --network {NETWORK}")
+        access = f"CARILLON_URL=http://{self.nodes['n1']}:7781 CARILLON_TOKEN={self.credentials['CONSOLE_PASSWORD']}"
+        steps = f"cd laptop; export {access}; id() {{ echo 1234; }}; {function}; carillon export backup.ndjson"
+        self.operator.type("n1", steps)
+        self.verify_backup(home / "backup.ndjson")
+        assert (home / "backup.ndjson").stat().st_uid == 1234
+
+    def cure_full_memory(self) -> None:
+        """The roll's last node is full, so the cluster is unhealthy until its end."""
+        *_, last = self.nodes
+        self.operator.type(last, "docker stop -t 30 carillon && docker rm carillon")
+        self.operator.create(last, "--memory 128m")
+        numbers = itertools.count()
+
+        def is_full() -> bool:
+            devices = [{"device": f"d{n}", "start_token": f"{n:0160x}"} for n in itertools.islice(numbers, 5000)]
+            with suppress(UnavailableError, BatchError):
+                client.register_devices(devices)
+            return "memory-full" in self.operator.look("n1", "status -o json", check=False)
+
+        urls = [f"http://{address}:7781" for address in self.nodes.values()]
+        with Carillon(urls, app="cricket", token=self.credentials["PRODUCER_TOKEN"], timeout_s=2) as client:
+            wait_for("memory-full", is_full, 300)
+        self.operator.commands = 0
+        self.operator.roll()
 
     def recover(self) -> None:
         stop, inspect, accept, start, members, shards = container_commands("Recovery.md")
@@ -234,7 +270,8 @@ class Chores(Installation):
 
     def play(self, title: str, chore: Callable[[], None]) -> list[str]:
         """Prints the chore's row, and returns its failed calls."""
-        callers = [] if chore in (self.install, self.recover, self.restore) else self.start_callers()
+        is_quiet = chore in (self.install, self.recover, self.restore, self.cure_full_memory)
+        callers = [] if is_quiet else self.start_callers()
         self.operator.commands, begun = 0, time.monotonic()
         try:
             chore()
@@ -263,6 +300,7 @@ def main() -> int:
             "Rotate the four credentials": year.rotate_credentials,
             "Replace a disk": year.replace_disk,
             "Back up": year.back_up,
+            "Back up from a laptop": year.back_up_from_laptop,
             "Add a node": year.add_node,
             "Drain and retire a voter": year.retire_voter,
             "Move a voter": year.move_voter,
@@ -271,6 +309,7 @@ def main() -> int:
             "Kill and restart all": year.kill_all,
             "Recover from one of three": year.recover,
             "Restore after losing all": year.restore,
+            "Cure memory-full": year.cure_full_memory,
         }
         print("| Chore | Commands | Time | Failed calls | Slowest call |\n|---|---|---|---|---|")
         try:
