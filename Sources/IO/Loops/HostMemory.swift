@@ -9,13 +9,14 @@ package struct HostMemory: Hashable, Sendable {
         (self.available, self.total, self.throttledAbove) = (available, total, throttledAbove)
     }
 
-    init?(read: (String) -> String?) {
+    init?(read: @escaping (String) -> String?) {
         let lines: [Substring] = read("/proc/meminfo")?.split(separator: "\n") ?? []
         func bytes(_ label: String) -> Int? {
             lines.first { $0.hasPrefix(label) }.flatMap { Int($0.filter(\.isNumber)) }.map { $0 << 10 }
         }
         guard let available = bytes("MemAvailable:"), let total = bytes("MemTotal:") else { return nil }
-        self.init(available: available, total: total, throttledAbove: ProcessMemory.lowest("memory.high", read: read))
+        let high: Int? = ControlGroup.all(read: read).compactMap(\.high).min()
+        self.init(available: available, total: total, throttledAbove: high)
     }
 
     /// Nil if /proc cannot be read.

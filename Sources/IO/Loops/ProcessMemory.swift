@@ -14,29 +14,8 @@ package enum ProcessMemory {
         return min(machine, groupLimit(read: read) ?? .max)
     }
 
-    /// Returns the lowest memory limit in cgroup v1 or v2. In a container the group's own directory is often the root
-    /// of the mount, which the walk upwards reaches too.
-    static func groupLimit(read: (String) -> String?) -> Int? {
-        lowest("memory.max", inVersion1: "memory.limit_in_bytes", read: read)
-    }
-
-    /// The lowest number in the file `name` of the process's cgroup and its ancestors.
-    static func lowest(_ name: String, inVersion1 formerName: String? = nil, read: (String) -> String?) -> Int? {
-        var limits: [Int] = []
-        for line in read("/proc/self/cgroup")?.split(separator: "\n") ?? [] {
-            let fields: [Substring] = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
-            guard fields.count == 3, fields[1].isEmpty || fields[1].split(separator: ",").contains("memory") else {
-                continue
-            }
-            guard let file = fields[1].isEmpty ? name : formerName else { continue }
-            let root: String = fields[1].isEmpty ? "" : "/memory"
-            let parts: [Substring] = fields[2].split(separator: "/")
-            for depth in 0...parts.count {
-                let path: String = "/sys/fs/cgroup\(root)" + parts[..<depth].map { "/" + $0 }.joined() + "/" + file
-                if let limit = read(path).flatMap({ Int($0.prefix { !$0.isWhitespace }) }) { limits.append(limit) }
-            }
-        }
-        return limits.min()
+    static func groupLimit(read: @escaping (String) -> String?) -> Int? {
+        ControlGroup.all(read: read).compactMap(\.limit).min()
     }
 
     static func read(_ path: String) -> String? {
