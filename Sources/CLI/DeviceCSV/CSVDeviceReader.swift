@@ -20,6 +20,7 @@ package final class CSVDeviceReader {
     private var hasSurveyed: Bool = false
     private var warnedFields: Set<String> = []
     private let lines: CSVLines
+    private let admit: (Int) throws(Fault) -> Void
     private let delimiter: UInt8
     private let kind: String?
     /// Thrown at the first iOS row with a plain token. Android rows need no kind.
@@ -29,7 +30,12 @@ package final class CSVDeviceReader {
     /// How many of the rows that were skipped for their platform are Android devices.
     package private(set) var skippedAndroid: Int = 0
 
-    package init(_ lines: CSVLines, mapping: CSVColumns.Mapping, kind: String?) throws(Fault) {
+    /// `admit` gets the line number of every row before it is read, even a skipped one, and may end the reading.
+    package init(
+        _ lines: CSVLines, mapping: CSVColumns.Mapping, kind: String?,
+        admit: @escaping (Int) throws(Fault) -> Void = { _ in }
+    ) throws(Fault) {
+        self.admit = admit
         var (columns, delimiter): (CSVColumns, UInt8) = try Self.readHeader(lines, mapping)
         if let problem = columns.problem { throw Fault(.badCSV, problem) }
         let sample: [[String]] = try Self.sample(lines, delimiter: delimiter)
@@ -118,6 +124,7 @@ package final class CSVDeviceReader {
 
     private func nextRow() throws(Fault) -> (Int, Result<CSVDevice, Fault>)? {
         while try lines.peek() != nil {
+            try admit(lines.number)
             let (number, row) = (lines.number, try CSVRow(lines, delimiter: delimiter))
             lines.skip(row.lineCount)
             if let problem = row.problem { return (number, .failure(Fault(.malformed, problem))) }

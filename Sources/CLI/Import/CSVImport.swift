@@ -6,7 +6,7 @@ internal import LiveActivity
 internal import Loops
 package import Wire
 
-/// Sends a CSV file's rows through the bulk device upload, and names each refused line.
+/// Sends a CSV file's rows through the bulk device upload, and names each line that is refused for what it says.
 package final class CSVImport {
     private static let previewMax: Int = 10
 
@@ -14,6 +14,7 @@ package final class CSVImport {
     private let console: Console
     private var progress: ProgressLine
     private var total = BulkResult()
+    private var capacityRefusals = CapacityRefusals()
     /// Rows that count as accepted, but yield to another row or to what the cluster knows.
     private var superseded: Int = 0
     /// Whether the cluster has shown that the app sends to Android.
@@ -29,8 +30,11 @@ package final class CSVImport {
         let mapping = try CSVColumns.mapping(invocation.all("column"))
         let path: String = invocation.argument("FILE") ?? "-"
         func open() throws(Fault) -> CSVDeviceReader {
-            let file = try ChunkReader(path)
-            return try CSVDeviceReader(CSVLines(read: file.next), mapping: mapping, kind: invocation.text("kind"))
+            let lines = CSVLines(read: try ChunkReader(path).next)
+            var memory = ImportMemory()
+            return try CSVDeviceReader(lines, mapping: mapping, kind: invocation.text("kind")) { line throws(Fault) in
+                try memory.admit(line: line)
+            }
         }
         reader = try open()
         (self.console, self.isConfiguredForAndroid) = (console, isConfiguredForAndroid)
@@ -60,6 +64,10 @@ package final class CSVImport {
     }
 
     package func send(_ client: CarillonProducer, app: String) async throws(Refusal) -> BulkResult {
+        defer {
+            Descriptor.writeAll(2, progress.finish() ?? "")
+            for message in capacityRefusals.messages { say(message) }
+        }
         var (ios, android): (CSVBatch, CSVBatch) = (CSVBatch(), CSVBatch())
         var androidRows: [CSVDeviceReader.Row] = []
         while true {
@@ -75,12 +83,19 @@ package final class CSVImport {
                 add(try await upload(ios, client, app: app), of: ios)
                 ios = CSVBatch()
             }
-            if row == nil || android.lines.isFull {
+            if row == nil || isDue(android, rowCount: androidRows.count) {
                 try await send(android, of: androidRows, client, app: app)
                 (android, androidRows) = (CSVBatch(), [])
             }
             if row == nil { return finish() }
         }
+    }
+
+    /// Refused and superseded rows fill no batch, but must not pile up. They have to wait only for the first row that
+    /// can be sent, and only while it is in doubt whether the app sends to Android.
+    private func isDue(_ android: CSVBatch, rowCount: Int) -> Bool {
+        let canReport: Bool = !android.numbers.isEmpty || sendsToAndroid || isConfiguredForAndroid == true
+        return android.lines.isFull || rowCount >= JSONLines.countMax && canReport
     }
 
     /// Only the response tells every caller whether the app sends to Android, so the rows are reported after it.
@@ -181,7 +196,7 @@ package final class CSVImport {
 
     private func refuse(_ line: Int, _ fault: Fault) {
         total.refuse(line: line, fault)
-        say("line \(line): \(fault.detail)")
+        if !capacityRefusals.count(line: line, fault) { say("line \(line): \(fault.detail)") }
     }
 
     private func ignore(_ line: Int, _ fault: Fault) {

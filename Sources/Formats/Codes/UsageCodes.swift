@@ -40,6 +40,11 @@ extension Code {
     public static let badCSV = Code(
         "CRL-U119", "bad-csv", "The file cannot be read as CSV with device tokens.",
         "Nothing was imported. Docs/Migration.md lists the columns.", exit: .data)
+    /// A CSV import stopped before the kernel would have killed it, or a node beside it.
+    public static let importMemoryShort = Code(
+        "CRL-U285", "import-memory-short", "The import stopped because its container is almost out of memory.",
+        "Import the whole file again from another machine or container with --url, or raise the memory limit.",
+        exit: .temporary)
     /// An output cannot be written.
     public static let outputUnwritable = Code(
         "CRL-U112", "output-unwritable", "The output cannot be written.",
@@ -65,6 +70,6 @@ extension Code {
     static let usageCodes: [Code] = [
         noSuchCommand, noSuchOption, optionValueMissing, badOptionValue, argumentMissing, tooManyArguments,
         incompleteCommand, inputUnreadable, inputTooLarge, outputUnwritable, outputExists, exportInvalid, unknownCode,
-        internalTrouble, promiseBroken, badCSV,
+        internalTrouble, promiseBroken, badCSV, importMemoryShort,
     ]
 }
