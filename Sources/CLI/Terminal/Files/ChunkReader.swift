@@ -5,13 +5,16 @@ package import Codes
 package final class ChunkReader {
     private let descriptor: Int32
     private let name: String
+    private let notText: Code
     private var isAtStart: Bool = true
     /// Which byte of a UTF-16 code unit is the high one; nil for UTF-8.
     private var highByte: Int?
     /// The part of a UTF-16 character that the last piece ended in.
     private var partial: [UInt8] = []
 
-    package init(_ path: String) throws(Fault) {
+    /// `notText` is the code with which `next` refuses a compressed file or broken UTF-16.
+    package init(_ path: String, notText: Code = .inputUnreadable) throws(Fault) {
+        self.notText = notText
         name = path == "-" ? "standard input" : path
         descriptor = path == "-" ? 0 : crl_open(path, O_RDONLY | O_CLOEXEC, 0)
         guard descriptor >= 0 else { throw Fault(.inputUnreadable, Descriptor.errorText(), at: path) }
@@ -29,7 +32,7 @@ package final class ChunkReader {
         guard isAtStart else { return try converted(bytes) }
         isAtStart = false
         guard !bytes.starts(with: [0x1F, 0x8B]) else {
-            throw Fault(.inputUnreadable, "the file is compressed; pipe it through zcat and pass -", at: name)
+            throw Fault(notText, "the file is compressed; pipe it through zcat and pass -", at: name)
         }
         highByte = bytes.prefix(2).firstIndex { $0 == 0 || $0 == 0xFE }
         return try converted(bytes)
@@ -45,7 +48,7 @@ package final class ChunkReader {
         if !bytes.isEmpty, units.last.map(UTF16.isLeadSurrogate) == true { units.removeLast() }
         partial.removeFirst(2 * units.count)
         guard let text = String(validating: units, as: UTF16.self), !bytes.isEmpty || partial.isEmpty else {
-            throw Fault(.inputUnreadable, "the file is truncated or not text; save it as UTF-8", at: name)
+            throw Fault(notText, "the file is truncated or not text; save it as UTF-8", at: name)
         }
         return text.isEmpty && !bytes.isEmpty ? try next() : Array(text.utf8)
     }

@@ -6,10 +6,8 @@ internal import Wire
 
 /// `carillon lint`: what APNs will refuse and the device will drop, before it is sent.
 enum LintCommand {
-    /// Largest file of one payload; the scanner takes far less.
-    private static let payloadFileBytesMax = 1_048_576
-    /// Largest file of many payloads.
-    private static let linesFileBytesMax = 268_435_456
+    /// The largest file of one payload, and the most that is read of one line. The scanner takes far less.
+    fileprivate static let payloadBytesMax = 1_048_576
 
     static let command = Command(
         "lint", "Check payloads before you send them.",
@@ -61,14 +59,14 @@ enum LintCommand {
                 try run.lintTimeline(at: path)
                 continue
             }
-            let hasLines =
-                invocation.flag("ndjson") || [".ndjson", ".jsonl"].contains { path.lowercased().hasSuffix($0) }
-            let bytesMax = hasLines ? linesFileBytesMax : payloadFileBytesMax
-            let saved = try CommandFiles.read(path, bytesMax: bytesMax).get()
+            let name: String = path == "-" ? "standard input" : path
+            if invocation.flag("ndjson") || [".ndjson", ".jsonl"].contains(where: path.lowercased().hasSuffix) {
+                try run.lintLines(at: path, file: name)
+                continue
+            }
+            let saved = try CommandFiles.read(path, bytesMax: payloadBytesMax).get()
             // A file sent directly to APNs is checked byte for byte.
-            let bytes = hasLines || invocation.flag("publish") ? SavedText(saved).bytes : saved
-            let name = path == "-" ? "standard input" : path
-            if hasLines { run.lintLines(bytes, file: name) } else { run.lint(bytes, file: name, line: nil) }
+            run.lint(invocation.flag("publish") ? SavedText(saved).bytes : saved, file: name, line: nil)
         }
         run.report.show(program.console)
         let failures = run.report.count(.error) + (invocation.flag("strict") ? run.report.count(.warning) : 0)
@@ -143,15 +141,22 @@ struct LintRun {
     }
 
     /// Lints each line that is not blank. A file without any is an empty payload: what should fill it has failed.
-    mutating func lintLines(_ bytes: [UInt8], file: String) {
-        guard bytes.contains(where: { $0 > 0x20 }) else { return lint([], file: file, line: nil) }
-        var number = 0
-        for line in bytes.split(separator: 0x0A, omittingEmptySubsequences: false) {
-            number += 1
-            let payload = line.last == 0x0D ? line.dropLast() : line
-            guard payload.contains(where: { $0 > 0x20 }) else { continue }
-            lint(Array(payload), file: file, line: number)
+    mutating func lintLines(at path: String, file: String) throws(Fault) {
+        let reader = try ChunkReader(path, notText: .bodyNotUTF8)
+        var lines = SavedLines(bytesMax: LintCommand.payloadBytesMax, read: reader.next)
+        var isEmpty: Bool = true
+        do throws(Fault) {
+            while let line = try lines.next() {
+                isEmpty = false
+                lint(line.bytes, file: file, line: line.number, size: line.size)
+            }
+        } catch {
+            // What the file contains is a finding, so the other files are still checked.
+            guard error.code == .bodyNotUTF8 else { throw error }
+            let item = LintReport.Item(Finding(error.code, .error, at: 0, path: "", detail: error.detail))
+            return report.add(LintReport.Payload(file: file, line: nil, bytes: 0, items: [item]))
         }
+        if isEmpty { lint([], file: file, line: nil) }
     }
 
     /// Lints each entry of a timeline file. Throws if the file or the order of its entries is wrong.
@@ -177,8 +182,8 @@ struct LintRun {
         }
     }
 
-    /// Lints one payload; `line` is its line number in an NDJSON file.
-    mutating func lint(_ bytes: [UInt8], file: String, line: Int?) {
+    /// Lints one payload; `line` is its line number in an NDJSON file, and `size` its length before it was cut.
+    mutating func lint(_ bytes: [UInt8], file: String, line: Int?, size: Int? = nil) {
         let result = linter.lint(event: bytes, as: kind, nowMilliseconds: nowMilliseconds, history: history)
         if isSequence, let timestamp = result.producerTimestampSeconds {
             history.lastTimestampSeconds = max(timestamp, history.lastTimestampSeconds ?? timestamp)
@@ -190,7 +195,7 @@ struct LintRun {
         }
         report.add(
             LintReport.Payload(
-                file: file, line: line, bytes: bytes.count, items: items + about.map { LintReport.Item($0) },
+                file: file, line: line, bytes: size ?? bytes.count, items: items + about.map { LintReport.Item($0) },
                 notes: PhoneDoubt.all(in: bytes, result, nowMilliseconds: nowMilliseconds)))
     }
 }
