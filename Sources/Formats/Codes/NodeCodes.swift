@@ -8,6 +8,13 @@ extension Code {
         "CRL-N201", "no-randomness", "The system's random number generator is unavailable.",
         "Check that getrandom is allowed in this container.", exit: .internalError)
 
+    /// The stored data probably needs more memory than the node may use. It is an estimate, so the node starts anyway.
+    public static let dataExceedsMemory = Code(
+        "CRL-N286", "data-exceeds-memory", "The node's data probably does not fit in its memory limit.",
+        "Keep the data directory. Raise the limit with docker run --memory, CARILLON_MEMORY in Compose, "
+            + "resources.limits.memory in Kubernetes or MemoryMax= in systemd, or use a larger machine.",
+        exit: .config)
+
     /// The cluster has not been bootstrapped yet.
     public static let clusterNotMade = Code(
         "CRL-N202", "cluster-not-made", "The cluster is waiting for all voters to connect before it bootstraps.",
@@ -58,6 +65,7 @@ extension Code {
 
     /// The codes of area N from 200 on: starting a node, and the commands that administer a cluster.
     static let nodeCodes: [Code] = [
+        dataExceedsMemory,
         unknownNode, noRandomness, clusterNotMade, unknownMember, memberLives, memberNeeded, nothingToRecover,
         clusterLives, notLeft, placementRefused, movesUnfinished, urlUnusable,
     ]

@@ -142,6 +142,19 @@ final class BatchLog {
         }
     }
 
+    /// Counts what `load` would return, from the keys of about `sampleBytes` of the log.
+    func census(sampleBytes: Int = 8 << 20) throws(Fault) -> StoreCensus {
+        let rate: Int = 1 + bytes / sampleBytes
+        var (census, seen) = (StoreCensus(), SeenNames())
+        try backwards.bind(1, newest)
+        defer { backwards.reset() }
+        while try backwards.step() {
+            let sample: [Entry] = try entries().filter { StoreCensus.samples($0, rate: rate) }
+            for entry in seen.insert(sample) where entry.value != nil { census.add(entry, rate: rate) }
+        }
+        return census
+    }
+
     /// Decodes the entries of the batch at which the `backwards` query stands. They are valid only until its next step.
     private func entries() throws(Fault) -> [Entry] {
         guard let entries = Entry.all(in: backwards.view(1)), !entries.isEmpty else {

@@ -9,13 +9,20 @@ extension Store {
     public static func obstacle(
         directory: String, settings: StoreSettings = StoreSettings(), name: String? = nil
     ) -> Fault? {
+        obstacle(directory: directory, settings: settings, name: name, census: nil)
+    }
+
+    /// The same, but first passes the database's contents to `census`, before reading them all needs much memory.
+    package static func obstacle(
+        directory: String, settings: StoreSettings, name: String?, census: ((StoreCensus) -> Void)?
+    ) -> Fault? {
         guard access(directory, F_OK) != 0 else {
             guard access(directory, W_OK | X_OK) == 0 else { return unwritable(directory) }
             do throws(Fault) {
                 try DatabaseSchema.checkHeader(of: directory + "/node.sqlite", settings)
                 if let name { try DirectoryName.check(directory, for: name) }
                 let lock = try DirectoryLock(directory: directory)
-                try readThrough(directory, settings)
+                try readThrough(directory, settings, census: census)
                 withExtendedLifetime(lock) {}
                 return nil
             } catch { return error }
@@ -24,7 +31,9 @@ extension Store {
         return access(parent, W_OK | X_OK) == 0 ? nil : unwritable(parent)
     }
 
-    private static func readThrough(_ directory: String, _ settings: StoreSettings) throws(Fault) {
+    private static func readThrough(
+        _ directory: String, _ settings: StoreSettings, census: ((StoreCensus) -> Void)?
+    ) throws(Fault) {
         let path = directory + "/node.sqlite"
         let loss = LossCheck(directory: directory, settings: settings)
         try loss.checkFiles()
@@ -36,6 +45,7 @@ extension Store {
         }
         let batches = try BatchLog(database, sliceBytes: settings.sliceBytes)
         try loss.check(database, newest: batches.newest)
+        if let census { census(try batches.census()) }
         try batches.load(vitalKinds: settings.vitalKinds) { _ in }
     }
 

@@ -82,6 +82,13 @@ public final class Store: Sendable {
         }
     }
 
+    /// Counts what `load` would return, which reads the whole file. Call it only between `open` and `start`.
+    package func census() throws(Fault) -> StoreCensus {
+        let file = file.withLock { $0 }
+        guard let file else { preconditionFailure("census after start") }
+        return try file.batches.census()
+    }
+
     /// Starts the writer thread.
     ///
     /// `onCommit` is called on that thread, in order, and covers the batches after those of the previous call up to

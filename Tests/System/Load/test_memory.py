@@ -1,7 +1,10 @@
-"""Three nodes under a real memory limit are filled until they refuse, lose a node, and restart. Needs root."""
+"""Nodes under a real memory limit are filled until they refuse, lose a node, and restart. Needs root."""
 
 import json
 import os
+import re
+import signal
+import subprocess
 import unittest
 from collections.abc import Callable
 from pathlib import Path
@@ -22,15 +25,15 @@ def own_group() -> tuple[Path, str]:
 
 
 class Limited(BackupNodes):
-    def __init__(self) -> None:
-        super().__init__(3)
-        parent, limit = own_group()
+    def __init__(self, count: int = 3) -> None:
+        super().__init__(count)
+        parent, self._limit_file = own_group()
         self.groups: dict[str, Path] = {name: parent / f"{self.directory.name}-{name}" for name in self.names}
         try:
             for group in self.groups.values():
                 group.mkdir()
                 self.callback(group.rmdir)
-                (group / limit).write_text(str(LIMIT))
+                (group / self._limit_file).write_text(str(LIMIT))
         except OSError as error:
             self.close()
             raise unittest.SkipTest(f"cannot create a memory cgroup: {error}") from error
@@ -40,6 +43,22 @@ class Limited(BackupNodes):
         super()._spawn(name, arguments)
         if name in self.groups:
             (self.groups[name] / "cgroup.procs").write_text(str(self._processes[name].pid))
+
+    def set_limit(self, mebibytes: int) -> None:
+        (self.groups["n1"] / self._limit_file).write_text(str(mebibytes << 20))
+
+    def run_beside(self, command: str) -> subprocess.CompletedProcess[str]:
+        """Runs a shell command in n1's cgroup, as `docker exec` does. `$0` is the program."""
+        script = f"echo $$ >{self.groups['n1']}/cgroup.procs; {command}"
+        return subprocess.run(
+            ["sh", "-c", script, self.binary], cwd=self.directory, env=self._variables, capture_output=True,
+            text=True, timeout=600, check=False,
+        )
+
+    def write_csv(self, rows: int) -> None:
+        with (self.directory / "devices.csv").open("w") as file:
+            file.write("user,device,start_token,ordinary_token\n")
+            file.writelines(f"u{n},d,a{n:0159x},b{n:063x}\n" for n in range(rows))
 
     def peaks(self) -> dict[str, int]:
         """The highest resident memory of each running node, in MiB."""
@@ -122,6 +141,49 @@ class MemoryTests(unittest.TestCase):
 
     def test_keys(self) -> None:
         self.fill(lambda _: "events", lambda n: {"activity": f"a{n}", "id": "e", "payload": update("x" * 300)})
+
+
+class TooSmallTests(unittest.TestCase):
+    def test_a_node_says_that_its_data_does_not_fit(self) -> None:
+        nodes = self.enterContext(Limited(1))
+        nodes.set_limit(1024)
+        nodes.start()
+        for batch in range(100):
+            events = [{"activity": f"a{batch}-{n}", "id": "e", "payload": update("x" * 3000)} for n in range(250)]
+            nodes.load("events", events)
+        nodes.stop(["n1"], kill=False)
+
+        nodes.set_limit(96)
+        check = nodes.run_beside('exec "$0" node --check')
+        self.assertEqual(check.returncode, 0, check.stderr)
+        self.assertRegex(check.stderr, r"needs about \d+ MiB for its data, and its memory limit is 96 MiB")
+        start = nodes.run_beside('exec "$0" node')
+        self.assertEqual(start.returncode, -signal.SIGKILL)
+        self.assertIn("data-exceeds-memory", start.stderr)
+
+        nodes.set_limit(int(re.findall(r"at least (\d+) MiB", start.stderr)[0]))
+        self.assertNotIn("data-exceeds-memory", nodes.run_beside('exec "$0" node --check').stderr)
+        nodes.start_nodes()
+        self.assertNotIn("memory-short", nodes.run("status -o json"))
+
+    def test_an_import_stops_before_it_kills_the_node(self) -> None:
+        nodes = self.enterContext(Limited(1))
+        nodes.start()
+        nodes.set_limit(96)
+        nodes.write_csv(600_000)
+        run = nodes.run_beside('exec "$0" import devices.csv --app cricket')
+        self.assertEqual((run.returncode, nodes.is_running("n1")), (75, True), run.stderr[-500:])
+        self.assertIn("import-memory-short", run.stderr)
+
+    def test_an_import_beside_a_full_node_goes_on(self) -> None:
+        nodes = self.enterContext(Limited(1))
+        nodes.set_limit(160)
+        nodes.start()
+        nodes.write_csv(100_000)
+        run = nodes.run_beside('exec "$0" import - --app cricket <devices.csv')
+        self.assertEqual((run.returncode, nodes.is_running("n1")), (65, True), run.stderr[-500:])
+        _columns, refused = run.stderr.splitlines()
+        self.assertRegex(refused, r"^[\d,]+ rows were refused, the first at line \d+: the cluster is short of memory")
 
 
 if __name__ == "__main__":

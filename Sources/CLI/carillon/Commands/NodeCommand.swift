@@ -21,7 +21,7 @@ enum NodeCommand {
         options: [
             .text("name", "NAME", "The node to run. Optional if there is only one [node.NAME] section.")
                 .variable("CARILLON_NAME"),
-            .flag("check", "Check files, keys, ports and disk without starting the node."),
+            .flag("check", "Check files, keys, ports, disk and memory without starting the node."),
             .flag("dry-run", "The same as --check."),
             .flag("restored", "Start after restoring all nodes from backups, without resending old events."),
             .flag(
@@ -43,7 +43,7 @@ enum NodeCommand {
     /// An expired certificate allows a start, and gives the status of an unhealthy node.
     private static func check(_ program: Program, _ settings: Settings, _ name: String, isRestored: Bool) -> ExitStatus
     {
-        let findings = NodeCheck.findings(settings, name: name, isRestored: isRestored)
+        let findings = NodeCheck.findings(settings, name: name, isRestored: isRestored) { program.console.warn($0) }
         for warning in findings.warnings { program.console.warn(warning) }
         let statuses = findings.faults.map { program.console.fail($0) }
         let runs = findings.running.map { "is running: \($0.detail)" }

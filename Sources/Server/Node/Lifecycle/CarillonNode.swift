@@ -147,6 +147,7 @@ package final class CarillonNode: Sendable {
     private static func recover(
         _ store: Store, _ settings: NodeCoreSettings, _ description: NodeDescription, log: Logger
     ) throws(Fault) -> NodeCore {
+        try MemoryFit(node: description.name, voters: settings.voters).check(store, log: log)
         var generator = SystemRandomNumberGenerator()
         let core = NodeCore(settings: settings, description: description, random: generator.next())
         try store.load { core.restore(kind: $0, key: $1, value: $2) }

@@ -24,7 +24,11 @@ package enum NodeCheck {
 
     /// Checks the files, keys, ports and disk of the node `name`, which may be running. `isRestored` checks for a start
     /// with `--restored`, which requires a database but accepts one that has lost its last commits.
-    package static func findings(_ settings: Settings, name: String, isRestored: Bool = false) -> Findings {
+    ///
+    /// `warnAtOnce` is called before data that does not fit in memory is read, because that may kill the check too.
+    package static func findings(
+        _ settings: Settings, name: String, isRestored: Bool = false, warnAtOnce: @escaping (Fault) -> Void
+    ) -> Findings {
         var findings = Findings()
         guard let node = settings.node(name) else {
             findings.faults = [Fault(.unknownNode, at: settings.file)]
@@ -49,17 +53,14 @@ package enum NodeCheck {
             attempt { () throws(Fault) in _ = try Certificate.readOwn(settings.secretKeyFile(of: node)) }
             for (role, directory) in keyDirectories(settings, node) {
                 attempt { () throws(Fault) in
-                    let ignored: [Fault] = try ignoredFiles(role, directory)
-                    notes.withLock { $0 += ignored }
-                    guard role != .reader, !KeyDirectory.exists(directory) else { return }
-                    let detail = "no such directory, so no \(role.rawValue) can connect"
-                    notes.withLock { $0.append(Fault(.certificateMissing, detail, at: directory)) }
+                    let warnings: [Fault] = try keyWarnings(role, directory)
+                    notes.withLock { $0 += warnings }
                 }
             }
         }
         for webhook in settings.webhooks { attempt { () throws(Fault) in _ = try webhook.loadKeys() } }
         if isRestored { attempt { () throws(Fault) in try requireBackup(of: node) } }
-        let obstacle = storeObstacle(settings, node, isRestored: isRestored)
+        let obstacle = storeObstacle(settings, node, isRestored: isRestored, warn: warnAtOnce)
         if obstacle?.code == .storageLocked { findings.running = obstacle }
         if let fault = findings.running == nil ? obstacle : nil {
             faults.append(fault)
@@ -85,14 +86,21 @@ package enum NodeCheck {
         return findings
     }
 
-    private static func storeObstacle(_ settings: Settings, _ node: NodeSettings, isRestored: Bool) -> Fault? {
+    private static func storeObstacle(
+        _ settings: Settings, _ node: NodeSettings, isRestored: Bool, warn: @escaping (Fault) -> Void
+    ) -> Fault? {
         do throws(Fault) {
             if try DataMigration.isDueAtStart(settings, node) {
                 return LegacyDirectory.obstacle(at: node.dataDirectory)
             }
         } catch { return error }
         return Store.obstacle(
-            directory: node.dataDirectory, settings: StoreSettings(settings, acceptsLoss: isRestored), name: node.name)
+            directory: node.dataDirectory, settings: StoreSettings(settings, acceptsLoss: isRestored), name: node.name
+        ) { census in
+            if let shortage = MemoryFit(node: node.name, voters: settings.voters).shortage(for: census) {
+                warn(shortage)
+            }
+        }
     }
 
     /// Returns a fault if `mesh_protocol = "previous"` is set although the node's data shows that the cluster has
@@ -106,6 +114,13 @@ package enum NodeCheck {
         }
         let detail: String = "the cluster has enabled newer features; set [cluster] mesh_protocol = \"current\""
         return Fault(.nodeLeftBehind, detail, at: settings.file)
+    }
+
+    private static func keyWarnings(_ role: Certificate.Role, _ directory: String) throws(Fault) -> [Fault] {
+        let ignored: [Fault] = try ignoredFiles(role, directory)
+        guard role != .reader, !KeyDirectory.exists(directory) else { return ignored }
+        let detail = "no such directory, so no \(role.rawValue) can connect"
+        return ignored + [Fault(.certificateMissing, detail, at: directory)]
     }
 
     /// A fault for each certificate or token file in `directory` that a node would skip as invalid. Throws if the
