@@ -57,7 +57,9 @@ import Testing
     @Test(arguments: ["", "\n \r\n"])
     func linesWithoutAnyPayloadAreAnError(text: String) throws {
         var run = try LintRun(try invocation("lint --kind device --ndjson -"))
-        run.lintLines(Array(text.utf8), file: "-")
+        let folder = try ScratchFolder()
+        try run.lintLines(at: try folder.file("sent.ndjson", text), file: "-")
+        withExtendedLifetime(folder) {}
         #expect(run.report.count(.error) == 1)
     }
 }
