@@ -169,8 +169,8 @@ class TooSmallTests(unittest.TestCase):
     def test_an_import_stops_before_it_kills_the_node(self) -> None:
         nodes = self.enterContext(Limited(1))
         nodes.start()
-        nodes.set_limit(96)
-        nodes.write_csv(600_000)
+        nodes.set_limit(48)
+        nodes.write_csv(300_000)
         run = nodes.run_beside('exec "$0" import devices.csv --app cricket')
         self.assertEqual((run.returncode, nodes.is_running("n1")), (75, True), run.stderr[-500:])
         self.assertIn("import-memory-short", run.stderr)
