@@ -16,9 +16,8 @@ extension Gateway {
 
     /// Handles a connection's message or its decoding error.
     ///
-    /// `who` is called only for a `hello` or a connection without a session. It must return nil if the connection has
-    /// closed, since a session opened then would never be ended. A listener that queues messages passes the time of
-    /// arrival as `since`, in milliseconds since boot.
+    /// `who` is called only for a `hello` or a connection without a session. If it returns nil, the message is
+    /// dropped. A listener that queues messages passes the time of arrival as `since`, in milliseconds since boot.
     package mutating func receive(
         _ message: Result<ProducerMessage, WireFault>, from connection: Connection, _ core: NodeCore,
         since: Int64? = nil, now: Moment, who: () -> Principal?

@@ -31,9 +31,24 @@ extension Gateway {
         if let nack = response.nack {
             if !session.isGreetedByListener { effects.append(.refused(subject, nack, user: session.user)) }
         } else if case .publish = request.kind {
-            session.allowance.accepted = ((session.allowance.accepted?.count ?? 0) + 1, subject)
+            session.allowance.countAccepted(subject)
         }
     }
+
+    /// Counts or reports a response whose session has ended. The event log is then the only trace of a refusal.
+    mutating func logUndelivered(_ response: Response, to request: PendingRequest) {
+        guard let subject = request.subject else { return }
+        let user = String(decoding: request.user, as: UTF8.self)
+        if let nack = response.nack {
+            effects.append(.refused(subject, nack, user: user))
+        } else if case .publish = request.kind {
+            allowances[user]?.countAccepted(subject)
+        }
+    }
+}
+
+extension Allowance {
+    fileprivate func countAccepted(_ subject: RequestSubject) { accepted = ((accepted?.count ?? 0) + 1, subject) }
 }
 
 extension Response {

@@ -58,7 +58,7 @@ extension Gateway {
         if let audited = request.audited { effects.append(.command(audited, refusal: response.refusal)) }
         switch request.caller {
         case .session(let serial):
-            guard let session = sessions[serial] else { return }
+            guard let session = sessions[serial] else { return logUndelivered(response, to: request) }
             var response: Response = response
             if case .publish = request.kind {
                 if response.refusal == Code.unknownChannel.slug,

@@ -272,6 +272,12 @@ extension Code {
         "CRL-P161", "fits-no-type", "None of the schema's types can decode the state, so phones will drop the event.",
         "Correct the state. To have such events refused, map names to types with `attributes_types`.")
 
+    /// Only logs show this code, because the request's sender is no longer there.
+    public static let senderGone = Code(
+        "CRL-P184", "sender-gone", "A request was read after its connection had closed, too late to be applied safely.",
+        "Have the producer wait for each response before it exits, and repeat a request that gets none.",
+        retryable: true, exit: .temporary)
+
     /// The codes of area P: the producer protocol.
     static let producerCodes: [Code] = [
         malformed, unsupportedVersion, unknownApp, notAllowed, unknownChannel, lintFailed, tooLarge, overloaded,
@@ -283,5 +289,6 @@ extension Code {
         cardsNotReached,
         ownChannelNotReached, idOfEarlierRun, alertBlank, fallbackUnreachable, fitsNoType, attributesChanged,
         notRenewed, noAttributesType, noAudience, pushesPaused, notApplied, tokenWithoutDevice, ignoredKeyNested,
+        senderGone,
     ]
 }

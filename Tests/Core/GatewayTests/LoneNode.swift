@@ -134,6 +134,17 @@ final class LoneNode {
         return responses()
     }
 
+    /// Hands in messages whose connection has closed, and ends its session before any response, as a listener may.
+    func submit(
+        leftovers messages: [ProducerMessage], of sender: Principal, on connection: Connection, age: Int64 = 0,
+        wasCut: Bool = false
+    ) {
+        let leftover = Leftover(of: sender, since: now.bootMilliseconds - age, wasCut: wasCut)
+        for message in messages { gateway.receive(.success(message), from: connection, as: leftover, core, now: now) }
+        gateway.ended(connection.number)
+        _ = responses()
+    }
+
     /// Hands in several messages in one turn.
     func submit(together messages: [ProducerMessage]) -> [String] {
         for message in messages {

@@ -8,7 +8,7 @@
 /// - An entry's `number` is 0 exactly while it is unheard, and `unheardCount` counts those entries.
 /// - `descriptors` and `byIdentity` refer only to open connections that have been heard.
 /// - Each connection that was reported as `heard` is reported as `ended` once, when it closes or its descriptor is
-///   reused. Unheard connections are not reported.
+///   reused. Unheard connections are not reported, unless `heardAfterClose` is called for them.
 struct ConnectionTable {
     struct Entry {
         /// The connection's unique number (`Multipart.connection`), or 0 until its first message arrives.
@@ -36,6 +36,8 @@ struct ConnectionTable {
         /// The frames that a REQ socket expects before the response to its latest request.
         var envelope: [[UInt8]] = []
 
+        fileprivate var record: ClosedConnections.Record { .init(peer: peer, acceptedAt: acceptedAt, wasCut: isCut) }
+
         fileprivate mutating func send(_ frames: [[UInt8]], to identity: [UInt8], on socket: Socket)
             -> Socket.SendResult
         {
@@ -61,25 +63,34 @@ struct ConnectionTable {
 
     /// Open connections by descriptor.
     private(set) var open: [Int32: Entry] = [:]
+    private(set) var recentlyClosed = ClosedConnections()
     private var descriptors: [UInt64: Int32] = [:]
     private var byIdentity: [[UInt8]: Int32] = [:]
     private var changes: [ProducerPort.Change] = []
     /// The number of open connections that have not delivered a message yet.
     private(set) var unheardCount = 0
+    /// Without CURVE, a connection's number is its descriptor, and so passes on to a later connection.
+    private let numbersAreDescriptors: Bool
+
+    init(numbersAreDescriptors: Bool = false) { self.numbersAreDescriptors = numbersAreDescriptors }
 
     /// Records a new, unauthenticated connection. Any earlier connection with this descriptor has closed.
     mutating func accepted(_ descriptor: Int32, from peer: PeerAddress?, at now: Int64) {
         closed(descriptor)
+        if numbersAreDescriptors { recentlyClosed.remove(UInt64(descriptor)) }
         open[descriptor] = Entry(peer: peer, acceptedAt: now)
         unheardCount += 1
     }
 
     mutating func closed(_ descriptor: Int32) {
         guard let entry = open.removeValue(forKey: descriptor) else { return }
-        if entry.number == 0 { unheardCount -= 1 } else { end(entry) }
+        guard entry.number == 0 else { return end(entry) }
+        unheardCount -= 1
+        recentlyClosed.add(entry.record, unheardOn: descriptor)
     }
 
     private mutating func end(_ entry: Entry) {
+        recentlyClosed.add(entry.record, number: entry.number)
         let descriptor = descriptors.removeValue(forKey: entry.number)
         if byIdentity[entry.identity] == descriptor { byIdentity[entry.identity] = nil }
         changes.append(.ended(.init(number: entry.number, userID: entry.userID)))
@@ -97,7 +108,16 @@ struct ConnectionTable {
     func isOpen(_ number: UInt64) -> Bool { descriptors[number] != nil }
 
     /// The peer address of a connection that has delivered a message; nil if unknown.
-    func peer(of number: UInt64) -> PeerAddress? { descriptors[number].flatMap { open[$0]?.peer } }
+    func peer(of number: UInt64) -> PeerAddress? {
+        descriptors[number].flatMap { open[$0]?.peer } ?? recentlyClosed[number]?.peer
+    }
+
+    /// Reports a connection whose first message was read only after it had closed, as heard and as ended.
+    mutating func heardAfterClose(_ number: UInt64, of userID: String, on descriptor: Int32) {
+        recentlyClosed.identify(number, on: descriptor)
+        let connection = ProducerPort.Connection(number: number, userID: userID)
+        changes += [.heard(connection), .ended(connection)]
+    }
 
     /// Adds a received message of `bytes` bytes to the counters of connection `number`. Returns false, counting
     /// nothing, if that number is unknown, as for a first message; the caller must then call `heard`.

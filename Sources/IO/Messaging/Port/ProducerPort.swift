@@ -81,13 +81,15 @@ public final class ProducerPort {
     private let monitor: SocketMonitor
     private var spare: Multipart?
     private var counters = Statistics()
-    private var connections = ConnectionTable()
+    private var connections: ConnectionTable
     private var handshakes: HandshakeWatch
     /// Called for each connection refused before presenting a key; `Authenticator` reports the other refusals.
     public var whenRefused: @Sendable (RefusedConnection) -> Void = { _ in }
     private var identities: GivenIdentities
     /// When `countHidden` was last called, in milliseconds since boot.
     private var countedAt = Int64.min
+    /// When the socket last had no message, in milliseconds since boot. No unread message has waited in it for longer.
+    package private(set) var emptyAt: Int64 = Clock.bootMilliseconds()
 
     /// Binds `endpoint`. With `Security.server` an `Authenticator` must already run in `context`.
     public init(
@@ -96,6 +98,8 @@ public final class ProducerPort {
     ) throws(Fault) {
         var options = options
         options.security = security
+        let isInsecure: Bool = if case .insecure = security { true } else { false }
+        connections = ConnectionTable(numbersAreDescriptors: isInsecure)
         socket = try Socket(.router, context: context, options: options)
         monitor = try SocketMonitor(socket, context: context)
         identities = try GivenIdentities(of: socket, context)
@@ -126,10 +130,15 @@ public final class ProducerPort {
         // The buffer is moved into a local variable, because a stored property would be copied for each `body` call.
         var buffer = spare.take() ?? .unpacking
         defer { spare = buffer }
+        let began: Int64 = Clock.bootMilliseconds()
         for taken in 0..<budget {
             let result = socket.receive(into: &buffer)
-            guard result != .empty else { return taken }
-            if !noteRead(buffer), !introduce(buffer) { continue }
+            guard result != .empty else {
+                emptyAt = began
+                return taken
+            }
+            guard let sender = noteRead(buffer) ? .connected : identifySender(of: buffer) else { continue }
+            buffer.sender = sender
             if result == .received { counters.received += 1 } else { counters.tooManyFrames += 1 }
             if buffer.isFromRequestSocket { connections.setEnvelope(buffer.takeEnvelope(), of: buffer.connection) }
             body(buffer)
@@ -143,27 +152,42 @@ public final class ProducerPort {
         connections.read(buffer.connection, bytes: buffer.wireBytes, wasPacked: buffer.wasPacked)
     }
 
-    /// Registers a connection at its first message. Returns false if the message must be dropped.
-    private func introduce(_ buffer: Multipart) -> Bool {
+    /// Handles a connection's first message, and those of a closed one. Returns nil if the message must be dropped.
+    private func identifySender(of buffer: Multipart) -> Multipart.Sender? {
         // Read the monitor first, because its `accepted` event for this connection precedes the first message.
         readMonitor()
         if let count = identities.finishProbe(with: buffer) {
             connections.record(.hidden(count: count))
-            return false
+            return nil
         }
         guard !identities.isClaimed(by: buffer.identity, handshakes: counters.handshakesSucceeded) else {
             counters.claims += 1
             connections.record(.claimed(Connection(number: buffer.connection, userID: buffer.userID)))
             cut(buffer.descriptor)
-            return false
+            return nil
         }
-        connections.heard(
-            buffer.connection, of: buffer.userID, as: buffer.identity, on: buffer.descriptor)
-        if noteRead(buffer), identities.heard(buffer.identity),
-            let entry = connections.open[buffer.descriptor], entry.acceptedAt <= countedAt
-        {
-            connections.record(.wasHidden(Connection(number: buffer.connection, userID: buffer.userID)))
+        if buffer.descriptor >= 0, connections.recentlyClosed[buffer.connection] == nil { introduce(buffer) }
+        if let closed = connections.recentlyClosed[buffer.connection] { return closed.wasCut ? .cut : .gone }
+        return connections.recentlyClosed.hasUnheard(on: buffer.descriptor) ? .uncertain : .connected
+    }
+
+    /// Registers a connection at its first message, even if it has closed since.
+    private func introduce(_ buffer: Multipart) {
+        let (number, descriptor): (UInt64, Int32) = (buffer.connection, buffer.descriptor)
+        connections.heard(number, of: buffer.userID, as: buffer.identity, on: descriptor)
+        if !noteRead(buffer) { connections.heardAfterClose(number, of: buffer.userID, on: descriptor) }
+        let acceptedAt: Int64? =
+            connections.recentlyClosed[number]?.acceptedAt ?? connections.open[descriptor]?.acceptedAt
+        if identities.heard(buffer.identity), let acceptedAt, acceptedAt <= countedAt {
+            connections.record(.wasHidden(Connection(number: number, userID: buffer.userID)))
         }
+    }
+
+    /// Whether every message that has arrived was read. If so, `emptyAt` advances.
+    package func checkIsEmpty() -> Bool {
+        let now: Int64 = Clock.bootMilliseconds()
+        guard !socket.isReadable else { return false }
+        emptyAt = now
         return true
     }
 
@@ -211,7 +235,7 @@ public final class ProducerPort {
     /// The buffered bytes of every connection, at one or two system calls each.
     public func loads() -> [Load] {
         readMonitor()
-        return connections.loads(isEmpty: !socket.isReadable, messages: counters.received + counters.tooManyFrames)
+        return connections.loads(isEmpty: checkIsEmpty(), messages: counters.received + counters.tooManyFrames)
     }
 
     /// Shuts a connection down through its descriptor, because libzmq has no API for that.

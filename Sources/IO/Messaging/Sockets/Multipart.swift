@@ -6,6 +6,17 @@ internal import CZeroMQ
 /// Frames are copied out of libzmq, which costs about a tenth of a microsecond each and makes them ordinary values: the
 /// next receive never changes an array that the caller kept.
 public struct Multipart: Sendable {
+    /// The state of the sender's connection when a message is read.
+    package enum Sender: Sendable {
+        case connected
+        /// This first message is either from the open connection, or from a closed one that had its descriptor before.
+        case uncertain
+        /// The sender has closed the connection, or the network has lost it.
+        case gone
+        /// This node has shut the connection down.
+        case cut
+    }
+
     /// On a ROUTER, the routing identity of the sender, to which a response must be addressed.
     public private(set) var identity: [UInt8] = []
     /// The frames after the routing identity.
@@ -22,6 +33,8 @@ public struct Multipart: Sendable {
     public private(set) var peerAddress = ""
     /// Whether the sender is a REQ socket. Only an `unpacking` buffer finds that out.
     package private(set) var isFromRequestSocket: Bool = false
+    /// Only a `ProducerPort` finds this out.
+    package internal(set) var sender: Sender = .connected
 
     private(set) var count = 0
     /// The size of the message on the wire.

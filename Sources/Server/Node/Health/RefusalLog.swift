@@ -3,9 +3,10 @@ internal import CarillonGateway
 import CarillonPrimitives
 internal import CarillonTelemetry
 internal import Codes
+internal import Wire
 
-/// Logs the requests that a limit has refused, and the events that an earlier run's ID has silenced. Each kind gets at
-/// most one line a minute, which counts the cases since its last.
+/// Logs the requests that were refused at a limit or after their sender had gone, and the events that an earlier run's
+/// ID has silenced. Each kind gets at most one line a minute, which counts the cases since its last.
 struct RefusalLog {
     private static let pauseMilliseconds: Int64 = 60_000
     private static let slowRelief: String = "Waiting helps only as activities are forgotten, which takes hours."
@@ -33,6 +34,14 @@ struct RefusalLog {
         write(
             "\(user) has reached its limit of \(limit.rawValue)", "A later retry can succeed.", kind: limit.rawValue,
             now)
+    }
+
+    /// Logs a refusal that no caller will read.
+    mutating func report(_ nack: Nack, of user: String, now: Moment) {
+        guard nack.slug == Code.senderGone.slug, let count = takeCount(of: nack.slug, now) else { return }
+        log.warning(
+            "request refused after its connection closed",
+            ["count": .count(count), "who": .string(user), "code": .string(nack.code), "text": .string(nack.text)])
     }
 
     /// A start fails long after its request was acknowledged, so only a counter tells of it.

@@ -255,7 +255,9 @@ final class NodeIO: PipelineIO {
         case .step(let eventID, let key, let step): history.record(eventID, key, step, now: now)
         case .session(let who, let client, let refusal): audit.session(who, client: client, refusal: refusal)
         case .command(let command, let refusal): audit.command(command, refusal: refusal)
-        case .refused(let subject, let nack, let user): audit.eventLog.add(nack, of: subject, by: user)
+        case .refused(let subject, let nack, let user):
+            audit.eventLog.add(nack, of: subject, by: user)
+            refusals.report(nack, of: user, now: now)
         case .overLimit(let user, let limit):
             producers.noteOverLimit(user, limit)
             refusals.report(limit, of: user, now: now)

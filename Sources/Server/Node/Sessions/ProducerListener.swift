@@ -17,8 +17,8 @@ internal import Wire
 ///
 /// Invariants:
 /// - No request is read, over either transport, until `startGate` has opened.
-/// - A closed connection's session ends only after its last messages were read, unless the socket does not run empty
-///   before the next check of connections is due.
+/// - A closed connection's session ends only after its last messages were read, or when the gateway would refuse those
+///   as late.
 final class ProducerListener {
     /// The longest and the shortest interval between checks of libzmq's buffers. Checks are more frequent while some
     /// connection has sent no message, because nothing else can notice what such a connection does.
@@ -39,6 +39,8 @@ final class ProducerListener {
     /// The allow-list for the batch that is being read.
     private var allowed: AllowList.Snapshot?
     private var connectionsLookedAt: Int64 = 0
+    /// The closed connections whose last messages may still be unread, and whose sessions are kept for those.
+    private var closed: Set<UInt64> = []
     /// Decides when the loop begins to read callers' requests.
     private var startGate: StartGate
     /// Whether the last wait let the producers' messages accumulate into a batch.
@@ -94,13 +96,24 @@ final class ProducerListener {
     /// Passes up to `step` requests to the gateway.
     func receive(atMost step: Int, _ gateway: inout Gateway, now: Moment) -> ReadStep {
         var lines = 0
+        let emptyAt: Int64 = min(port.emptyAt, now.bootMilliseconds)
         let count = port.receive(budget: step, bytesMax: Self.stepBytes) { message in
             gateway.nanoseconds = Clock.monotonicNanoseconds()
             let connection = Connection(
                 number: message.connection, route: message.identity, isLockstep: message.isFromRequestSocket)
             let request = ProducerMessage.decode(message.frames)
             if case .success(.devices(let devices)) = request { lines += ProducerMessage.devices(devices).lineCost }
-            gateway.receive(request, from: connection, core, now: now) { principal(message, allowed) }
+            if allowList == nil { gateway.endSession(before: connection) }
+            switch message.sender {
+            case .connected, .uncertain:
+                // A sender that may still be there gets a late change refused in a response, and can repeat it.
+                let since: Int64? = message.sender == .uncertain ? emptyAt : nil
+                gateway.receive(request, from: connection, core, since: since, now: now) { principal(message, allowed) }
+            case .gone, .cut:
+                let leftover = Leftover(of: principal(message, allowed), since: emptyAt, wasCut: message.sender == .cut)
+                gateway.receive(request, from: connection, as: leftover, core, now: now)
+                closed.insert(connection.number)
+            }
         }
         // The items of batch requests count against the budget too. They are rounded down to a multiple of `step`,
         // because the budget checks its deadline only at such multiples.
@@ -109,7 +122,6 @@ final class ProducerListener {
 
     /// Finishes this turn's reading of requests.
     func endBatch(_ total: ReadStep, _ gateway: inout Gateway, now: Moment) {
-        // Read a closed connection's last messages before ending its session, unless the socket never runs empty.
         if !total.hasMore || isLookDue(now) { followConnections(&gateway, now: now) }
         gateway.gathering.took(total.cost, isAll: !total.hasMore, now: now.bootMilliseconds)
     }
@@ -121,10 +133,9 @@ final class ProducerListener {
         gateway.judgeAgain { web?.role(of: $0) ?? Standing(of: $0, in: allowed).role }
     }
 
-    /// The sender of a message; nil when the connection is gone.
-    private func principal(_ message: Multipart, _ allowed: AllowList.Snapshot?) -> Principal? {
-        guard port.isOpen(message.connection) else { return nil }
-        return Principal(
+    /// The sender of a message, with the role that its key has now.
+    private func principal(_ message: Multipart, _ allowed: AllowList.Snapshot?) -> Principal {
+        Principal(
             user: Certificate.name(ofUserID: message.userID), credential: message.userID,
             role: Standing(of: message.userID, in: allowed).role,
             address: port.address(of: message.connection))
@@ -171,13 +182,23 @@ final class ProducerListener {
             case .hidden(let count): quotaTracker.withLock { $0.hidden.counted(count, now: now.bootMilliseconds) }
             case .ended(let connection):
                 quotaTracker.withLock { $0.ended(Certificate.name(ofUserID: connection.userID)) }
-                gateway.ended(connection.number)
+                closed.insert(connection.number)
             case .claimed(let connection):
                 let user = Certificate.name(ofUserID: connection.userID)
                 log.warning("producer suspended: routing ID not allowed", ["user": .string(user)])
                 quotaTracker.withLock { $0.suspend(user, now: now.bootMilliseconds) }
             }
         }
+        endClosedSessions(&gateway, now: now)
+    }
+
+    private func endClosedSessions(_ gateway: inout Gateway, now: Moment) {
+        guard !closed.isEmpty, port.checkIsEmpty() || Gateway.isLeftoverLate(since: port.emptyAt, now: now) else {
+            return
+        }
+        // Without certificates, a new connection may have the number of a closed one.
+        for number in closed where !port.isOpen(number) { gateway.ended(number) }
+        closed.removeAll()
     }
 
     /// Closes connections whose certificate was revoked, and those that use too much memory.

@@ -35,6 +35,23 @@ import Testing
         #expect(table.takeChanges() == [change(1), change(1, ended: true), change(2)])
     }
 
+    @Test(arguments: [false, true]) func aClosedNumberPassesOnOnlyWithoutCurve(numbersAreDescriptors: Bool) {
+        var table = ConnectionTable(numbersAreDescriptors: numbersAreDescriptors)
+        table.accepted(7, from: nil, at: 0)
+        table.heard(7, of: "", as: [1], on: 7)
+        table.closed(7)
+        #expect(table.recentlyClosed[7]?.wasCut == false && !table.recentlyClosed.hasUnheard(on: 7))
+        table.accepted(7, from: nil, at: 1)
+        #expect((table.recentlyClosed[7] == nil) == numbersAreDescriptors)
+    }
+
+    @Test func onlyTheLatestClosedConnectionsAreRemembered() {
+        var closed = ClosedConnections()
+        let size = UInt64(ClosedConnections.generationSize)
+        for number in 0...2 * size { closed.identify(number, on: 7) }
+        #expect(closed[size - 1] == nil && closed[size] != nil)
+    }
+
     @Test func whoIsGoneIsNotHeard() {
         var table = ConnectionTable()
         table.accepted(7, from: nil, at: 0)
