@@ -331,6 +331,7 @@ extension Code {
         clockWrong, descriptorsRunOut, descriptorsShort, keysUnreadable, diskFilling,
         tokenEnds, diskSlow, rowsSpoilt, clusterRefounded, dataGivenUp, restoredStart, fileRefused,
         memoryFull, memoryShort, memoryPressure, cpuShort, phonesRefused,
+        connectionsLimited, routingIDShared,
         limitReached, limitNear, appPaused, clockUnlikeAPNs, stampsAhead, memoryFlooded, tlsUnusable,
         certificateExpired, certificateEnds, credentialsDiffer,
         restartNeeded, configurationsDiffer, configurationsChange, troubleUnknown, warningUnknown,

@@ -140,8 +140,18 @@ extension Code {
     /// libzmq may hold much unreadable input, from an attack or from two clients with the same routing identity.
     public static let memoryFlooded = condition(
         184, "memory-flooded", "Clients sent large amounts of unreadable data, which libzmq may never free.",
-        "Find the responsible client among those listed and revoke its key. Restart the node to free the memory.",
-        isWarning: true)
+        "Find the responsible client among those listed. If it sets a routing ID, remove that option; otherwise revoke "
+            + "its key. Restart the node to free the memory and to unblock a key.", isWarning: true)
+    /// A producer's handshakes were refused at one of its limits. ZeroMQ shows it only a connection that hangs.
+    public static let connectionsLimited: Code = condition(
+        270, "connections-limited", "A producer opens ZeroMQ connections too often, or keeps too many open.",
+        "Keep one socket open for many requests, or use HTTP. Otherwise raise that limit in [producer.NAME] and run "
+            + "carillon reload. The warning ends five minutes after the last refusal.", isWarning: true)
+    /// Connections that chose their routing ID stay unread, as happens when another connection has the same.
+    public static let routingIDShared: Code = condition(
+        271, "routing-id-shared", "A client sets a ZeroMQ routing ID, and only one connection with that ID is served.",
+        "Remove the socket option ROUTING_ID, also called IDENTITY, from the client. The warning ends an hour after "
+            + "the last such connection.", isWarning: true)
 
     // MARK: The configuration
 

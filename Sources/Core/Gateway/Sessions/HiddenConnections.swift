@@ -13,6 +13,10 @@ package struct HiddenConnections: Sendable {
         /// How many hidden connections were certainly this CURVE key's, because they sent a message after being
         /// counted.
         var proven = 0
+        /// When `charged` last rose, in milliseconds since boot.
+        var chargedAt: Int64?
+
+        var count: Int { proven + min(silent, charged) }
     }
 
     /// How many hidden connections a CURVE key is always allowed, even if its `connections` limit is lower. Fewer could
@@ -24,6 +28,9 @@ package struct HiddenConnections: Sendable {
     /// How long a new connection may go without a message before it counts towards `batch`.
     private static let graceMilliseconds: Int64 = 1_000
 
+    /// For how long `recentCount` reports a key after its last charge.
+    private static let reportMilliseconds: Int64 = 3_600_000
+
     private var accounts: [String: Account] = [:]
     /// The connections without a message that no call of `counted` has covered yet, oldest first.
     private var uncounted: [(connection: UInt64, key: String, at: Int64)] = []
@@ -32,7 +39,15 @@ package struct HiddenConnections: Sendable {
     /// Whether the CURVE key's suspected and proven hidden connections exceed both `connections` and `limitMin`.
     func hasTooMany(_ key: String, connections: Int) -> Bool {
         guard let account = accounts[key] else { return false }
-        return account.proven + min(account.silent, account.charged) > max(connections, Self.limitMin)
+        return account.count > max(connections, Self.limitMin)
+    }
+
+    /// The count that `hasTooMany` judges, or 0 if it has not risen for an hour, as after the client was corrected.
+    func recentCount(of key: String, now: Int64) -> Int {
+        guard let account = accounts[key], let at = account.chargedAt, now - at < Self.reportMilliseconds else {
+            return 0
+        }
+        return account.count
     }
 
     mutating func opened(_ connection: UInt64, with key: String, now: Int64) {
@@ -62,6 +77,7 @@ package struct HiddenConnections: Sendable {
         highestCount += rise
         for (key, own) in Dictionary(grouping: uncounted, by: { $0.key }) {
             accounts[key]?.charged += min(rise, own.count)
+            if rise > 0 { accounts[key]?.chargedAt = now }
         }
         // The handshakes of the newest connections may have finished after the count, so the next count covers them
         // too.

@@ -48,6 +48,8 @@ package struct QuotaTracker: Sendable {
         /// How many of this caller's connections, open or closed, are suspected of a flood and have sent no message.
         var suspects = 0
         var refused = [UInt64](repeating: 0, count: CallerLimit.allCases.count)
+        /// Why and when the caller's latest handshake was refused.
+        var lastRefusal: (cause: HandshakeRefusal, at: Int64)?
 
         /// Applies changed limits, which resets the rate limits.
         mutating func use(_ limits: ListenerLimits) {
@@ -66,6 +68,11 @@ package struct QuotaTracker: Sendable {
             refused[limit.index] += 1
             return false
         }
+
+        mutating func refuseHandshake(_ cause: HandshakeRefusal, now: Int64) -> Bool {
+            lastRefusal = (cause, now)
+            return refuse(cause.limit)
+        }
     }
 
     /// The longest time from accepting a connection until libzmq asks to authenticate it (its ZAP request).
@@ -80,6 +87,9 @@ package struct QuotaTracker: Sendable {
     /// as long, up to `suspensionMillisecondsMax`.
     static let suspensionMilliseconds: Int64 = 60_000
     static let suspensionMillisecondsMax: Int64 = 86_400_000
+
+    /// For how long `limitedProducers` reports a refusal.
+    static let refusalReportMilliseconds: Int64 = 300_000
 
     private var settings: [String: ListenerLimits]
     private let otherLimits: ListenerLimits
@@ -128,16 +138,21 @@ package struct QuotaTracker: Sendable {
     package mutating func allows(_ connection: UInt64, of name: String, as userID: String = "", now: Int64) -> Bool {
         let seenBefore = seenBefore
         return with(name) { account in
-            guard now >= account.suspendedUntil else { return account.refuse(.hostile) }
+            let (most, perMinute): (Int, Int) = (account.limits.connections, account.limits.connectionsPerMinute)
+            guard now >= account.suspendedUntil else {
+                return account.refuseHandshake(.suspended(seconds: (account.suspendedUntil - now) / 1000 + 1), now: now)
+            }
             // Do not count silent connections that could belong to another name.
             let unseen = account.silent.count { $0.at >= seenBefore }
-            guard min(account.silent.count, unseen + account.open.certain) < account.limits.connections else {
-                return account.refuse(.connections)
+            guard min(account.silent.count, unseen + account.open.certain) < most else {
+                return account.refuseHandshake(.connections(most), now: now)
             }
             // Allow twice the session limit: connections lost to a network failure are noticed late, and a caller with
             // too many sessions needs a connection to receive the error.
-            guard account.connections < 2 * account.limits.connections else { return account.refuse(.connections) }
-            guard account.arrivals.charge(now: now) else { return account.refuse(.connectionsPerMinute) }
+            guard account.connections < 2 * most else { return account.refuseHandshake(.connections(most), now: now) }
+            guard account.arrivals.charge(now: now) else {
+                return account.refuseHandshake(.connectionsPerMinute(perMinute), now: now)
+            }
             account.silent.append(Silent(connection: connection, userID: userID, at: now))
             return true
         }
@@ -146,7 +161,7 @@ package struct QuotaTracker: Sendable {
     /// Whether to allow a connection to the producers' port. Besides the checks of `allows`, it refuses a CURVE key
     /// that has too many `HiddenConnections`.
     package mutating func allowsCaller(_ connection: UInt64, of name: String, as userID: String, now: Int64) -> Bool {
-        guard !isShutOut(userID, of: name) else { return with(name) { $0.refuse(.hostile) } }
+        guard !isShutOut(userID, of: name) else { return with(name) { $0.refuseHandshake(.keyBlocked, now: now) } }
         guard allows(connection, of: name, as: userID, now: now) else { return false }
         keyNames[userID] = name
         hidden.opened(connection, with: userID, now: now)
@@ -302,6 +317,28 @@ package struct QuotaTracker: Sendable {
 
     /// The ZAP user IDs of the CURVE keys that are refused because they have too many `HiddenConnections`.
     package var shutOut: [String] { keyNames.filter { isShutOut($0.key, of: $0.value) }.keys.sorted() }
+
+    /// Why `allows` or `allowsCaller` last refused this name.
+    package func lastRefusal(of name: String) -> HandshakeRefusal? { accounts[name]?.lastRefusal?.cause }
+
+    /// The producers whose handshakes were recently refused at a limit of theirs, sorted by name. Admins and readers
+    /// are left out: their commands wait the limit out, and polling the status must not raise a warning.
+    package func limitedProducers(now: Int64) -> [(name: String, cause: HandshakeRefusal)] {
+        settings.keys.sorted().compactMap { name in
+            guard let (cause, at) = accounts[name]?.lastRefusal, cause.limit != .hostile else { return nil }
+            return now - at < Self.refusalReportMilliseconds ? (name, cause) : nil
+        }
+    }
+
+    /// The callers that were recently charged with `HiddenConnections`, sorted by name, each with its worst key's count
+    /// and the count above which a key is blocked.
+    package func hiddenSuspects(now: Int64) -> [(name: String, count: Int, most: Int)] {
+        let counts: [String: Int] = Dictionary(
+            keyNames.map { ($0.value, hidden.recentCount(of: $0.key, now: now)) }, uniquingKeysWith: max)
+        return counts.filter { $0.value > 0 }.sorted { $0.key < $1.key }.map { name, count in
+            (name, count, max(limits(of: name).connections, HiddenConnections.limitMin))
+        }
+    }
 
     /// One caller's number of connections, and how often it exceeded each limit.
     package struct Report: Sendable {

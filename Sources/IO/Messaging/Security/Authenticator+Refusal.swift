@@ -23,9 +23,11 @@ extension Authenticator {
     }
 
     /// Describes the refusal of a valid certificate that has too many connections or is blocked for abuse.
-    static func refusal(of certificate: Certificate, _ frames: [[UInt8]]) -> RefusedConnection {
+    static func refusal(of certificate: Certificate, _ frames: [[UInt8]], atLimitOf domain: Domain) -> RefusedConnection
+    {
         let code: Code = certificate.role == .node ? .nodeLimit : .producerLimit
-        return refusal(of: certificate, frames, Fault(code, "too many connections, or blocked for abuse"))
+        let limit: (name: String, text: String) = domain.limitReached(certificate) ?? ("", "")
+        return refusal(of: certificate, frames, Fault(code, limit.text, at: limit.name))
     }
 
     static func refusal(of certificate: Certificate, _ frames: [[UInt8]], _ fault: Fault) -> RefusedConnection {

@@ -15,6 +15,8 @@ public final class Authenticator: Sendable {
         let allows: @Sendable (Certificate, UInt64) -> Bool
         /// Why a certificate of the allow-list is refused all the same. Its client retries if the code is retryable.
         package var objection: @Sendable (Certificate) -> Code? = { _ in nil }
+        /// Which limit has made `allows` refuse this certificate just now, for the log.
+        package var limitReached: @Sendable (Certificate) -> (name: String, text: String)? = { _ in nil }
 
         /// Allows certificates in `allowList` that have one of `roles`. `allows` is called on the handler's thread with
         /// the certificate and the connection number, and returns false to refuse a connection over a limit.
@@ -209,10 +211,11 @@ public final class Authenticator: Sendable {
             state.connections += 1
             return state.connections
         }
-        // Status 300 closes the connection silently, and the client's libzmq retries by itself.
+        // With status 300, libzmq says nothing more until the handshake times out, and the client's then retries by
+        // itself. Any other refusal would stop it from reconnecting.
         guard domain.allows(certificate, number) else {
-            return Decision(
-                status: "300", text: "too many", counter: \.tooMany, refused: Self.refusal(of: certificate, frames))
+            let refused: RefusedConnection = Self.refusal(of: certificate, frames, atLimitOf: domain)
+            return Decision(status: "300", text: "too many", counter: \.tooMany, refused: refused)
         }
         return Decision(status: "200", text: "OK", user: "\(certificate.userID) \(number)", counter: \.accepted)
     }

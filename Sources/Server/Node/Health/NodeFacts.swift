@@ -1,5 +1,6 @@
 internal import CarillonActivityTypes
 internal import CarillonCluster
+internal import CarillonGateway
 internal import CarillonStorage
 internal import Codes
 internal import Loops
@@ -206,6 +207,10 @@ struct NodeFacts {
     /// The callers whose CURVE key is blocked because too many of its connections set their own ZeroMQ routing ID (see
     /// `HiddenConnections`).
     var shutOut: [String] = []
+    /// The callers that may have such connections, with their count and the count above which a key is blocked.
+    var hiddenConnections: [(name: String, count: Int, most: Int)] = []
+    /// The producers whose new ZeroMQ connections were recently refused at a limit.
+    var connectionLimits: [(name: String, cause: HandshakeRefusal)] = []
     /// Why the key directories of callers or of nodes cannot be read.
     var keysFaults: [String] = []
     /// The process's limit on open file descriptors, and the most that the node's settings may need.

@@ -1,5 +1,6 @@
 internal import CarillonActivityTypes
 internal import CarillonCluster
+internal import CarillonGateway
 internal import Codes
 internal import Loops
 
@@ -76,6 +77,23 @@ extension NodeHealth {
         guard let ahead = facts.timestampsAhead else { return [] }
         let others = ahead.keyCount > 1 ? ", as are those of at least \(ahead.keyCount - 1) more" : ""
         return [(facts.name, "the timestamp of \(ahead.first) is \(ahead.seconds / 3_600) h in the future\(others)")]
+    }
+
+    static let refusedConnections = Rule(.connectionsLimited) { facts in
+        facts.connectionLimits.prefix(8).map { name, cause in
+            ("\(facts.name) \(name)", "\(facts.name) has refused new connections: \(cause.text(of: name))")
+        }
+    }
+
+    /// libzmq does not say whose connections it ignores, so with several suspects it may be only one of them.
+    static let sharedRoutingID = Rule(.routingIDShared) { facts in
+        let verb: String = facts.hiddenConnections.count > 1 ? "may have" : "has"
+        return facts.hiddenConnections.prefix(8).map { name, count, most in
+            let text: String =
+                "\(name) \(verb) opened \(counted(count, "connection")) to \(facts.name) that set a ZeroMQ routing ID "
+                + "and delivered no request; above \(most), its key is blocked"
+            return ("\(facts.name) \(name)", text)
+        }
     }
 
     static let flooded = Rule(.memoryFlooded) { facts in

@@ -321,7 +321,7 @@ struct NodeHealth {
         Rule(.appPaused) { $0.pausedApps.map { ($0, "the app \($0) is paused, and sends no pushes") } },
         skewedClock,
         leaptTimestamps,
-        flooded,
+        flooded, refusedConnections, sharedRoutingID,
         Rule(.clusterRefounded) { facts in
             guard let age = facts.refoundedMilliseconds, age < refoundedMilliseconds else { return [] }
             let text = "\(facts.name) bootstrapped a new cluster from empty data directories \(seconds(age)) ago"

@@ -60,17 +60,11 @@ struct ProducerTransport {
             }
         }
         producers.objection = credentials.objection
+        producers.limitReached = { Self.limit(of: Certificate.name(ofUserID: $0.userID), in: quotaTracker) }
         var domains = [producers]
         if node.hasMesh {
             let nodes = try AllowList([.node: settings.keys.directory(of: .node)], extra: credentials.nextKeys)
-            domains.append(
-                Authenticator.Domain(MeshSettings.Security.domain, nodes, roles: [.node]) {
-                    [members] certificate, connection in
-                    members.withLock {
-                        $0.allows(
-                            connection, of: certificate.name, as: certificate.userID, now: Clock.bootMilliseconds())
-                    }
-                })
+            domains.append(Self.meshDomain(nodes, members))
             security = Self.meshSecurity(certificate, nodes, settings.keys, members)
         } else {
             security = nil
@@ -84,6 +78,21 @@ struct ProducerTransport {
         identity = (certificate.publicKey, security?.allowList)
         port = try Self.listen(node, .server(certificate: certificate, domain: Self.domain), context, options, log: log)
         port.whenRefused = audit.refused
+    }
+
+    private static func meshDomain(_ nodes: AllowList, _ members: Lock<QuotaTracker>) -> Authenticator.Domain {
+        var domain = Authenticator.Domain(MeshSettings.Security.domain, nodes, roles: [.node]) { certificate, number in
+            members.withLock {
+                $0.allows(number, of: certificate.name, as: certificate.userID, now: Clock.bootMilliseconds())
+            }
+        }
+        domain.limitReached = { limit(of: $0.name, in: members) }
+        return domain
+    }
+
+    /// The limit at which `tracker` has just refused a handshake of `name`.
+    private static func limit(of name: String, in tracker: Lock<QuotaTracker>) -> (name: String, text: String)? {
+        tracker.withLock { $0.lastRefusal(of: name) }.map { ($0.limit.rawValue, $0.text(of: name)) }
     }
 
     private static func listen(

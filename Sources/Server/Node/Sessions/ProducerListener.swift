@@ -242,6 +242,8 @@ final class ProducerListener {
     func addFacts(to facts: inout NodeFacts, now: Moment) {
         web?.addFacts(to: &facts, now: now)
         facts.shutOut = shutOutNames
+        facts.connectionLimits = quotaTracker.withLock { $0.limitedProducers(now: now.bootMilliseconds) }
+        facts.hiddenConnections = quotaTracker.withLock { $0.hiddenSuspects(now: now.bootMilliseconds) }
         facts.floods = quotaTracker.withLock { $0.recentFloods(now: now.bootMilliseconds) }
     }
 }

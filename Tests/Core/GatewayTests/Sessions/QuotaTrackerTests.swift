@@ -105,6 +105,35 @@ import Testing
         #expect(names == ["honest", "scores"])
     }
 
+    @Test func aRefusedHandshakeNamesItsLimit() {
+        var tracker = tracker()
+        for name in ["scores", "ops"] {
+            for number in 1...65 as ClosedRange<UInt64> where tracker.allows(number, of: name, now: 0) {
+                tracker.heard(number, of: name)
+                tracker.ended(name)
+            }
+        }
+        #expect(tracker.lastRefusal(of: "ops") == .connectionsPerMinute(120))
+        let limited: [String] = tracker.limitedProducers(now: 299_999).map { $0.cause.text(of: $0.name) }
+        #expect(limited == ["scores has reached its limit `connections_per_minute` = 60"])
+        #expect(tracker.limitedProducers(now: 300_000).isEmpty)
+        tracker.suspend("scores", now: 0)
+        #expect(tracker.allows(66, of: "scores", now: 30_500) == false)
+        #expect(tracker.lastRefusal(of: "scores") == .suspended(seconds: 30))
+    }
+
+    @Test func hiddenConnectionsAreReportedLongBeforeTheKeyIsBlocked() {
+        var tracker = tracker()
+        #expect(tracker.allowsCaller(9, of: "idle", as: "idle key", now: 0) == true)
+        tracker.hidden.counted(0, now: 1_000)
+        for number in 1...8 as ClosedRange<UInt64> {
+            #expect(tracker.allowsCaller(number, of: "scores", as: "scores key", now: 1_000) == true)
+        }
+        tracker.hidden.counted(8, now: 2_000)
+        #expect(tracker.hiddenSuspects(now: 2_000).map { "\($0.name) \($0.count) \($0.most)" } == ["scores 8 64"])
+        #expect(tracker.shutOut.isEmpty && tracker.hiddenSuspects(now: 3_602_000).isEmpty)
+    }
+
     @Test func aKeyWithTooManyHiddenConnectionsIsShutOutByTheLimitOfItsName() {
         var tracker = tracker { $0.caller.sessions = 100 }
         for name in ["scores", "other"] {

@@ -2,6 +2,7 @@ import CarillonActivityTypes
 import CarillonCluster
 import CarillonConfiguration
 import CarillonCoreTypes
+import CarillonGateway
 import CarillonStorage
 import Codes
 import Loops
@@ -136,6 +137,8 @@ import Wire
         (.clockUnlikeAPNs, "n1", facts { $0.clockSkewSeconds = -90 }),
         (.stampsAhead, "n1", facts { $0.timestampsAhead = (2, "match/7", 86_400) }),
         (.memoryFlooded, "n1", facts { $0.floods = (3, ["other", "scores"]) }),
+        (.connectionsLimited, "n1 scores", facts { $0.connectionLimits = [("scores", .connectionsPerMinute(60))] }),
+        (.routingIDShared, "n1 scores", facts { $0.hiddenConnections = [("scores", 8, 64)] }),
         (.dataGivenUp, "n1", facts { $0.givenUp = "has put aside an older data directory" }),
         (.restoredStart, "n1", facts { $0.isRestored = true }),
         (.fileRefused, "n1", facts { $0.mistakes = 2 }),
