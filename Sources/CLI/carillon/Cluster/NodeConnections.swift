@@ -73,6 +73,7 @@ final class NodeConnections: Sendable {
         let settings = try program.settingsToAsk()
         var reach = NodeReach(invocation)
         reach.timeoutMilliseconds = min(reach.timeoutMilliseconds, patience)
+        reach.limitPatienceMilliseconds = min(reach.limitPatienceMilliseconds, patience)
         var members: [(name: String, connection: Result<CarillonClient.ProducerSettings, Fault>)] = []
         let named = try program.nodes(settings, invocation)
         for node in asksAll ? settings.nodes : named {

@@ -17,6 +17,10 @@ struct NodeReach {
     var spareCertificate: Certificate?
     /// How long an answer may take.
     var timeoutMilliseconds: Int64 = 5000
+    /// For how long the command waits out a node's limit on new connections, if that is longer than the timeout.
+    var limitPatienceMilliseconds: Int64 = 60_000
+    /// Whether the command stops an incident, and so must get in ahead of those that a script is running.
+    var isUrgent: Bool = false
 
     init() {}
 
@@ -25,6 +29,16 @@ struct NodeReach {
         endpoint = invocation.text("endpoint")
         user = invocation.text("as")
         timeoutMilliseconds = invocation.milliseconds("timeout") ?? timeoutMilliseconds
+        if [.commandLine, .environment].contains(invocation.origin("timeout")) { limitPatienceMilliseconds = 0 }
+        isUrgent = invocation.command == "app pause"
+    }
+
+    /// A node admits an admin twice a second. Commands that wait try less often than that, each at its own pace, which
+    /// leaves the next free place to an urgent one.
+    var limitPolicy: LimitWait.Policy {
+        LimitWait.Policy(
+            patienceMilliseconds: limitPatienceMilliseconds,
+            retryMilliseconds: isUrgent ? 150 : .random(in: 1_200...2_400))
     }
 }
 
@@ -45,14 +59,15 @@ extension Program {
                 + "secret key is on this host."
         )
         .variable("CARILLON_AS"),
-        .duration("timeout", "How long to wait for a response.").variable("CARILLON_TIMEOUT").fallback("5s"),
+        .duration("timeout", "How long to wait for a response. If set, it also bounds the wait at a connection limit.")
+            .variable("CARILLON_TIMEOUT").fallback("5s"),
     ]
 
-    /// Asks any node and waits for what `body` returns.
+    /// Asks any node and waits for what `body` returns. All calls of a command share one connection.
     func ask<Response: Sendable>(
         _ invocation: Invocation, _ body: @escaping @Sendable (CarillonProducer) async throws(Refusal) -> Response
     ) throws(Fault) -> Response {
-        try ask(try client(invocation), body)
+        try response(from: try commandConnection.client { () throws(Fault) in try client(invocation) }, body)
     }
 
     /// A client for any node, by `--url` or by the configuration.
@@ -70,19 +85,15 @@ extension Program {
         _ connection: CarillonClient.ProducerSettings,
         _ body: @escaping @Sendable (CarillonProducer) async throws(Refusal) -> Response
     ) throws(Fault) -> Response {
-        try ask(try CarillonProducer(connection), body)
+        let client = try CarillonProducer(connection)
+        defer { Waiting.until { await client.close(flushMilliseconds: 1000) } }
+        return try response(from: client, body)
     }
 
-    /// Waits for what `body` returns, and closes the client.
-    func ask<Response: Sendable>(
-        _ client: CarillonProducer, _ body: @escaping @Sendable (CarillonProducer) async throws(Refusal) -> Response
+    private func response<Response: Sendable>(
+        from client: CarillonProducer, _ body: @escaping @Sendable (CarillonProducer) async throws(Refusal) -> Response
     ) throws(Fault) -> Response {
-        let result = Waiting.result { () async throws(Refusal) in
-            let response = await Result(catching: { () async throws(Refusal) in try await body(client) })
-            await client.close(flushMilliseconds: 1000)
-            return try response.get()
-        }
-        switch result {
+        switch Waiting.result({ () async throws(Refusal) in try await body(client) }) {
         case .success(let response): return response
         case .failure(let refusal): throw explain(refusal)
         }
@@ -159,6 +170,10 @@ extension Program {
         let turns = Int64(addresses.count) + 1
         if addresses.count > 1 { connection.connectMilliseconds = connection.answerMilliseconds / turns }
         connection.name = "carillon"
+        connection.limitPolicy = reach.limitPolicy
+        connection.whenLimited = { [console] in
+            console.say("Waiting: the node holds back new connections with this key (`connections_per_minute`).")
+        }
         return connection
     }
 
@@ -223,12 +238,5 @@ extension NodeSettings {
     var localEndpoint: String {
         guard let bound = Endpoint(producers), bound.isWildcard else { return producers }
         return bound.at("127.0.0.1").description
-    }
-}
-
-extension Result where Failure: Error {
-    /// Catches what an async body throws.
-    fileprivate init(catching body: () async throws(Failure) -> Success) async {
-        do throws(Failure) { self = .success(try await body()) } catch { self = .failure(error) }
     }
 }

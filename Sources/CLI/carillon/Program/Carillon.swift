@@ -78,6 +78,7 @@ struct Carillon {
     }
 
     private static func perform(_ invocation: Invocation, _ program: Program) -> ExitStatus {
+        defer { program.commandConnection.close() }
         do throws(Fault) {
             let coverage = AppCoverage(program: program, invocation: invocation)
             return program.end(try coverage.run(CommandTable.body(of: invocation.command)))

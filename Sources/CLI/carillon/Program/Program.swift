@@ -17,6 +17,7 @@ struct Program {
     private let loss: Lock<Fault?>
     /// Where the configuration is, or is to be.
     let configPath: String
+    let commandConnection = CommandConnection()
 
     init(environment: [String: String], invocation: Invocation?) {
         var environment = environment

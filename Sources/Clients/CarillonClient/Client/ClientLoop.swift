@@ -8,6 +8,8 @@ final class ClientLoop {
     private static let tickMilliseconds: Int64 = 50
     private static let reopenMilliseconds: Int64 = 250
     private static let receiveBudget = 1024
+    /// After how long a wait at a node's limit is announced.
+    private static let noticeableMilliseconds: Int64 = 3000
 
     private let context: MessagingContext
     private let settings: ProducerSettings
@@ -21,6 +23,8 @@ final class ClientLoop {
     private var openAt: Int64 = 0
     private var tickedAt: Int64 = 0
     private var isDone = false
+    /// Nil once it has been called.
+    private var whenLimited: (@Sendable () -> Void)?
 
     private var commands: [ClientCommand] = []
     private var answers: [NameResolver.Answer] = []
@@ -52,6 +56,8 @@ final class ClientLoop {
                 connectMilliseconds: settings.connectMilliseconds,
                 silenceMilliseconds: settings.silenceMilliseconds, absentMilliseconds: settings.absentMilliseconds),
             now: Clock.bootMilliseconds())
+        session.limitWait = settings.limitPolicy.map { LimitWait($0, answerMilliseconds: settings.answerMilliseconds) }
+        whenLimited = settings.whenLimited
     }
 
     /// Runs until the session is closed.
@@ -99,6 +105,7 @@ final class ClientLoop {
         isBusy = receive(now) || isBusy
         if now - tickedAt >= Self.tickMilliseconds {
             tickedAt = now
+            watchAdmission(now)
             session.tick(now: now)
             shared.publish(session.statistics)
         }
@@ -178,6 +185,12 @@ final class ClientLoop {
         connection?.socket.abandon()
         connection = nil
         session.disconnected(now: now)
+    }
+
+    private func watchAdmission(_ now: Int64) {
+        guard session.limitWait != nil, connection?.monitor.isAwaitingAdmission == true else { return }
+        session.awaitAdmission(now: now)
+        if session.limitWait?.milliseconds ?? 0 >= Self.noticeableMilliseconds { whenLimited.take()?() }
     }
 
     private func readMonitor(_ now: Int64) -> Bool {

@@ -41,6 +41,10 @@ public struct ProducerSettings: Sendable {
     public var receiptBatches = 1024
     /// How names become addresses; the system's resolver, unless a test has names of its own.
     public var lookUp: NameResolver.LookUp = NameResolver.addresses(of:)
+    /// How to wait out a node's limits on connections; nil: like any node that does not respond.
+    package var limitPolicy: LimitWait.Policy?
+    /// Called once, on the client's thread, when such a wait has become noticeable.
+    package var whenLimited: (@Sendable () -> Void)?
 
     /// Settings for one or more nodes.
     public init(nodes: [Node], certificate: Certificate? = nil, name: String = "carillon-client") {

@@ -267,7 +267,7 @@ extension ClientSession {
     }
 
     func expirePublishes(_ now: Int64) {
-        let refusal = timeOut
+        let refusal = timeOut(now)
         while let first = waiting.first, first.deadline <= now {
             _ = waiting.popFirst()
             settle(first, .failure(refusal))

@@ -8,7 +8,7 @@ struct ClientRequest: Sendable {
     /// The message with its number.
     let message: ProducerMessage
     /// When the caller must have a result.
-    let deadline: Int64
+    var deadline: Int64
     /// Whether it was sent in this session.
     var isSent = false
     /// The earliest time to resend, as requested by the node.
@@ -89,7 +89,7 @@ extension ClientSession {
     func expireRequests(_ now: Int64) {
         guard !requests.isEmpty else { return }
         for (sequence, request) in requests.sorted(by: { $0.key < $1.key }) where request.deadline <= now {
-            finishRequest(sequence, .failure(request.refusal ?? timeOut))
+            finishRequest(sequence, .failure(request.refusal ?? timeOut(now)))
         }
     }
 }

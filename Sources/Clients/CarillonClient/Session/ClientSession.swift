@@ -122,6 +122,8 @@ final class ClientSession {
     var isClosing = false
     var closeDeadline: Int64 = 0
     var failuresInARow = 0
+    /// Nil if the client does not wait out a node's limits on connections.
+    var limitWait: LimitWait?
     /// When to leave a node that has sent `goaway`.
     var leaveAt: Int64?
     /// Since when no TCP connection can be made.
@@ -174,6 +176,7 @@ final class ClientSession {
     /// A connection is authenticated.
     func connected(now: Int64) {
         guard phase != .closed else { return }
+        limitWait?.reset()
         loseSession()
         greet(now)
     }
@@ -181,6 +184,7 @@ final class ClientSession {
     /// Handles a lost connection. Callers are not told yet, because a reconnect may follow at once.
     func disconnected(now: Int64) {
         guard phase != .closed else { return }
+        limitWait?.endAttempt()
         if case .connecting = phase { return }
         loseSession()
         phase = .connecting(since: now)
@@ -197,7 +201,9 @@ final class ClientSession {
     }
 
     /// What a caller is told whose time has run out.
-    var timeOut: Refusal { Refusal(lookUpProblem ?? Fault(.noAnswer)) }
+    func timeOut(_ now: Int64) -> Refusal {
+        Refusal(limitWait?.explainsTimeOut(now: now) == true ? LimitWait.fault : lookUpProblem ?? Fault(.noAnswer))
+    }
 
     /// A handshake failed; `refused` when the node said that the key is not allowed.
     func handshakeFailed(refused: Bool) {
@@ -205,7 +211,9 @@ final class ClientSession {
         failuresInARow += 1
         let enough = refused ? nodes : max(nodes, Self.failuresMax)
         if failuresInARow >= enough {
-            let causes: String = "wrong server key, over `connections_per_minute`, or not a Carillon node"
+            // A client with a `limitWait` has left a held handshake long before the node would end it.
+            let limit: String = limitWait == nil ? " over `connections_per_minute`," : ""
+            let causes: String = "wrong server key,\(limit) or not a Carillon node"
             failAll(Fault(.refusedConnection, refused ? "" : "the handshake failed: " + causes))
             failuresInARow = 0
         }

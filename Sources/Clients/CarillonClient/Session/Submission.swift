@@ -13,7 +13,7 @@ struct Submission: Sendable {
     var publish: Publish
     let ticket: Ticket
     /// When the caller must have a result.
-    let deadline: Int64
+    var deadline: Int64
     /// When it was sent last.
     var sentAt: Int64 = 0
     /// Whether it was sent in this session and holds credit: not while it waits to be sent again.
@@ -44,6 +44,13 @@ struct SubmissionQueue {
         guard !submissions.isEmpty else { return }
         elements = (all + submissions).sorted { $0.deadline < $1.deadline }
         head = 0
+    }
+
+    /// Moves all earlier deadlines to `deadline`, which keeps their order.
+    mutating func postpone(until deadline: Int64) {
+        for index in head..<elements.count where elements[index]?.deadline ?? .max < deadline {
+            elements[index]?.deadline = deadline
+        }
     }
 
     mutating func popFirst() -> Submission? {

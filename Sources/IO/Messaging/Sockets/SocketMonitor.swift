@@ -37,11 +37,15 @@ public final class SocketMonitor {
 
     /// The most events that `stop` drains: an upper bound on what libzmq can have queued for this monitor.
     private static let queueMax = 20_000
+    /// ZMTP's greeting, and CURVE's WELCOME command with its frame header.
+    private static let welcomeBytes: Int64 = 64 + 2 + 168
 
     private let observed: Socket
     private let pair: Socket
     private var buffer = Multipart()
     private var stopped = false
+    /// The descriptor of the outgoing connection whose handshake is under way.
+    private var handshaking: Int32?
 
     /// Watches `socket` from now on. `redialling` is reported only if `tellsRedials` is set.
     public init(_ socket: Socket, context: MessagingContext, tellsRedials: Bool = false) throws(Fault) {
@@ -80,9 +84,17 @@ public final class SocketMonitor {
             guard let frame = buffer.frames.first, frame.count == 6 else { continue }
             let number = UInt16(frame[0]) | UInt16(frame[1]) << 8
             let value = frame[2...].reversed().reduce(UInt32(0)) { $0 << 8 | UInt32($1) }
-            if let event = Self.event(Int32(number), value) { return event }
+            guard let event = Self.event(Int32(number), value) else { continue }
+            handshaking = event == .connected ? Int32(truncatingIfNeeded: value) : nil
+            return event
         }
         return nil
+    }
+
+    /// Whether the server of a CURVE client has proved its key, and has yet to say whether it accepts the client's.
+    /// libzmq has no event for that, but the kernel counts the bytes. It holds for the events that `next` has returned.
+    package var isAwaitingAdmission: Bool {
+        handshaking.flatMap(SocketDescriptor.bytes)?.received == Self.welcomeBytes
     }
 
     private static func event(_ number: Int32, _ value: UInt32) -> Event? {
