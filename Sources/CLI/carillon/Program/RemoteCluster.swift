@@ -45,8 +45,10 @@ struct RemoteCluster: Sendable {
         } else if ["endpoint", "as", "config"].contains(where: { invocation.origin($0) == .commandLine }) {
             return nil
         }
-        let token: String = try Self.token(program, invocation)
-        if token.isEmpty {
+        let (token, file): (String, String?) = try Self.token(program, invocation)
+        if token.isEmpty, let file {
+            tokenFault = Fault(.tokenMissing, "the token file is empty", at: file)
+        } else if token.isEmpty {
             tokenFault = Fault(.tokenMissing, Self.missingTokenAdvice)
         } else {
             tokenFault = StrayText(inArgument: token).map { Fault(.tokenUnknown, "the token is refused").naming($0) }
@@ -85,12 +87,14 @@ struct RemoteCluster: Sendable {
         return urls
     }
 
-    /// The token; empty if there is none, which only an insecure cluster accepts.
-    private static func token(_ program: Program, _ invocation: Invocation) throws(Fault) -> String {
+    /// The token, and its file if it came from one. It is empty if there is none, which only an insecure cluster
+    /// accepts.
+    private static func token(_ program: Program, _ invocation: Invocation) throws(Fault) -> (String, file: String?) {
+        var file: String?
         var (text, source) = (program.environment[tokenVariable] ?? "", tokenVariable)
         if let path = invocation.text("token-file"), text.isEmpty || invocation.origin("token-file") == .commandLine {
             let bytes = SavedText(try CommandFiles.read(path, bytesMax: 4096).get()).bytes
-            (text, source) = (String(decoding: bytes, as: UTF8.self), "--token-file")
+            (text, source, file) = (String(decoding: bytes, as: UTF8.self), "--token-file", path)
         }
         let words = text.split(whereSeparator: \.isWhitespace)
         let token = String(words.first ?? "")
@@ -98,7 +102,7 @@ struct RemoteCluster: Sendable {
             throw Fault(.badOptionValue, "expected only the token that carillon keys new --http printed", at: source)
                 .naming(StrayText(in: text))
         }
-        return token
+        return (token, file)
     }
 
     func client(timeoutMilliseconds: Int64) -> CarillonProducer {
