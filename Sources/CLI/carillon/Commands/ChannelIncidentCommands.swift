@@ -11,6 +11,8 @@ enum ChannelIncidentCommands {
     private struct Change {
         let operation: ActivityOperation
         let name, verb, doing, done, advice: String
+        /// Whether it selects only channels whose events keep being refused.
+        var isForNotApplied: Bool = false
     }
 
     private static let names = CommandArgument("NAME", "Channel names.", optional: true, repeated: true)
@@ -40,8 +42,10 @@ enum ChannelIncidentCommands {
             has ended. For a scheduled end or a wrong instance, use carillon channel forget.
             """,
         arguments: [names],
-        options: [Program.appOption, .text("prefix", "TEXT", "Reset the channels whose names begin with this.")]
-            + Confirmation.options + Program.askingOptions,
+        options: [
+            Program.appOption, .text("prefix", "TEXT", "Reset the channels whose names begin with this."),
+            .flag("not-applied", "Reset the channels whose events keep being refused, and need this reset."),
+        ] + Confirmation.options + Program.askingOptions,
         examples: [CommandExample("carillon channel reset match/7 --yes", "Lets a lower revision in again.")])
 
     static func end(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -55,10 +59,12 @@ enum ChannelIncidentCommands {
     }
 
     static func reset(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let isForNotApplied: Bool = invocation.flag("not-applied")
+        let skipsEnded: Bool = invocation.arguments("NAME").isEmpty && !isForNotApplied
         let change = Change(
-            operation: .resetActivity(removesCards: false, skipsEnded: invocation.arguments("NAME").isEmpty),
+            operation: .resetActivity(removesCards: false, skipsEnded: skipsEnded),
             name: "reset", verb: "reset", doing: "Resetting", done: "Reset",
-            advice: "The next event decides what running cards show.")
+            advice: "The next event decides what running cards show.", isForNotApplied: isForNotApplied)
         return try run(change, program, invocation)
     }
 
@@ -93,13 +99,15 @@ enum ChannelIncidentCommands {
         throws(Fault) -> [String]
     {
         let (names, prefix): (Set<String>, String?) = (Set(invocation.arguments("NAME")), invocation.text("prefix"))
-        guard names.isEmpty == (prefix != nil) else {
-            throw Fault(.argumentMissing, "specify either channel names or --prefix")
+        guard names.isEmpty == (prefix != nil || change.isForNotApplied) else {
+            let selector: String = change.isForNotApplied ? "--not-applied" : "--prefix"
+            throw Fault(.argumentMissing, "specify either channel names or \(selector)")
         }
         // An unset shell variable must not select every channel.
         guard prefix != "" else { throw Fault(.argumentMissing, "must not be empty", at: "--prefix") }
         let selection = ActivitySelection(
-            app: app, prefix: prefix ?? ActivitySelection.commonPrefix(of: names), scope: .channels)
+            app: app, prefix: prefix ?? ActivitySelection.commonPrefix(of: names),
+            status: change.isForNotApplied ? .notApplied : nil, scope: .channels)
         let found: [ActivityList.Entry] = try program.ask(invocation) { client throws(Refusal) in
             do throws(Refusal) { return try await selection.read(with: client).activities } catch {
                 throw error.ofOlderNode(unaware: "channels")
@@ -107,7 +115,8 @@ enum ChannelIncidentCommands {
         }.filter { names.isEmpty || names.contains($0.activity) }
         let unused: [String] = names.subtracting(found.map(\.activity)).sorted()
         for name in unused { try requireOwnChannel(name, in: app, for: change, program, invocation) }
-        let chosen: [String] = found.filter { applies(change.operation, to: $0) }.map(\.activity)
+        let chosen: [String] = found.filter { applies(change.operation, to: $0) }
+            .filter { !change.isForNotApplied || $0.dispute?.needsReset(removingCards: false) == true }.map(\.activity)
         // A channel without events may have cards, but has nothing to reset.
         guard case .endActivity = change.operation else { return chosen.sorted() }
         return (chosen + unused).sorted()

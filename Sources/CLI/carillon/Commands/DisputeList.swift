@@ -4,6 +4,11 @@ import Codes
 import LiveActivity
 import Wire
 
+extension Dispute {
+    /// Whether `reset --not-applied` selects the name. It leaves out what a correct backend causes too.
+    func needsReset(removingCards: Bool) -> Bool { !isRoutine && repair == (removingCards ? .remove : .reset) }
+}
+
 /// The activities of one app whose latest `put` or `end` was not carried out as stated, and its channels whose latest
 /// event was refused.
 struct DisputeList: Sendable {
@@ -43,6 +48,7 @@ struct DisputeList: Sendable {
         var lines: [String] = current.prefix(Self.shownMax).flatMap(lines(of:_:))
         if current.count > Self.shownMax {
             lines.append("There are \(current.count - Self.shownMax) more; -o json lists them.")
+            lines += bulkRepairs(of: entries, noun: "activity", plural: "activities")
         }
         if case let late = entries.count - current.count, late > 0 {
             lines.append(
@@ -61,6 +67,17 @@ struct DisputeList: Sendable {
         }
         guard channels.count > Self.shownMax else { return shown }
         return shown + ["There are \(channels.count - Self.shownMax) more channels; -o json lists them."]
+            + bulkRepairs(of: channels, noun: "channel", plural: "channels")
+    }
+
+    /// One command for each kind of reset that several names need.
+    private func bulkRepairs(of names: [(name: String, dispute: Dispute)], noun: String, plural: String) -> [String] {
+        [false, true].compactMap { removes in
+            let count: Int = names.count { $0.dispute.needsReset(removingCards: removes) }
+            guard count > 1 else { return nil }
+            return "If the calls are right, reset \(count) \(plural) at once: carillon \(noun) reset --not-applied "
+                + "\(removes ? "--remove " : "")--yes --app \(ShellWord.quoted(app))"
+        }
     }
 
     private func lines(of name: String, _ dispute: Dispute) -> [String] {

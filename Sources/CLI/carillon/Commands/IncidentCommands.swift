@@ -12,6 +12,8 @@ enum IncidentCommands {
         let operation: ActivityOperation
         let verb, doing, done, advice: String
         let applies: (ActivityList.Entry) -> Bool
+        /// Whether it selects only activities whose last call was not applied.
+        var isForNotApplied: Bool = false
         /// Splits the selection into what is changed and the notes on it.
         var review: ([ActivityList.Entry]) -> (chosen: [ActivityList.Entry], notes: [String]) = { ($0, []) }
     }
@@ -40,12 +42,15 @@ enum IncidentCommands {
             Forgets what refuses a backend's calls: the revision, the runs that have ended, and recent IDs. It sends \
             nothing, and the cards stay. Select activities by name, or by --prefix and --topic. Those two skip what \
             the backend itself has ended, so that a late call cannot bring it back. With --remove they also skip \
-            activities with a scheduled start, which a reset by name drops.
+            activities with a scheduled start, which a reset by name drops. --not-applied selects the activities for \
+            which carillon app resume --dry-run prints this command, with or without --remove, unless their cards \
+            merely differ from the last call.
             """,
         arguments: [CommandArgument("NAME", "Activity names.", optional: true, repeated: true)],
         options: [
             Program.appOption, .text("prefix", "TEXT", "Reset the activities whose names begin with this."),
             .text("topic", "TOPIC", "Reset the activities that were started for this topic."),
+            .flag("not-applied", "Reset the activities whose last call was not applied, and needs this reset."),
             .flag("remove", "Remove the cards too. The next put starts its own audience, with its own attributes."),
         ] + Confirmation.options + Program.askingOptions,
         examples: [
@@ -65,13 +70,20 @@ enum IncidentCommands {
 
     static func reset(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let removes: Bool = invocation.flag("remove")
-        let skipsEnded: Bool = invocation.arguments("NAME").isEmpty
+        let isSelection: Bool = invocation.arguments("NAME").isEmpty
+        let isForNotApplied: Bool = invocation.flag("not-applied")
+        // A wrong end of a bad deploy is one of the things that refuse calls.
+        let skipsEnded: Bool = isSelection && !isForNotApplied
         var change = Change(
             operation: .resetActivity(removesCards: removes, skipsEnded: skipsEnded),
             verb: removes ? "reset and remove" : "reset", doing: "Resetting", done: "Reset",
             advice: removes ? "The next `put` starts new cards." : "The next `put` decides what the cards show."
-        ) { !skipsEnded || $0.status != ActivityList.Status.ended.rawValue || $0.isCutShort }
-        if removes { change.review = { reviewRemoval(of: $0, isSelection: skipsEnded) } }
+        ) { entry in
+            guard !isForNotApplied else { return entry.dispute?.needsReset(removingCards: removes) == true }
+            return !skipsEnded || entry.status != ActivityList.Status.ended.rawValue || entry.isCutShort
+        }
+        change.isForNotApplied = isForNotApplied
+        if removes { change.review = { reviewRemoval(of: $0, isSelection: isSelection) } }
         return try run(change, program, invocation)
     }
 
@@ -135,8 +147,9 @@ enum IncidentCommands {
     {
         let names = Set<String>(invocation.arguments("NAME"))
         let filters: [String] = ["prefix", "topic"].filter { invocation.text($0) != nil }
-        guard names.isEmpty != filters.isEmpty else {
-            throw Fault(.argumentMissing, "specify either activity names, or --prefix or --topic")
+        guard names.isEmpty == (!filters.isEmpty || change.isForNotApplied) else {
+            let selectors: String = change.isForNotApplied ? "--not-applied" : "--prefix or --topic"
+            throw Fault(.argumentMissing, "specify either activity names, or \(selectors)")
         }
         // An unset shell variable must not select every activity.
         for filter in filters where invocation.text(filter) == "" {
@@ -144,7 +157,7 @@ enum IncidentCommands {
         }
         let selection = ActivitySelection(
             app: app, prefix: invocation.text("prefix") ?? ActivitySelection.commonPrefix(of: names),
-            topic: invocation.text("topic") ?? "")
+            topic: invocation.text("topic") ?? "", status: change.isForNotApplied ? .notApplied : nil)
         let found: [ActivityList.Entry] = try program.ask(invocation) { client throws(Refusal) in
             try await selection.read(with: client).activities
         }
