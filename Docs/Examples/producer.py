@@ -57,6 +57,8 @@ class Session:
         self.socket = zmq.Context.instance().socket(zmq.DEALER)
         # A request that was given up must not arrive later.
         self.socket.linger, self.socket.tcp_maxrt, self.socket.sndtimeo = 0, SILENCE_MS + 500, 0
+        # With heartbeats, libzmq can abort the process unless the receive queue is unlimited.
+        self.socket.rcvhwm, self.socket.heartbeat_ivl, self.socket.heartbeat_timeout = 0, 5000, 15_000
         self.socket.ipv6 = needs_ipv6(node.endpoint)
         if node.curve:
             self.socket.curve_publickey, self.socket.curve_secretkey, self.socket.curve_serverkey = node.curve

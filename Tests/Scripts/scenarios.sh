@@ -5,7 +5,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 all_parts=(seeds names dependents search faults sickness sabotage busy-demo load setup credentials libraries guides api
-    generated phone-check kubernetes containers chores package)
+    generated habits phone-check kubernetes containers chores package)
 
 run_part() { # NAME
     case $1 in
@@ -38,6 +38,7 @@ run_part() { # NAME
     guides) Tests/Scripts/released-guides.sh ;;
     api) Tests/Scripts/api.sh ;;
     generated) Tests/Scripts/generated.sh java ruby php ;;
+    habits) CARILLON_SCRIPT_COMMANDS=200 python3 Tests/System/Apps/test_producer_habits.py ;;
     phone-check) Tests/Scripts/sample.sh check_in_real_time ;;
     kubernetes) Deploy/kubernetes.sh all ;;
     containers) Deploy/containers.sh --all ;;
