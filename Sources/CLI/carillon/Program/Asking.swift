@@ -172,7 +172,7 @@ extension Program {
         connection.name = "carillon"
         connection.limitPolicy = reach.limitPolicy
         connection.whenLimited = { [console] in
-            console.say("Waiting: the node holds back new connections with this key (`connections_per_minute`).")
+            console.say("Waiting: the node holds back this connection, usually at its `connections_per_minute`.")
         }
         return connection
     }
