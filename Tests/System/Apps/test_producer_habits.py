@@ -105,7 +105,7 @@ class ProducerHabitTests(unittest.TestCase):
 
     def test_the_options_of_the_protocol_page_survive_a_producer_that_stops_reading(self):
         page = (ROOT / "Docs/Protocol/Producer.md").read_text()
-        options = {name.lower(): int(value) for name, value in re.findall(r"^\| `([A-Z_]+)` \| (\d+) \|", page, re.M)}
+        options = {name.lower(): int(value) for name, value in re.findall(r"\n\| `([A-Z_]+)` \| (\d+) \|", page)}
         options["heartbeat_ivl"] //= 50
         with Bench() as bench:
             bench.start()
@@ -154,15 +154,16 @@ class ProducerHabitTests(unittest.TestCase):
 
             bench.use_up_admin_connections(context)
             with ThreadPoolExecutor(4) as pool:
-                resets = pool.map(bench.run, [f"activity reset --yes order/{number}" for number in range(count)])
-                self.assertIn("is paused", bench.run("app pause cricket"))
-                self.assertEqual([text.startswith("Reset 1 activity") for text in resets], [True] * count)
+                resets = pool.map(bench.attempt, [f"activity reset --yes order/{number}" for number in range(count)])
+                self.assertIn("is paused", bench.attempt("app pause cricket").stderr)
+                for result in resets:
+                    self.assertEqual((result.returncode, "Reset 1 activity" in result.stderr), (0, True), result)
 
             listed = bench.attempt("app resume cricket --dry-run").stderr
             [command] = re.findall(r"reset 12 activities at once: carillon (.*)", listed)
-            self.assertIn("Reset 12 activities", bench.run(command))
+            self.assertIn("Reset 12 activities", bench.attempt(command).stderr)
             self.assertNotIn("order/", bench.attempt("app resume cricket --dry-run").stderr)
-            self.assertIn("No running channel", bench.run("channel reset --not-applied --yes"))
+            self.assertIn("No running channel", bench.attempt("channel reset --not-applied --yes").stderr)
 
             (bench.directory / "empty").write_text("\n")
             result = bench.attempt(f"status --url {bench.url} --token-file empty")

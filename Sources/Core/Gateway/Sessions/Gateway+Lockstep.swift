@@ -14,13 +14,16 @@ extension Gateway {
         guard case .success(let request) = message else { return true }
         let known: Session? = sessions.session(of: connection.number)
         if let nack = Self.refusal(inLockstep: request, known) {
+            if let user = known?.user ?? who()?.user { beginHandling(message, of: user) }
             respond(.nack(nack), to: connection)
             return false
         }
         if case .hello = request { return true }
         guard known == nil else { return true }
         let hello = Hello(sequence: request.sequence, client: "REQ socket")
-        guard let principal = who(), let session = open(hello, connection, principal, now: now) else { return false }
+        guard let principal = who() else { return false }
+        beginHandling(message, of: principal.user)
+        guard let session = open(hello, connection, principal, now: now) else { return false }
         effects.append(.session(session.who, client: hello.client, refusal: nil))
         return true
     }
