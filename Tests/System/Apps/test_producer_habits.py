@@ -165,9 +165,9 @@ class ProducerHabitTests(unittest.TestCase):
             self.assertNotIn("order/", bench.attempt("app resume cricket --dry-run").stderr)
             self.assertIn("No running channel", bench.attempt("channel reset --not-applied --yes").stderr)
 
-            (bench.directory / "empty").write_text("\n")
-            result = bench.attempt(f"status --url {bench.url} --token-file empty")
-            self.assertIn("empty: the token file is empty", result.stderr)
+            (bench.directory / "ops.token").write_text("\n")
+            result = bench.attempt(f"status --url {bench.url} --token-file ops.token")
+            self.assertIn("the token file ops.token is empty", result.stderr)
 
 
 if __name__ == "__main__":

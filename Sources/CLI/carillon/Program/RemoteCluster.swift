@@ -47,7 +47,7 @@ struct RemoteCluster: Sendable {
         }
         let (token, file): (String, String?) = try Self.token(program, invocation)
         if token.isEmpty, let file {
-            tokenFault = Fault(.tokenMissing, "the token file is empty", at: file)
+            tokenFault = Fault(.tokenMissing, "the token file \(Printable.text(file)) is empty")
         } else if token.isEmpty {
             tokenFault = Fault(.tokenMissing, Self.missingTokenAdvice)
         } else {
