@@ -8,6 +8,8 @@ final class ClientLoop {
     private static let tickMilliseconds: Int64 = 50
     private static let reopenMilliseconds: Int64 = 250
     private static let receiveBudget = 1024
+    /// Less than CURVE's WELCOME command.
+    private static let keyCheckFrameBytes: Int64 = 100
     /// After how long a wait at a node's limit is announced.
     private static let noticeableMilliseconds: Int64 = 3000
 
@@ -19,6 +21,7 @@ final class ClientLoop {
     /// For each node of the settings, what is known of its host name; nil if it needs no look-up.
     private var named: [NamedNode?]
     private var connection: Connection?
+    private var attempt: Attempt = .ordinary
     private var node = 0
     private var openAt: Int64 = 0
     private var tickedAt: Int64 = 0
@@ -33,6 +36,17 @@ final class ClientLoop {
     private var buffer: Multipart = .unpacking
     /// Whether the node that has answered the last `hello` takes `PackedFrames`.
     private var packs: Bool = false
+    /// What the client is doing to get a connection. Only one with a `LimitWait` leaves `ordinary`.
+    private enum Attempt {
+        case ordinary
+        /// The node has closed a handshake, which it does both for a wrong server key and at a limit. The next socket
+        /// finds out which: it takes no frame as long as the node's proof of its key, and so hangs up first if that
+        /// comes. It never presents the client's key, so it uses up nothing.
+        case checkingKey
+        /// The key was right, so the client stays away as if the node were holding its handshake.
+        case turnedAway
+    }
+
     /// A socket with what belongs to it.
     private struct Connection {
         let socket: Socket
@@ -96,7 +110,7 @@ final class ClientLoop {
     private func turn() -> Bool {
         let now = Clock.bootMilliseconds()
         if session.phase != .open { resolve(now) }
-        if connection == nil, now >= openAt, named[node]?.problem == nil { open(now) }
+        if connection == nil, attempt != .turnedAway, now >= openAt, named[node]?.problem == nil { open(now) }
         // What was handed over before the wish to end is taken first, so that it is still sent.
         let deadline = shared.mustEndBy
         var isBusy = takeCommands(now, isLast: deadline != nil)
@@ -137,7 +151,9 @@ final class ClientLoop {
         openAt = now + Self.reopenMilliseconds
         do throws(Fault) {
             let address = settings.nodes[node]
-            let socket = try Socket(.dealer, context: context, options: try Self.options(settings, address))
+            var options: SocketOptions = try Self.options(settings, address)
+            if attempt == .checkingKey { options.frameBytesMax = Self.keyCheckFrameBytes }
+            let socket = try Socket(.dealer, context: context, options: options)
             let resolved = named[node]?.address
             let tellsRedials = settings.absentMilliseconds != nil || resolved != nil
             let monitor = try SocketMonitor(socket, context: context, tellsRedials: tellsRedials)
@@ -184,11 +200,13 @@ final class ClientLoop {
         // The session sends everything unanswered to the next node. A late copy at this one could undo newer changes.
         connection?.socket.abandon()
         connection = nil
+        attempt = .ordinary
         session.disconnected(now: now)
     }
 
     private func watchAdmission(_ now: Int64) {
-        guard session.limitWait != nil, connection?.monitor.isAwaitingAdmission == true else { return }
+        guard session.limitWait != nil, attempt == .turnedAway || connection?.monitor.isAwaitingAdmission == true
+        else { return }
         session.awaitAdmission(now: now)
         if session.limitWait?.milliseconds ?? 0 >= Self.noticeableMilliseconds { whenLimited.take()?() }
     }
@@ -198,6 +216,16 @@ final class ClientLoop {
         while let event = connection?.monitor.next() {
             isBusy = true
             switch event {
+            case .handshakeFailed where attempt == .checkingKey:
+                if let dialled = connection?.address { named[node]?.leave(dialled) }
+                hangUp(now)
+                session.handshakeFailed(refused: false)
+            case .disconnected where attempt == .checkingKey:
+                hangUp(now)
+                attempt = .turnedAway
+            case .handshakeFailed(.brokenOff) where session.limitWait != nil && settings.nodes[node].serverKey != nil:
+                hangUp(now)
+                (attempt, openAt) = (.checkingKey, now)
             case .handshakeSucceeded:
                 named[node]?.connected()
                 session.connected(now: now)

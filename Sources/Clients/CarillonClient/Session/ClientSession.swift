@@ -211,7 +211,7 @@ final class ClientSession {
         failuresInARow += 1
         let enough = refused ? nodes : max(nodes, Self.failuresMax)
         if failuresInARow >= enough {
-            // A client with a `limitWait` has left a held handshake long before the node would end it.
+            // A client with a `limitWait` has ruled the limit out.
             let limit: String = limitWait == nil ? " over `connections_per_minute`," : ""
             let causes: String = "wrong server key,\(limit) or not a Carillon node"
             failAll(Fault(.refusedConnection, refused ? "" : "the handshake failed: " + causes))

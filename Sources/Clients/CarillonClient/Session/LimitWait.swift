@@ -3,8 +3,8 @@ import Codes
 /// Follows a client's attempts to connect while a node holds its handshakes back at a limit.
 ///
 /// A node cannot say so, because after any explicit refusal libzmq would stop reconnecting for good. It proves its own
-/// key, and then leaves the handshake unanswered. Nothing else looks like that: a wrong server key or an unknown client
-/// key ends the connection, and a frozen node proves nothing.
+/// key, and then leaves the handshake unanswered or closes it. Nothing else looks like that: an unknown client key gets
+/// a refusal, and a node that is frozen or has another key proves nothing.
 package struct LimitWait: Sendable {
     /// How a client waits.
     package struct Policy: Sendable {

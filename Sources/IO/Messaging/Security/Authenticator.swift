@@ -211,8 +211,8 @@ public final class Authenticator: Sendable {
             state.connections += 1
             return state.connections
         }
-        // With status 300, libzmq says nothing more until the handshake times out, and the client's then retries by
-        // itself. Any other refusal would stop it from reconnecting.
+        // With status 300, libzmq closes the connection silently, at once or when the handshake times out, and the
+        // client's retries by itself. Any other refusal would stop it from reconnecting.
         guard domain.allows(certificate, number) else {
             let refused: RefusedConnection = Self.refusal(of: certificate, frames, atLimitOf: domain)
             return Decision(status: "300", text: "too many", counter: \.tooMany, refused: refused)
