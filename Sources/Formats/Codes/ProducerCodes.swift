@@ -272,6 +272,13 @@ extension Code {
         "CRL-P161", "fits-no-type", "None of the schema's types can decode the state, so phones will drop the event.",
         "Correct the state. To have such events refused, map names to types with `attributes_types`.")
 
+    /// A command has given up, because the node kept holding back its handshake. Like a time-out, it exits with 69.
+    public static let connectionHeld = Code(
+        "CRL-P185", "connection-held",
+        "The node holds back new connections with this key, usually at the limit `connections_per_minute`, which is "
+            + "fixed at 120 for admins and readers.",
+        "Use --url, or retry in a minute. If it persists, the node's log names another cause, such as a blocked key.",
+        retryable: true, exit: .unavailable)
     /// Only logs show this code, because the request's sender is no longer there.
     public static let senderGone = Code(
         "CRL-P184", "sender-gone", "A request was read after its connection had closed, too late to be applied safely.",
@@ -289,6 +296,6 @@ extension Code {
         cardsNotReached,
         ownChannelNotReached, idOfEarlierRun, alertBlank, fallbackUnreachable, fitsNoType, attributesChanged,
         notRenewed, noAttributesType, noAudience, pushesPaused, notApplied, tokenWithoutDevice, ignoredKeyNested,
-        senderGone,
+        senderGone, connectionHeld,
     ]
 }

@@ -80,7 +80,8 @@ class ProducerHabitTests(unittest.TestCase):
     def test_scripts_that_exit_at_once_and_workers_with_one_routing_id(self):
         with Bench() as bench, zmq.Context() as context:
             bench.start()
-            names = {f"script/{number}" for number in range(40)}
+            # The event log names at most 20 refusals of a kind in a minute.
+            names = {f"script/{number}" for number in range(20)}
             for name in names:
                 with zmq.Context() as own, bench.connect(own, linger=60_000) as socket:
                     socket.send_multipart(put(name))
@@ -90,7 +91,7 @@ class ProducerHabitTests(unittest.TestCase):
                 text = bench.run("activity list -o json") + bench.run("log --failed -o json")
                 return names <= set(re.findall(r"script/\d+", text))
 
-            wait_for("every script's request", accounted_for, seconds=30, pause=1)
+            wait_for("every script's request", accounted_for, pause=1)
 
             with bench.connect(context, routing_id=b"worker", linger=0, rcvtimeo=60_000) as first:
                 first.send_multipart(put("match/1"))
@@ -126,7 +127,7 @@ class ProducerHabitTests(unittest.TestCase):
             bench.start()
             results = (bench.attempt("activity list --as server --timeout 3s") for _ in range(20))
             refused = next(result for result in results if "connections_per_minute" in result.stderr)
-            self.assertEqual(refused.returncode, 75, refused.stderr)
+            self.assertEqual(refused.returncode, 69, refused.stderr)
             text = "server has reached its limit `connections_per_minute` = 1"
             bench.wait_for_status(text)
             wait_for("the log", lambda: re.search(f"connection refused.*{text}", bench.log()))
@@ -138,7 +139,7 @@ class ProducerHabitTests(unittest.TestCase):
             bench.start()
             with bench.connect(context, linger=0, rcvtimeo=60_000) as socket:
                 for number in range(count + 12):
-                    for body in ({"revision": 9}, {"revision": 1, "state": {"n": 2}}):
+                    for body in [{"revision": 9}] + 3 * [{"revision": 1, "state": {"n": 2}}]:
                         while True:
                             socket.send_multipart(put(f"order/{number}", **body))
                             if "retry_ms" not in json.loads(socket.recv_multipart()[1]):

@@ -73,7 +73,8 @@ final class NodeConnections: Sendable {
         let settings = try program.settingsToAsk()
         var reach = NodeReach(invocation)
         reach.timeoutMilliseconds = min(reach.timeoutMilliseconds, patience)
-        reach.limitPatienceMilliseconds = min(reach.limitPatienceMilliseconds, patience)
+        let within: Int64 = invocation.command == "status" ? invocation.milliseconds("within") ?? .max : .max
+        reach.limitPatienceMilliseconds = min(reach.limitPatienceMilliseconds, patience, within)
         var members: [(name: String, connection: Result<CarillonClient.ProducerSettings, Fault>)] = []
         let named = try program.nodes(settings, invocation)
         for node in asksAll ? settings.nodes : named {

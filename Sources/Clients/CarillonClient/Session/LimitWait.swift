@@ -26,9 +26,9 @@ package struct LimitWait: Sendable {
     }
 
     static let fault = Fault(
-        .producerLimit,
-        "the node holds back new connections with this key, usually at the limit `connections_per_minute`, which is "
-            + "fixed at 120 for admins and readers. Retry in a minute, or use --url. The node's log has the cause")
+        .connectionHeld)
+    /// The least time for the first handshake, which may only be slow, as over a VPN.
+    private static let firstAttemptMilliseconds: Int64 = 1_200
     /// An accepted handshake rarely waits this long for its last message.
     private static let usualMilliseconds: Int64 = 150
 
@@ -57,7 +57,8 @@ package struct LimitWait: Sendable {
         let first: Int64 = held?.first ?? since
         held = (first, now)
         // The pause grows, so that a node that is only slow gets time to finish a handshake.
-        let redials: Bool = now - since >= policy.retryMilliseconds + (since - first) / 20
+        let pause: Int64 = policy.retryMilliseconds + (since - first) / 20
+        let redials: Bool = now - since >= (since == first ? max(pause, Self.firstAttemptMilliseconds) : pause)
         return Step(deadline: min(now + answerMilliseconds, first + policy.patienceMilliseconds), redials: redials)
     }
 

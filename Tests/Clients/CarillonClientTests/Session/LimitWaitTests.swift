@@ -38,15 +38,16 @@ import Wire
 
     @Test func itWaitsForItsPatienceAndThenNamesTheLimit() {
         let outcome: Outcome = play(patience: 60_000)
-        #expect(outcome.failure == .producerLimit && outcome.second == 60 && (15...30).contains(outcome.redials))
+        #expect(outcome.failure == .connectionHeld && outcome.second == 60 && (15...30).contains(outcome.redials))
     }
 
     @Test func withoutPatienceTheTimeOutStays() {
-        #expect(play(patience: 0) == Outcome(failure: .producerLimit, second: 5, redials: 2))
+        #expect(play(patience: 0) == Outcome(failure: .connectionHeld, second: 5, redials: 2))
     }
 
     @Test func anUrgentCommandTriesFarMoreOften() {
-        #expect(play(patience: 0, retry: 150).redials >= 12)
+        #expect(play(patience: 0, retry: 150).redials >= 9)
+        #expect(play(patience: 0, retry: 150, heldUntil: 1_000).redials == 0)
     }
 
     @Test func aNodeThatFallsSilentIsNotExcusedByTheLimit() {
