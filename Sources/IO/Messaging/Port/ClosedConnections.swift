@@ -24,6 +24,9 @@ struct ClosedConnections {
 
     mutating func add(_ record: Record, unheardOn descriptor: Int32) { unheard[descriptor] = record }
 
+    /// Call it when every message has been read, so that none of those connections can still be heard.
+    mutating func forgetUnheard() { if !unheard.isEmpty { unheard = [:] } }
+
     func hasUnheard(on descriptor: Int32) -> Bool { unheard[descriptor] != nil }
 
     /// Gives its number to the connection that closed on `descriptor` before it was heard.

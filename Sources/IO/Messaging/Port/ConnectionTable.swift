@@ -63,7 +63,7 @@ struct ConnectionTable {
 
     /// Open connections by descriptor.
     private(set) var open: [Int32: Entry] = [:]
-    private(set) var recentlyClosed = ClosedConnections()
+    var recentlyClosed = ClosedConnections()
     private var descriptors: [UInt64: Int32] = [:]
     private var byIdentity: [[UInt8]: Int32] = [:]
     private var changes: [ProducerPort.Change] = []

@@ -135,6 +135,7 @@ public final class ProducerPort {
             let result = socket.receive(into: &buffer)
             guard result != .empty else {
                 emptyAt = began
+                connections.recentlyClosed.forgetUnheard()
                 return taken
             }
             guard let sender = noteRead(buffer) ? .connected : identifySender(of: buffer) else { continue }

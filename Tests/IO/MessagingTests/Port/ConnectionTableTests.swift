@@ -35,6 +35,15 @@ import Testing
         #expect(table.takeChanges() == [change(1), change(1, ended: true), change(2)])
     }
 
+    @Test func aConnectionThatClosedUnheardIsForgottenOnceAllIsRead() {
+        var table = ConnectionTable(numbersAreDescriptors: false)
+        table.accepted(7, from: nil, at: 0)
+        table.closed(7)
+        #expect(table.recentlyClosed.hasUnheard(on: 7))
+        table.recentlyClosed.forgetUnheard()
+        #expect(!table.recentlyClosed.hasUnheard(on: 7))
+    }
+
     @Test(arguments: [false, true]) func aClosedNumberPassesOnOnlyWithoutCurve(numbersAreDescriptors: Bool) {
         var table = ConnectionTable(numbersAreDescriptors: numbersAreDescriptors)
         table.accepted(7, from: nil, at: 0)
