@@ -24,6 +24,7 @@ struct ImportMemory {
         throw Fault(.importMemoryShort, detail)
     }
 
-    /// Half of the headroom that a node keeps (`MemoryLoad`), so that a full node alone does not stop the import.
-    private static func reserve(of limit: Int) -> Int { max(limit / 20, min(limit / 8, 24 << 20)) }
+    /// Half of the headroom that a node keeps (`MemoryLoad`), so that a full node alone does not stop the import. A
+    /// large container needs no more than a medium one.
+    private static func reserve(of limit: Int) -> Int { min(64 << 20, max(limit / 20, min(limit / 8, 24 << 20))) }
 }

@@ -140,7 +140,8 @@ extension Code {
     /// No coordinator has been elected.
     public static let coordinatorMissing = condition(
         112, "coordinator-missing", "The cluster has no coordinator. Shards cannot move and leases expire.",
-        "Start the voters. If half or more have lost their disks, run carillon cluster recover --name NAME.")
+        "Start the voters. Each needs its own volume: one that was started without it cannot vote. If half or more "
+            + "have lost their disks, run carillon cluster recover --name NAME.")
     /// So many voters have lost their data that no election can succeed, even with all voters running.
     public static let quorumLost: Code = condition(
         178, "quorum-lost", "Too many voters run on empty data directories, so no coordinator can be elected.",

@@ -65,6 +65,9 @@ enum LintCommand {
                 continue
             }
             let saved = try CommandFiles.read(path, bytesMax: payloadBytesMax).get()
+            if JSONScanner.validate(saved.span)?.explanation(in: saved.span).hasSuffix("found several") == true {
+                program.console.say("If each line of \(Printable.text(name)) is a payload, pass --ndjson.")
+            }
             // A file sent directly to APNs is checked byte for byte.
             run.lint(invocation.flag("publish") ? SavedText(saved).bytes : saved, file: name, line: nil)
         }

@@ -46,6 +46,7 @@ enum NodeCommand {
         let findings = NodeCheck.findings(settings, name: name, isRestored: isRestored) { program.console.warn($0) }
         for warning in findings.warnings { program.console.warn(warning) }
         let statuses = findings.faults.map { program.console.fail($0) }
+        if findings.running != nil { program.console.say("Memory is checked only while the node is stopped.") }
         let runs = findings.running.map { "is running: \($0.detail)" }
         let isUnhealthy = findings.warnings.contains { $0.code == .certificateExpired }
         if let runs, !statuses.isEmpty {

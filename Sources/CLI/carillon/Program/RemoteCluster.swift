@@ -150,11 +150,15 @@ struct RemoteCluster: Sendable {
                 }
                 refusal = Refusal(Fault(error.code, error.detail, at: node.url))
             }
-            earlier = refusal
+            // What one node has answered says more than that another is down, except of an event, as above.
+            let isEvent: Bool = if case .publish = message { true } else { false }
+            if refusal.nack != nil || earlier?.nack == nil || !refusal.fault.code.retryable || isEvent {
+                earlier = refusal
+            }
             let isLost = refusal.nack == nil && refusal.fault.code.retryable
             guard let wait = isLost ? Self.retryMilliseconds : refusal.nack?.retryMilliseconds,
                 wait < deadline - Clock.bootMilliseconds() - Self.retryMilliseconds
-            else { throw refusal }
+            else { throw earlier ?? refusal }
             do { try await Task.sleep(for: .milliseconds(wait)) } catch { throw refusal }
         }
     }

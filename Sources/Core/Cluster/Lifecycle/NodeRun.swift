@@ -59,9 +59,9 @@ final class NodeRun {
         loader = ShardLoadQueue(settings, owner, shards, log)
         router = RequestRouter(me, owner, membership, shards, log, trust, removal, lease, leadership, handoff, loader)
         let intake = RequestIntake(owner, removal, bridge, channels, loader, router)
+        let releases: CleanReleases = handoff.cleanReleases
         failover = Failover(
-            settings, owner, membership, shards, log, outbox, peers, lease, bridge, loader, intake,
-            handoff.cleanReleases)
+            settings, owner, membership, shards, log, outbox, peers, lease, bridge, loader, intake, releases)
         let applier = LogApplier(
             me, owner, membership, shards, log, outbox, peers, lease, links, channels, leadership, handoff, failover)
         let gossip = MembershipEffects(me, membership, shards, outbox, removal, directory, duplicates, links)
@@ -80,8 +80,7 @@ final class NodeRun {
             bootstrap, outlines, removal, formerVolumes)
         let replication = ReplicationReceiver(me, generation, shards, log, outbox, trust, directory, links, transport)
         inputs = InputDispatcher(
-            owner, lease, bridge, health, channels, leadership, intake, loop, drain, control, replication,
-            handoff.cleanReleases)
+            owner, lease, bridge, health, channels, leadership, intake, loop, drain, control, replication, releases)
         let timers = NodeTimers(
             membership, shards, log, outbox, trust, lease, directory, links, health, channels, leadership, handoff,
             loop, bootstrap)

@@ -201,9 +201,7 @@ final class NoticeLog {
             let code = Code.nodeRemoved
             log.error(
                 "join rejected", ["code": .string(code.id), "text": .string("\(code.meaning) \(code.action)")])
-        case .replaced:
-            let code = Code.volumeReplaced
-            log.warning("join deferred", ["code": .string(code.id), "text": .string(code.meaning)])
+        case .replaced: noteReplacedVolume()
         case .gaveWay:
             let code = Code.dataGivenUp
             log.error(
@@ -221,6 +219,11 @@ final class NoticeLog {
         case .cutOff(false): log.notice("APNs connection restored", stage: .dispatch)
         case .stranded, .disk, .clockOff, .clockStepped, .clockAccepted: noteMachine(notice)
         }
+    }
+
+    private func noteReplacedVolume() {
+        let code = Code.volumeReplaced
+        log.warning("join deferred", ["code": .string(code.id), "text": .string(code.meaning)])
     }
 
     private func noteRefusal(_ reason: RefusalReason, _ detail: String) {
