@@ -48,8 +48,9 @@ import Wire
     }
 
     @Test(arguments: [#""stale_at_ms":1800000000"#, #""stale_at_ms":1800000000000,"stale_after_s":60"#])
-    func secondsAndASecondDateAreRefused(fields: String) throws {
-        #expect(try poller.put(1, fields) == "refused: bad-field" && poller.nack?.text.contains("stale_at_ms") == true)
+    func secondsAndASecondDateAreRefused(fields: String) {
+        let fault = #expect(throws: WireFault.self) { try poller.put(1, fields) }
+        #expect(fault?.field == "stale_at_ms")
     }
 
     @Test func itWaitsForTheUpgrade() throws {
