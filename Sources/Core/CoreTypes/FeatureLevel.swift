@@ -110,6 +110,8 @@ extension FeatureLevel {
         /// When a sign-out matches no registered device, asking every node whether it holds update tokens for it.
         case signOutSearch
         case tokenEnvironments
+        /// `run` in the registration of an update token, and telling partitions their activity's runs.
+        case tokenRuns
         /// Export and import.
         case transfer
         /// Pages of start records that say when each wait for an update token began.
@@ -124,6 +126,7 @@ extension FeatureLevel {
             case .android, .cardControl, .partitions: .release04
             case .channelMarks, .channelRepairs: .release010
             case .formerTokens: .release08
+            case .tokenRuns: .release010
             case .overtakingEnds, .signOutSearch: .release05
             case .channelOrigins, .keptFacts, .longEvents, .openings, .timelineOptions: .release06
             case .incidentCommands, .put, .staleDateOrigins: .release08

@@ -212,6 +212,10 @@ extension Gateway {
             }
         }
         let way = core.route(target.name, now: now)
+        if isNew, !registration.run.isEmpty, !core.featureLevel.supports(.tokenRuns), !way.isNowhere {
+            let nack = Nack(.upgradeIncomplete, sequence: request.sequence, detail: Fault.tokenRunsNeedUpgrade.detail)
+            return finish(pending(request.sequence, .register(instance: nil), call), .nack(nack))
+        }
         direct(request, .register(instance: target.instance), call, way, core, now: now) { origin in
             var input = RegisterInput(
                 origin: origin, key: target.name, instance: target.instance,
@@ -220,6 +224,7 @@ extension Gateway {
             input.destination.environment = Destination.Environment(registration.environment)
             (input.producer, input.keysMax, input.tokensMax) = (call.user, limits.names, limits.updateTokens)
             input.generation = registration.generation
+            input.setRun(named: registration.run)
             return .request(
                 isNew ? .register(input) : .unregister(input, end: registration.reason.map(ActivityEnd.init)))
         }

@@ -207,6 +207,12 @@ extension Code {
         "An update token has no `device`, so its phone can get a second card, or an alert twice.",
         "Register update tokens with the same `user` and `device` as the phone's other tokens.")
 
+    /// A warning: an update token names a `run`, but the activity's calls name none.
+    public static let openRunUnnamed = Code(
+        "CRL-P187", "open-run-unnamed",
+        "The token waits for its `run`, because the open run has no name. Until then its card gets no updates.",
+        "Pass the same `run` to `put`, or register the token without `run`.")
+
     /// A warning: `ignore_changes` names something below the top level of the state.
     public static let ignoredKeyNested = Code(
         "CRL-P177", "ignored-key-nested",
@@ -283,5 +289,6 @@ extension Code {
         cardsNotReached,
         ownChannelNotReached, idOfEarlierRun, alertBlank, fallbackUnreachable, fitsNoType, attributesChanged,
         notRenewed, noAttributesType, noAudience, pushesPaused, notApplied, tokenWithoutDevice, ignoredKeyNested,
+        openRunUnnamed,
     ]
 }

@@ -25,4 +25,14 @@ import Wire
         #expect(activities.flatMap(\.androids).contains { !$0.alerts.isEmpty })
     }
 
+    @Test func tokensFollowTheRunsThatTheyName() throws {
+        var options = SimulationOptions()
+        (options.nodes, options.plan, options.splitThreshold, options.chaosMilliseconds) = (3, .polling, 4, 25_000)
+        var world = World(seed: 3, options: options)
+        let report = world.live()
+        try #require(report.violations.map(\.text) == [])
+        let phones = try #require(world.story?.polling?.activities).flatMap(\.iPhones)
+        #expect(report.failovers > 0 && report.partitionOffers > 0)
+        #expect(phones.contains { $0.untimelyTokens.early > 0 } && phones.contains { $0.untimelyTokens.late > 0 })
+    }
 }

@@ -204,6 +204,22 @@ class Advice(Case):
         self.assertEqual(lines, [])
         wait_for("the state", lambda: nodes.card(phone).get("state") == {"step": 1})
 
+    @each()
+    def test_a_token_follows_the_run_that_it_names(self, variant):
+        client, name = variant.connect(default_instance=1), f"token-run/{variant.name}"
+        (old, late), (new, early) = (nodes.add_phone(tokens="activity") for _ in range(2))
+        client.put(name, {"step": 1}, run=1)
+        client.end(name, None, run=1)
+        with Log() as lines:
+            client.register_token(name, early, run=2)
+            self.assertIn("names a `run` that is not open", nodes.run(f"why {early}"))
+            self.assertEqual(client.put(name, {"step": 2}, run="2").cards, 1)
+            client.register_token(name, late, run=1)
+        self.assertEqual(lines, [])
+        wait_for("the state", lambda: nodes.card(new).get("state") == {"step": 2})
+        wait_for("the end", lambda: nodes.card(old)["status"] == "dismissed")
+        self.assertNotEqual(nodes.card(old).get("state"), {"step": 2})
+
     @each(HTTP[:1])
     def test_why_knows_cards_that_the_app_starts(self, variant):
         client, name, user = variant.connect(), "app-started/bus", "app-started-rider"

@@ -32,6 +32,7 @@ enum RegisterCommands {
         arguments: [token],
         options: options + [
             environment,
+            .text("run", "ID", "For an update token: the `run` of `put` that its card belongs to."),
             .path("file", "FILE", "Instead of TOKEN: NDJSON with an update token, user and device per line."),
         ] + Program.askingOptions,
         examples: [
@@ -66,13 +67,16 @@ enum RegisterCommands {
             guard invocation.argument("TOKEN") == nil, try kind(invocation) == .update else {
                 throw Fault(.badOptionValue, "only for update tokens, and not with TOKEN", at: "--file")
             }
-            try invocation.refuse(["user", "device", "environment"], because: "cannot be used with --file")
+            try invocation.refuse(["user", "device", "environment", "run"], because: "cannot be used with --file")
             let target = try activity(program, invocation)
             return try FileUpload(path: path, app: target.name.app) { .tokens(target, $0) }.run(program, invocation)
         }
         guard invocation.argument("TOKEN") != nil else { throw Fault(.argumentMissing, "specify TOKEN or --file") }
         var asked: Registration = try registration(program, invocation)
         asked.environment = invocation.text("environment").flatMap(TokenEnvironment.init(word:))
+        if asked.kind != .update { try invocation.refuse(["run"], because: "only with --kind update") }
+        guard invocation.text("run") != "" else { throw Fault(.badOptionValue, "must not be empty", at: "--run") }
+        asked.run = invocation.text("run") ?? ""
         let registration: Registration = asked
         show(try program.ask(invocation) { client throws(Refusal) in try await client.register(registration) }, program)
         return .success
@@ -174,13 +178,17 @@ enum RegisterCommands {
         for code in registered.warnings.compactMap({ Code.named($0.rule) }) { program.console.warn(Fault(code)) }
         if registered.ended {
             members.append(.init("ended", true))
-            let detail: String = "the token joined instance \(registered.instance), and its card gets that end"
+            let detail: String =
+                registered.instance == 0
+                ? "the token is of an earlier run or instance, so its card is removed"
+                : "the token joined instance \(registered.instance), and its card gets that end"
             program.console.warn(Fault(.ended, detail))
         }
+        if registered.awaitsRun { members.append(.init("awaits_run", true)) }
         program.console.show(
             Table([.number("INSTANCE"), .number("TOKENS"), .text("CHANGED")]).with([
                 [
-                    .init("\(registered.instance)"), .init("\(registered.tokens)"),
+                    .init(registered.awaitsRun ? "waiting" : "\(registered.instance)"), .init("\(registered.tokens)"),
                     .init(registered.changed ? "yes" : "no"),
                 ]
             ]),

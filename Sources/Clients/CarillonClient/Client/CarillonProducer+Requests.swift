@@ -48,7 +48,7 @@ extension CarillonProducer {
     public func unregister(_ registration: Registration) async throws(Refusal) -> Registered {
         let response = try await ask { sequence in
             var registration = registration
-            registration.sequence = sequence
+            (registration.sequence, registration.run) = (sequence, "")
             return .unregister(registration)
         }
         guard case .registered(let registered) = response else { throw unexpected(response) }

@@ -24,6 +24,7 @@ from .events import (
     PutOptions,
     StartOptions,
     UpdateOptions,
+    _Label,
     _Object,
     end,
     put,
@@ -193,24 +194,28 @@ class Operations:
 
     def register_token(
         self, activity: str, token: str, *, user: str | None = None, device: str | None = None,
-        instance: _Instance = ..., generation: int | None = None, environment: Environment | None = None,
-        timeout_s: _Timeout = None,
+        run: _Label | None = None, instance: _Instance = ..., generation: int | None = None,
+        environment: Environment | None = None, timeout_s: _Timeout = None,
     ) -> Steps[None]:
         """Subscribes a card's update token to an activity. The card gets the latest state.
 
-        If the activity's run has ended, the card gets that end, and a warning is logged.
+        With the `run` of `put`, the card follows only that run: it waits for it to open, or ends if it is over.
+        Without one, a card that joins an ended run gets that end, and a warning is logged.
         """
+        if run is not None and instance is ...:
+            instance = None
         fields = {
             "activity": activity, "token": token, "user": user, "device": device, "instance": instance,
-            "generation": generation, "environment": environment,
+            "generation": generation, "environment": environment, "run": run,
         }
         result = yield from self._call(self._request("register", fields), timeout_s)
         for warning in read_findings(result.get("warnings", [])):
             _log.warning("Carillon registered a token for %s with a warning: %s", activity, warning)
-        if result.get("ended"):
+        if result.get("ended") and run is None:
             _log.warning(
                 "The token joined run %s of %s, which has ended, so its card gets that end. For a card of the next "
-                "run, publish with `begin` before you register it.", result["instance"], activity,
+                "run, pass the `run` of its `put`, or publish with `begin` before you register it.",
+                result["instance"], activity,
             )
 
     def remove_tokens(

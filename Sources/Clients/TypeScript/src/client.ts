@@ -209,20 +209,23 @@ export class Carillon {
   }
 
   /**
-   * Subscribes a card's update token to an activity. The card gets the latest state. If the activity's run has ended,
-   * the card gets that end, and a warning is logged.
+   * Subscribes a card's update token to an activity. The card gets the latest state.
+   *
+   * With the `run` of `put`, the card follows only that run: it waits for it to open, or ends if it is over. Without
+   * one, a card that joins an ended run gets that end, and a warning is logged.
    */
   async registerToken(activity: string, token: string, options: TokenRegistration & CallOptions = {}): Promise<void> {
-    const fields = { ...options, token };
+    const namesRun: boolean = options.run != null;
+    const fields = { ...options, token, ...(namesRun && { instance: options.instance ?? null }) };
     type Registered = { instance: number; ended?: boolean; warnings?: Finding[] };
     const { instance, ended, warnings } = await this.#postCard<Registered>(activity, "tokens", fields);
     for (const warning of readFindings(warnings)) {
       console.warn(`Carillon registered a token for ${activity} with a warning: ${describe(warning)}`);
     }
-    if (ended) {
+    if (ended && !namesRun) {
       console.warn(
         `The token joined run ${instance} of ${activity}, which has ended, so its card gets that end. ` +
-          "For a card of the next run, publish with `begin` before you register it.",
+          "For a card of the next run, pass the `run` of its `put`, or publish with `begin` before you register it.",
       );
     }
   }

@@ -76,6 +76,8 @@ interface Card extends CardHolder {
 }
 
 export interface TokenRegistration extends Card {
+  /** The `run` of `put` that the card belongs to. The client's `default_instance` then does not apply. */
+  run?: string | number;
   environment?: Environment;
 }
 

@@ -12,6 +12,8 @@ package struct HeldToken: Hashable, Sendable {
 
     package init() {}
 
+    package var awaitsRun: Bool { instance == TokenPlacement.noInstance }
+
     /// Encodes or decodes the token. The app is left out, because its index differs between nodes.
     package mutating func code(_ coder: inout Coder) {
         coder.bytes(&digits, limit: ProducerProtocol.tokenDigitsMax)

@@ -46,6 +46,7 @@ package final class OwnerCore {
     private let publisher: Publisher
     private let putter: Putter
     private let waitingCards: WaitingCards
+    private let waitingTokens: WaitingTokens
     private let adminEnds: AdminEnds
     private let channelRepairs: ChannelRepairs
     private let resumer: Resumer
@@ -77,8 +78,14 @@ package final class OwnerCore {
         let splits = SplitActivities(
             context: context, registry: registry, events: events, cards: cards, retention: retention)
         publisher = Publisher(context: context, events: events, cards: cards, retention: retention, splits: splits)
+        let phones = PhoneRules(keys: events.keys, registry: registry, tokens: events.tokens, cards: cards)
+        registrar = Registrar(
+            context: context, registry: registry, events: events, cards: cards, retention: retention,
+            signOuts: signOuts, phones: phones, splits: splits)
+        waitingTokens = WaitingTokens(context: context, events: events, signOuts: signOuts, registrar: registrar)
         putter = Putter(
-            context: context, events: events, cards: cards, retention: retention, splits: splits, publisher: publisher)
+            context: context, events: events, cards: cards, retention: retention, splits: splits, publisher: publisher,
+            waitingTokens: waitingTokens)
         waitingCards = WaitingCards(context: context, events: events, signOuts: signOuts)
         adminEnds = AdminEnds(context: context, keys: events.keys, cards: cards, splits: splits, publisher: publisher)
         channelRepairs = ChannelRepairs(context: context, keys: events.keys, publisher: publisher)
@@ -88,10 +95,6 @@ package final class OwnerCore {
             activities: splits, publisher: publisher)
         partRequests = PartRequests(context: context, registry: registry, events: events, activities: splits)
         releaser = Releaser(context: context, events: events, cards: cards)
-        let phones = PhoneRules(keys: events.keys, registry: registry, tokens: events.tokens, cards: cards)
-        registrar = Registrar(
-            context: context, registry: registry, events: events, cards: cards, retention: retention,
-            signOuts: signOuts, phones: phones, splits: splits)
         remover = TokenRemover(context: context, registry: registry, events: events, cards: cards, phones: phones)
         channels = ChannelUpdater(context: context, events: events, cards: cards, retention: retention)
         status = OwnerStatus(context: context, registry: registry, events: events, cards: cards)
@@ -252,6 +255,7 @@ package final class OwnerCore {
         TurnStep(
             { if !$0.context.buffer.storeIsFailing { $0.eraser.step(now: $0.now.bootMilliseconds) } },
             due: { $0.context.buffer.storeIsFailing ? .max : max($0.eraser.deadline, $0.now.bootMilliseconds) }),
+        TurnStep({ $0.waitingTokens.takeTurn() }, due: { $0.waitingTokens.deadline }),
         TurnStep({ $0.fullPhones.takeTurn() }, due: { $0.fullPhones.deadline }),
         TurnStep({ $0.cards.followRegistry() }, due: { $0.soon(if: $0.cards.isBehindRegistry) }),
         TurnStep(releases: true, { $0.resumer.resumeKeys() }, due: { $0.resumer.deadline }),

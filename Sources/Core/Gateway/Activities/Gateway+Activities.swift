@@ -151,5 +151,5 @@ extension Fault {
 }
 
 extension Routing {
-    fileprivate var isNowhere: Bool { if case .nowhere = self { true } else { false } }
+    var isNowhere: Bool { if case .nowhere = self { true } else { false } }
 }

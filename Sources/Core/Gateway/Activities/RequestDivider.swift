@@ -73,12 +73,15 @@ struct RequestDivider {
 
     private func divide(_ registration: Registration) -> Division {
         let device: DeviceName = name(registration.user, registration.device)
-        let (token, isMove): (HeldToken, Bool) = place(registration.token.digits, of: device)
+        let (token, isMove): (HeldToken, Bool) = place(
+            registration.token.digits, of: device, run: registration.run)
         guard held != nil else { return Division(shares: sharesIn04(of: registration, at: token.part)) }
         var complete: Registration = registration
         if isMove {
             (complete.user, complete.device) = (Self.text(token.name.user), Self.text(token.name.device))
             complete.environment = registration.environment ?? token.environment
+        }
+        if isMove, registration.run.isEmpty {
             let instance: UInt32 = request.activity.instance ?? token.instance
             complete.target = Target(key: request.activity.name.with(instance: instance))
         }
@@ -96,7 +99,7 @@ struct RequestDivider {
             var part: UInt16?
             if let line = try? TokenLine(bytes) {
                 let (token, isMove): (HeldToken, Bool) = place(
-                    line.digits, of: DeviceName(app: request.app, user: line.user, device: line.device))
+                    line.digits, of: DeviceName(app: request.app, user: line.user, device: line.device), run: line.run)
                 if isMove { bytes = Self.complete(line, from: token, instance: target.instance) }
                 let isRepeated: Bool = earlier.updateValue(token, forKey: token.digits) != nil
                 if held != nil, isMove || isRepeated { division.moves[token.digits] = token }
@@ -117,9 +120,10 @@ struct RequestDivider {
 
     /// Returns the token's partition (`part`), user and device as they will be after it is registered for the device
     /// `given`. `isMove` says whether another part has the token now.
-    private func place(_ digits: [UInt8], of given: DeviceName) -> (token: HeldToken, isMove: Bool) {
+    private func place(_ digits: [UInt8], of given: DeviceName, run: String) -> (token: HeldToken, isMove: Bool) {
         let known: [HeldToken] = held?[digits] ?? []
-        let staying: HeldToken? = known.first { stays($0, as: given) }
+        // Only the part that has a waiting token knows which run it waits for.
+        let staying: HeldToken? = known.first { stays($0, as: given) || $0.awaitsRun && run.isEmpty }
         var token: HeldToken = staying ?? known.first ?? HeldToken()
         (token.digits, token.name) = (digits, known.isEmpty || isOfPhone ? given : token.name.updated(by: given))
         if staying == nil { token.part = part(of: token.name, token: digits) }
@@ -142,10 +146,12 @@ struct RequestDivider {
     private static func complete(_ line: TokenLine, from token: HeldToken, instance: UInt32?) -> [UInt8] {
         let texts: [(String, String)] = [
             ("token", text(line.digits)), ("user", text(token.name.user)), ("device", text(token.name.device)),
-            ("environment", (line.environment ?? token.environment)?.rawValue ?? ""),
+            ("environment", (line.environment ?? token.environment)?.rawValue ?? ""), ("run", line.run),
         ]
         var members: [JSONValue.Member] = texts.filter { !$1.isEmpty }.map { JSONValue.Member($0, .string($1)) }
-        members.append(JSONValue.Member("instance", .integer(Int64(line.instance ?? instance ?? token.instance))))
+        if let instance = line.instance ?? instance ?? (line.run.isEmpty ? token.instance : nil) {
+            members.append(JSONValue.Member("instance", .integer(Int64(instance))))
+        }
         if let generation = line.generation {
             members.append(JSONValue.Member("generation", .integer(Int64(generation))))
         }

@@ -73,6 +73,7 @@ final class DeviceCall {
             let line = try TokenLine(bytes)
             var input = template
             input.generation = line.generation
+            input.setRun(named: line.run)
             (input.user, input.device, input.instance) = (line.user, line.device, line.instance ?? template.instance)
             input.destination = Destination(kind: .token, app: app, address: line.digits)
             input.destination.environment = Destination.Environment(line.environment)

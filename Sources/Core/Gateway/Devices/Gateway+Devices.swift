@@ -28,7 +28,15 @@ extension Gateway {
         if !core.featureLevel.supports(.cardControl), let fault = Self.refusal(beforeCardControl: request) {
             return refuseBeforeUpgrade(request, fault, call, way)
         }
+        if !core.featureLevel.supports(.tokenRuns), Self.namesRun(request) {
+            return refuseBeforeUpgrade(request, .tokenRunsNeedUpgrade, call, way)
+        }
         direct(.devices(request), .devices(state), call, way, core, now: now) { .request(state.input(origin: $0)) }
+    }
+
+    private static func namesRun(_ request: DeviceRequest) -> Bool {
+        guard case .tokens(_, let lines) = request.action else { return false }
+        return (0..<lines.count).contains { lines[$0].flatMap { try? TokenLine($0) }?.run.isEmpty == false }
     }
 
     /// Returns a fault if a device update uses a feature that a node of 0.3 lacks; else nil. A card's `status` gets the
@@ -67,4 +75,8 @@ extension Gateway {
             Nack($0.code, sequence: request.sequence, detail: $0.detail, field: $0.place)
         }
     }
+}
+
+extension Fault {
+    static let tokenRunsNeedUpgrade = Fault(.upgradeIncomplete, "a token's `run` needs every node to be newer than 0.9")
 }

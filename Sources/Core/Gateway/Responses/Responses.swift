@@ -34,11 +34,12 @@ extension GatewayMessage {
                 counts: EventReport.Counts(status.tally))
             report.isDemoted = status.isDemoted
             self = .outcome(sequence: sequence, report)
-        case .registered(let changed, let instance, let tokens, let hasEnded, let needsDevice):
+        case .registered(let changed, let instance, let tokens, let hasEnded, let needsDevice, let wait):
             var response = Registered(
                 sequence: sequence, instance: instance, tokens: UInt32(clamping: tokens), changed: changed)
-            response.ended = hasEnded
+            (response.ended, response.awaitsRun) = (hasEnded, wait != nil)
             if needsDevice { response.warnings = [WireFinding(warning: .tokenWithoutDevice, at: "device")] }
+            if wait == .openRunUnnamed { response.warnings.append(WireFinding(warning: .openRunUnnamed, at: "run")) }
             self = .registered(response)
         case .unregistered(let changed, let instance, let tokens):
             self = .registered(

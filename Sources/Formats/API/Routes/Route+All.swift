@@ -60,6 +60,9 @@ extension Route {
         .text("device", 128, "Your ID for the device."),
     ]
 
+    private static let tokenRun: RouteMember = .text(
+        "run", 255, "The `run` of `put` that the card belongs to. The token follows that run, whatever its instance.")
+
     private static let deviceMembers: [RouteMember] = [
         .text("token", 512, "The token, in hexadecimal digits.", required: true),
         RouteMember(
@@ -144,7 +147,7 @@ extension Route {
             backend: .activities("forgetActivity")),
         Route(
             .post, activity + "/tokens", "Register one update token, or many", .command("register"),
-            body: .records(tokenMembers), backend: .activities("registerUpdateToken")),
+            body: .records(tokenMembers + [tokenRun]), backend: .activities("registerUpdateToken")),
         Route(
             .post, activity + "/tokens/remove", "Remove update tokens by token, user or device", .command("unregister"),
             body: .members(

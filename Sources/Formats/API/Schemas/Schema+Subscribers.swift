@@ -15,7 +15,7 @@ extension Schema {
         optional: ["ignored": .list(lineError).meaning("What was not stored of accepted lines."), "ended": .flag])
     static let registered: Schema = .object(
         "Registered", ["instance": .integer, "tokens": .integer],
-        optional: ["changed": .flag, "ended": .flag, "warnings": .list(finding)])
+        optional: ["changed": .flag, "ended": .flag, "awaits_run": .flag, "warnings": .list(finding)])
     static let removed: Schema = .object(
         "RemovedDevices", ["devices": .integer, "tokens_removed": .integer, "changed": .flag])
     private static let token: Schema = .object(

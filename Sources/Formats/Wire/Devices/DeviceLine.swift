@@ -164,6 +164,8 @@ package struct TokenLine: Hashable, Sendable {
     package private(set) var device: [UInt8] = []
     package private(set) var instance: UInt32?
     package private(set) var generation: UInt16?
+    /// Empty if the line names no run.
+    package private(set) var run: String = ""
 
     package init(_ line: [UInt8]) throws(WireFault) {
         try LineField.each(in: line) { field throws(WireFault) in
@@ -173,10 +175,12 @@ package struct TokenLine: Hashable, Sendable {
             case "user": user = try field.subject()
             case "device": device = try field.subject()
             case "generation": generation = try field.integer(0...UInt16.max)
+            case "run": run = String(decoding: try field.text(1...HeaderReader.labelBytesMax), as: UTF8.self)
             case "instance":
                 instance = (try? field.subject()).flatMap { UInt32(String(decoding: $0, as: UTF8.self)) }
                 if instance ?? 0 == 0 { throw field.fault("must be an integer from 1 to \(UInt32.max)") }
-            default: throw field.unknown(among: ["token", "user", "device", "instance", "generation", "environment"])
+            default:
+                throw field.unknown(among: ["token", "user", "device", "instance", "generation", "run", "environment"])
             }
         }
         guard !digits.isEmpty else { throw WireFault(.badField, "`token` is required", field: "token") }

@@ -73,6 +73,8 @@ public struct TokenRegistration: Hashable, Sendable {
     public var user: String
     /// Your ID for the device.
     public var device: String
+    /// The `run` of `put` that the token's card belongs to; empty if unknown.
+    public var run: String = ""
 
     /// Describes one token.
     public init(_ token: PushToken, user: String = "", device: String = "", environment: TokenEnvironment? = nil) {
@@ -85,6 +87,7 @@ public struct TokenRegistration: Hashable, Sendable {
         json.text("environment", environment?.rawValue ?? "")
         json.text("user", user)
         json.text("device", device)
+        json.text("run", run)
         json.finish()
         return json.bytes
     }

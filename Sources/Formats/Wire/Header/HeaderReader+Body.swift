@@ -3,7 +3,7 @@ internal import LiveActivity
 
 /// Reads a JSON body that holds the caller's own objects, such as a state.
 extension HeaderReader {
-    private static let labelBytesMax: Int = TimelineEntry.alertIDBytesMax
+    static let labelBytesMax: Int = TimelineEntry.alertIDBytesMax
 
     init(body: [UInt8], limits: JSONLimits) throws(WireFault) {
         self.init(bytes: body, members: try HeaderScanner.members(ofBody: body, limits: limits))

@@ -26,6 +26,8 @@ public struct Registration: Hashable, Sendable {
     public var target: Target?
     /// For an update token: the `generation` in its card's attributes; nil if unknown.
     public var generation: UInt16?
+    /// For `register` of an update token: the `run` of `put` that its card belongs to; empty if unknown.
+    public var run: String = ""
     /// The token.
     public var token: PushToken
     /// The token's APNs environment. With nil, a known token keeps its own and a new one uses the app's.
@@ -119,6 +121,7 @@ public struct Registration: Hashable, Sendable {
         }
         self.target = target
         generation = try header.integer("generation", in: 0...Int64(UInt16.max)).map { UInt16($0) }
+        run = try header.label("run")
         let word = try header.text("reason", limit: 32)
         guard word.isEmpty || Reason(rawValue: word) != nil else {
             throw header.fault("reason", "must be dismissed or ended")
@@ -137,6 +140,9 @@ public struct Registration: Hashable, Sendable {
         header.integer("seq", sequence)
         if let target { target.write(&header) } else { header.string("app", app) }
         header.integer("generation", generation.map { Int64($0) })
+        header.text("run", run)
+        // With `strict`, an older node refuses `run` instead of silently ignoring it.
+        header.flag("strict", !run.isEmpty)
         header.string("token", token.digits)
         header.text("environment", environment?.rawValue ?? "")
         if kind != .update { header.string("kind", kind.rawValue) }

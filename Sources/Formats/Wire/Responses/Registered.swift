@@ -4,7 +4,7 @@ public struct Registered: Hashable, Sendable, HeaderCoded {
 
     /// The sequence number of the request that this responds to.
     public var sequence: Int64
-    /// The activity's instance.
+    /// The activity's instance; 0 for a token whose `run` has not opened, or was followed by another.
     public var instance: UInt32
     /// How many tokens follow the activity now.
     public var tokens: UInt32
@@ -13,6 +13,8 @@ public struct Registered: Hashable, Sendable, HeaderCoded {
     /// Whether the registered update token belongs to an instance that has ended, so that its card gets that end. A
     /// card of the next instance must be registered after that instance's first event.
     public var ended: Bool = false
+    /// Whether the update token names a `run` that is not open, and waits for it.
+    public var awaitsRun: Bool = false
     /// Why the registration may not do what was intended.
     public var warnings: [WireFinding] = []
 
@@ -30,6 +32,7 @@ public struct Registered: Hashable, Sendable, HeaderCoded {
         tokens = try header.count("tokens")
         changed = try header.flag("changed")
         ended = try header.flag("ended")
+        awaitsRun = try header.flag("awaits_run")
         warnings = try header.objects("warnings", entries: ProducerProtocol.findingsMax, WireFinding.init)
     }
 
@@ -39,6 +42,7 @@ public struct Registered: Hashable, Sendable, HeaderCoded {
         header.integer("tokens", Int64(tokens))
         header.flag("changed", changed)
         header.flag("ended", ended)
+        header.flag("awaits_run", awaitsRun)
         if !warnings.isEmpty { header.objects("warnings", warnings) { $1.write(&$0) } }
     }
 }

@@ -52,7 +52,10 @@ extension TransferRecord {
     /// An update token.
     package struct Token: LineCoded, Hashable, Sendable {
         package var key: Key = LineCoder.blankKey
+        /// 0 for a token that waits for its `run`.
         package var instance: UInt32 = 1
+        /// The hash of the `run` that the token was registered for.
+        package var run: UInt64?
         package var digits: [UInt8] = []
         package var environment: TokenEnvironment?
         package var user: [UInt8] = []
@@ -67,7 +70,12 @@ extension TransferRecord {
 
         mutating func code(_ coder: inout LineCoder) {
             coder.key(&key, .activity)
-            coder.integer("instance", &instance, 1...UInt32.max)
+            coder.integer("instance", &instance, 0...UInt32.max)
+            var hash: String = run.map { String($0, radix: 16) } ?? ""
+            coder.text("run_hash", &hash, 0...16)
+            run = UInt64(hash, radix: 16)
+            coder.require(hash.isEmpty || run ?? 0 > 0, "run_hash", "must be hexadecimal, and not 0")
+            coder.require(instance > 0 || run != nil, "instance", "must be at least 1 without `run_hash`")
             coder.token(&digits, isOfCard: true)
             coder.environment(&environment)
             coder.text("user", &user)

@@ -78,6 +78,7 @@ extension TokenReport {
         (holder, registeredAt) = (RecipientReport(token.name), token.registeredAtMilliseconds)
         if token.destination.provider == .fcm { isFCMSubscriber = token.destination.kind == .token }
         (isBehind, awaitsNextRun, isLate) = (token.isBehind, token.awaitsNextRun, token.isLate)
+        awaitsRunUntil = token.awaitsRunUntil
         (isOnChannel, quarantine) = (token.isOnChannel, token.fault?.name ?? "")
         isSimulated = settings.apps[Int(token.destination.app)].environment == .simulator
     }

@@ -51,7 +51,7 @@ struct CardStatus {
             "shown", "renewing", "replacing", "no-update-token", "token-lost", "starting", "awaiting-phone",
         ]
         let isOwn: Bool = token != nil && ["", "not-in-audience", "too-late", "no-start-token"].contains(reason)
-        let isOfOtherRun: Bool = token?.awaitsNextRun == true || token?.isLate == true
+        let isOfOtherRun: Bool = token?.awaitsNextRun == true || token?.awaitsRunUntil != nil || token?.isLate == true
         let followsOtherKey: Bool = isOnChannel && !key.details.hasAutomaticChannel
         guard withCard.contains(reason) || isOwn, !isOfOtherRun, !followsOtherKey, card.frozenBy == nil else {
             return nil
@@ -69,7 +69,7 @@ struct CardStatus {
     /// The finding about this card. `isWhole` says that the search has missed no token. `refusals` are the device's.
     func finding(isWhole: Bool, refusals: [RefusalReport]) -> DiagnosisFinding {
         if removed == nil, failed == nil, rejection == nil, let pause = DiagnosisFinding.pause(of: key) { return pause }
-        if token?.awaitsNextRun == true, let waiting = DiagnosisFinding.waitingCard(of: key, now: now) {
+        if let token, let waiting = DiagnosisFinding.waitingCard(token, of: key, now: now) {
             return waiting
         }
         // With a working update token, these reasons mean that the app started the card itself, so they are no problem.

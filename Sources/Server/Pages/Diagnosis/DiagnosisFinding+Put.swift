@@ -2,6 +2,15 @@ internal import CarillonAPI
 
 /// The findings about activities that `put` serves, and whose cards the app starts.
 extension DiagnosisFinding {
+    /// Nil unless the token's card waits for a run: the one that it names, or the next.
+    static func waitingCard(_ token: TokenReport, of key: KeyListRow, now: Int64) -> DiagnosisFinding? {
+        guard let end = token.awaitsRunUntil else { return token.awaitsNextRun ? waitingCard(of: key, now: now) : nil }
+        return DiagnosisFinding(
+            isCause: false, fact: "A card of \(key.link) waits, because its token names a `run` that is not open.",
+            advice: "A `put` with that `run` updates it. Without one, it ends in \(Format.duration(max(0, end - now)))."
+        )
+    }
+
     /// Nil if no card waits for the next run.
     static func waitingCard(of key: KeyListRow, now: Int64) -> DiagnosisFinding? {
         guard let end = key.waitingCardsEndAt else { return nil }

@@ -100,7 +100,7 @@ extension DiagnosisFinding {
         let platform: Platform = token.isFCMToken ? .android : .ios
         if let rejection = Self.rejection(of: token, app: app, on: platform) {
             self = rejection
-        } else if token.awaitsNextRun, let key, let waiting = Self.waitingCard(of: key, now: now) {
+        } else if let key, let waiting = Self.waitingCard(token, of: key, now: now) {
             self = waiting
         } else if token.isLate, let key, let late = Self.lateToken(token, of: key, now: now) {
             self = late

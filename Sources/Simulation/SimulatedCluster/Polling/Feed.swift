@@ -27,6 +27,8 @@ struct Feed {
     /// The number in an alert's text, which is unique over all runs.
     static func alertNumber(_ id: Int, run: Int) -> Int { run * 1_000 + id }
 
+    var openOrNextRun: Int { readings.last.map { $0.isEnd ? $0.run + 1 : $0.run } ?? 1 }
+
     func isOver(_ run: Int) -> Bool { readings.last.map { $0.run > run || $0.isEnd } ?? false }
 
     /// A run lasts at least until it is `acknowledgedRun`, since a late call of an unknown run would look new.

@@ -15,7 +15,8 @@ final class PolledActivity {
     private var replicas: [PollingReplica]
     private let client: StoryClient
 
-    init(_ index: Int, _ style: PollingStyle, client: StoryClient, apple: inout AppleSide) {
+    /// With `forwardsTokens`, the iPhones' update tokens name their run.
+    init(_ index: Int, _ style: PollingStyle, forwardsTokens: Bool, client: StoryClient, apple: inout AppleSide) {
         (self.index, self.style, self.client) = (index, style, client)
         feed = Feed(hasSeveralRuns: style.namesRuns)
         replicas = Array(repeating: PollingReplica(revisesEveryPoll: style.revisesEveryPoll), count: 2)
@@ -23,7 +24,9 @@ final class PolledActivity {
             if (1..<1 + style.androids).contains(place) {
                 androids.append(PolledAndroid(place, of: index, client: client))
             } else {
-                iPhones.append(PolledPhone(place, of: index, style.cards, client: client, apple: &apple))
+                let namesRuns: Bool = forwardsTokens && style.namesRuns
+                iPhones.append(
+                    PolledPhone(place, of: index, style.cards, namesRuns: namesRuns, client: client, apple: &apple))
             }
         }
     }
@@ -32,7 +35,9 @@ final class PolledActivity {
 
     /// The data changes only while `isChanging`, but the replicas go on polling it.
     func step(isChanging: Bool, _ dice: inout Dice, apple: inout AppleSide) {
-        for phone in iPhones where dice.chance(perMille: 200) { phone.step(apple: &apple) }
+        for phone in iPhones where dice.chance(perMille: 200) {
+            phone.step(run: feed.openOrNextRun, isChanging: isChanging, apple: &apple)
+        }
         for android in androids { android.step() }
         guard iPhones.allSatisfy(\.isReady), androids.allSatisfy(\.isReady) else { return }
         if isChanging || feed.readings.isEmpty { feed.step(now: client.now, acknowledgedRun: ledger.run, &dice) }

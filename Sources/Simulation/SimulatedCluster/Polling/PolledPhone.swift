@@ -9,19 +9,30 @@ final class PolledPhone: PolledScreen {
         let address: String
         /// The label and the run of a card that a push has started.
         var origin: (instance: UInt32, generation: UInt16, run: Int)?
+        /// The run that its token is registered for, instead of the label.
+        var namedRun: Int?
         var needsRegistration: Bool = true
+        /// Until when the backend holds its token back, while the data changes.
+        var heldUntil: Int64 = 0
         /// Nil until a card that the app has started gets a push.
         var number: Int?
         var timestamp: Int64 = 0
         var hasEnded: Bool = false
     }
 
+    /// For how long the token of each second run is held back, so that it often comes after that run.
+    private static let holdMilliseconds: Int64 = 12_000
+
     let place: Int
     let user: String
     private(set) var alerts: [Int] = []
     /// Whether the cluster knows the device, and the card that the app has started before the first run.
     private(set) var isReady: Bool = false
+    /// How many tokens have named a run that was not open yet, or not any more.
+    private(set) var untimelyTokens: (early: Int, late: Int) = (0, 0)
     private let activity: Int
+    /// Whether the app has no kit, so that its backend forwards its tokens with their `run`.
+    private let namesRuns: Bool
     private let source: PollingStyle.Cards
     private let startToken: String
     private let client: StoryClient
@@ -30,11 +41,15 @@ final class PolledPhone: PolledScreen {
     private var runs: Set<Int> = []
     private var isBusy: Bool = false
 
-    init(_ place: Int, of activity: Int, _ source: PollingStyle.Cards, client: StoryClient, apple: inout AppleSide) {
+    init(
+        _ place: Int, of activity: Int, _ source: PollingStyle.Cards, namesRuns: Bool, client: StoryClient,
+        apple: inout AppleSide
+    ) {
+        self.namesRuns = namesRuns
         (self.place, self.activity, self.source, self.client) = (place, activity, source, client)
         (user, startToken) = (PollingStyle.user(place, of: activity), apple.issueDeviceTokens().start)
         if source == .startedByApp || source == .startedForUsers && place == 0 {
-            startOwnCard(apple: &apple)
+            startOwnCard(of: 1, apple: &apple)
             runs = [1]
         }
         let profile = DeviceRegistration(
@@ -61,7 +76,9 @@ final class PolledPhone: PolledScreen {
             cards.append(
                 Card(
                     address: push.channel ?? apple.issueUpdateToken(now: SimulatedClock.start + client.now),
-                    origin: (instance, push.generation, reading.run), needsRegistration: push.channel == nil,
+                    origin: (instance, push.generation, reading.run), namedRun: namesRuns ? reading.run : nil,
+                    needsRegistration: push.channel == nil,
+                    heldUntil: namesRuns && reading.run % 2 == place / 2 % 2 ? client.now + Self.holdMilliseconds : 0,
                     number: reading.number, timestamp: push.timestamp))
             return sound(push)
         }
@@ -77,6 +94,10 @@ final class PolledPhone: PolledScreen {
     }
 
     private func problem(with reading: Feed.Reading, on index: Int, isEnd: Bool) -> String? {
+        // Only the cards that an app has started carry on in the next run.
+        if let run = cards[index].namedRun, source == .startedByApp ? reading.run < run : reading.run != run {
+            return "gets run \(reading.run) on a card whose token names run \(run)"
+        }
         guard let origin = cards[index].origin else {
             // The app starts its next card only after an end.
             let earlier: Int? = cards[..<index].last?.number
@@ -93,36 +114,53 @@ final class PolledPhone: PolledScreen {
 
     // MARK: The app
 
-    func step(apple: inout AppleSide) {
+    /// A card that the app starts is for `run`.
+    func step(run: Int, isChanging: Bool, apple: inout AppleSide) {
         guard !isBusy else { return }
-        if source == .startedByApp, cards.allSatisfy(\.hasEnded) { startOwnCard(apple: &apple) }
-        guard let index = cards.firstIndex(where: { $0.needsRegistration && !$0.hasEnded }) else {
-            return isReady = true
+        if source == .startedByApp, cards.allSatisfy(\.hasEnded) { startOwnCard(of: run, apple: &apple) }
+        let due: Int? = cards.firstIndex {
+            $0.needsRegistration && !$0.hasEnded && (!isChanging || $0.heldUntil <= client.now)
         }
+        guard let index = due else { return isReady = true }
         registerToken(of: index)
     }
 
     func listNoCards() { update(Array(#"{"user":"\#(user)","device":"d","cards":[]}"#.utf8)) }
 
-    private func startOwnCard(apple: inout AppleSide) {
-        cards.append(Card(address: apple.issueUpdateToken(now: SimulatedClock.start + client.now)))
+    private func startOwnCard(of run: Int, apple: inout AppleSide) {
+        let token: String = apple.issueUpdateToken(now: SimulatedClock.start + client.now)
+        cards.append(Card(address: token, namedRun: namesRuns ? run : nil))
     }
 
     private func registerToken(of index: Int) {
         let (card, name): (Card, String) = (cards[index], StoryActivity.name(activity))
-        guard let target = Target(app: Story.app, kind: .activity, name: name, instance: card.origin?.instance),
+        let label: (instance: UInt32, generation: UInt16, run: Int)? = card.namedRun == nil ? card.origin : nil
+        guard let target = Target(app: Story.app, kind: .activity, name: name, instance: label?.instance),
             let token = PushToken(card.address)
         else { return }
         var registration = Registration(target: target, token: token, user: user, device: "d")
-        registration.generation = card.origin?.generation
+        (registration.generation, registration.run) = (label?.generation, card.namedRun.map(PollingStyle.run) ?? "")
         isBusy = true
-        client.send(expecting: [.ended]) { sequence in
+        client.send(expecting: card.namedRun == nil ? [.ended] : [.upgradeIncomplete]) { sequence in
             registration.sequence = sequence
             return .register(registration)
         } completion: { [unowned self] response in
-            (isBusy, cards[index].needsRegistration) = (false, false)
-            if case .nack = response { cards[index].hasEnded = true }
+            isBusy = false
+            handle(response, toTokenOf: index)
         }
+    }
+
+    private func handle(_ response: GatewayMessage, toTokenOf index: Int) {
+        switch response {
+        // The upgrade is not complete, so the token is registered again without its run.
+        case .nack where cards[index].namedRun != nil: return cards[index].namedRun = nil
+        case .nack: cards[index].hasEnded = true
+        case .registered(let result) where cards[index].namedRun != nil:
+            if result.awaitsRun { untimelyTokens.early += 1 }
+            if result.ended { untimelyTokens.late += 1 }
+        default: break
+        }
+        cards[index].needsRegistration = false
     }
 
     private func update(_ line: [UInt8]) {

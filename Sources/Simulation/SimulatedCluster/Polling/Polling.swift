@@ -18,8 +18,9 @@ final class Polling {
     init(seed: UInt64, chaosMilliseconds: Int64, client: StoryClient, apple: inout AppleSide) {
         (dice, changesUntil) = (Dice(seed: seed ^ 0x5be0_cd19_137e_2179), chaosMilliseconds)
         admin = seed.isMultiple(of: 2) ? PausingAdmin(seed: seed, until: chaosMilliseconds, client: client) : nil
+        let forwards: Bool = seed.isMultiple(of: 3)
         for (index, style) in PollingStyle.all.enumerated() {
-            activities.append(PolledActivity(index, style, client: client, apple: &apple))
+            activities.append(PolledActivity(index, style, forwardsTokens: forwards, client: client, apple: &apple))
         }
     }
 

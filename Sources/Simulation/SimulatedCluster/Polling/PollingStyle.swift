@@ -32,6 +32,8 @@ struct PollingStyle {
 
     static func topic(of activity: Int) -> String { "topic\(activity)" }
 
+    static func run(_ number: Int) -> String { "job\(number)" }
+
     static func user(_ place: Int, of activity: Int) -> String { "person-\(activity)-\(place)" }
 
     /// What precedes a reading's number in the state.
@@ -46,7 +48,7 @@ struct PollingStyle {
         var fields: [String] = [
             #""state":\#(Self.statePrefix(of: activity))\#(reading.number)}"#, #""revision":\#(revision)"#,
         ]
-        if namesRuns { fields.append(#""run":"job\#(reading.run)""#) }
+        if namesRuns { fields.append(#""run":"\#(Self.run(reading.run))""#) }
         if let id = reading.alertID { fields.append(alert(id, in: reading)) }
         if !reading.isEnd { fields += runningFields(of: reading, activity: activity) }
         return Array("{\(fields.joined(separator: ","))}".utf8)

@@ -9,7 +9,7 @@ import Wire
 /// A token that joins an instance after its end.
 @Suite struct LateTokenTests {
     private func joinsEndedRun(_ token: String, _ driver: inout CoreDriver) -> Bool? {
-        guard case .registered(_, _, _, let hasEnded, _)? = driver.register(token).replies.first else { return nil }
+        guard case .registered(_, _, _, let hasEnded, _, _)? = driver.register(token).replies.first else { return nil }
         return hasEnded
     }
 

@@ -26,6 +26,24 @@ import Wire
         #expect(target.arrived.isEmpty)
     }
 
+    @Test(arguments: [false, true]) func anImportedTokenStillWaitsForItsRun(hasState: Bool) throws {
+        var source = Stadium()
+        if hasState { #expect(try source.put(#"{"state":{},"run":"a"}"#) == "opened") }
+        var input = RegisterInput(origin: 1, key: CoreDriver.activity(), destination: CoreDriver.token("0b"))
+        input.setRun(named: "c")
+        source.send(.register(input))
+        let lines = try source.export()
+        var target = Stadium()
+        target.driver.now = source.driver.now.advanced(byMilliseconds: 20_000)
+        #expect(try target.restore(lines, resumes: true).created == lines.count)
+        #expect(try target.export() == lines)
+        for (run, reached) in [("b", []), ("c", ["0b"])] {
+            #expect(try target.put(#"{"state":{},"run":"\#(run)"}"#) == "opened")
+            target.run()
+            #expect(target.arrived.map(\.address) == reached)
+        }
+    }
+
     @Test func anUnchangedCallNeedsTheLease() throws {
         var stadium = Stadium()
         #expect(try stadium.put(#"{"state":{}}"#) == "opened")

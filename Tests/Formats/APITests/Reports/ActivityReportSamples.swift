@@ -154,7 +154,7 @@ enum ActivityReportSamples {
     private static let token: String = """
         "kind":"s2", "token":"s3", "attributes_type":"s4", \(recipient), "registered_at_ms":5, "is_behind":true,
         "is_subscriber":true, "awaits_next_run":true, "is_late":true, "is_on_channel":true, "quarantine":"s6",
-        "is_simulated":true
+        "is_simulated":true, "awaits_run_until_ms":7
         """
     private static let topicList: String = """
         "node":"s2", "list":"s3", "topics":[{\(topic)}], "next":4, "known":5, "topics_in_use":[{\(topic)}],

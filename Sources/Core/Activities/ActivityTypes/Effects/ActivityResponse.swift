@@ -60,6 +60,8 @@ package struct ActivityToken: Hashable, Sendable {
     package var isLate: Bool = false
     /// Whether the update token's card was started after the end, and waits for the next run.
     package var awaitsNextRun: Bool = false
+    /// Until when the update token waits for the `run` that it names, in milliseconds since 1970.
+    package var awaitsRunUntil: Int64?
 
     package init(
         destination: Destination, attributesType: [UInt8], name: DeviceName, registeredAtMilliseconds: Int64,

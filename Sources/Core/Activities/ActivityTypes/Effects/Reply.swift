@@ -19,7 +19,10 @@ package enum Reply: Hashable, Sendable {
     indirect case status(StatusResponse)
     /// The token is registered. `isNew` is false if it already was. `hasEnded` means that its instance is over.
     /// `needsDevice` means that it names no device, and that its phone may therefore get a second card.
-    case registered(isNew: Bool, instance: UInt32, tokens: Int, hasEnded: Bool = false, needsDevice: Bool = false)
+    /// With `wait`, the token waits for its run.
+    case registered(
+        isNew: Bool, instance: UInt32, tokens: Int, hasEnded: Bool = false, needsDevice: Bool = false,
+        wait: TokenPlacement.Wait? = nil)
     /// The token is no longer registered. `wasKnown` is false if it was not registered to begin with.
     case unregistered(wasKnown: Bool, instance: UInt32, tokens: Int)
     /// The result of a request about devices.

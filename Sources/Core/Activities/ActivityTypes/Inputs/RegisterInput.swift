@@ -13,6 +13,8 @@ package struct RegisterInput: Hashable, Sendable {
     package var instance: UInt32?
     /// The generation of the card; nil if the app did not report it.
     package var generation: UInt16?
+    /// The hash of the `run` that the card belongs to. If it is given, `TokenRunRules` chooses the instance.
+    package var run: UInt64?
     /// The update token.
     package var destination: Destination
     /// The caller's name for the user, at most 128 bytes; empty if none was given.
@@ -38,6 +40,9 @@ package struct RegisterInput: Hashable, Sendable {
         self.user = user
         self.device = device
     }
+
+    /// An empty name is no run.
+    package mutating func setRun(named name: String) { run = name.isEmpty ? nil : StableHash.of(name) }
 
     /// The device that the token is on.
     package var deviceName: DeviceName { DeviceName(app: destination.app, user: user, device: device) }

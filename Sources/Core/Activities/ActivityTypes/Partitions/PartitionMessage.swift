@@ -25,8 +25,14 @@ package struct PartitionMessage: Hashable, Sendable {
         package var hasPendingEntry: Bool = false
         /// Whether `put` serves `instance` (`RunMemory.usesPut`).
         package var usesPut: Bool = false
+        /// The activity's runs once `changes` are applied. Nil if it has none, if further changes follow, or while a
+        /// node of release 0.9 is in the cluster.
+        package var runs: KnownRuns?
 
         package init() {}
+
+        /// The position of a partition that has applied all of `changes`.
+        package var lastPosition: Version { changes.last?.position ?? base }
     }
 
     /// A partition's progress, counts and event results. It is sent to the activity once all of that is committed.
@@ -111,6 +117,10 @@ package struct PartitionMessage: Hashable, Sendable {
             }
             report.results = Dictionary(pairs.map { ($0.key, $0.value) }) { first, _ in first }
             WaitingCardTimes.code(trailing: &report.totals.waitingCards, &coder)
+        }
+        if var last = feed, report == nil {
+            KnownRuns.code(trailing: &last.runs, &coder)
+            feed = last
         }
     }
 }

@@ -7,6 +7,12 @@ extension RunRecord {
     /// The lowest version that holds this record. Release 0.8 reads version 1, and 0.9 reads version 2.
     private var neededVersion: UInt8 { resetRun != 0 ? 3 : replacedRuns.isEmpty ? 1 : 2 }
 
+    /// Whether both know the same runs, and agree on which are over.
+    package func hasRuns(of other: RunRecord) -> Bool {
+        (instance, run, resetRun, endedAt) == (other.instance, other.run, other.resetRun, other.endedAt)
+            && pastRuns == other.pastRuns
+    }
+
     /// Decodes the value of a row; nil if it is malformed.
     package init?(stored value: ArraySlice<UInt8>) {
         var record = RunRecord()

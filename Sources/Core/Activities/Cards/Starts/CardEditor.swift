@@ -109,6 +109,8 @@ final class CardEditor {
         events.tokens.remove(token.destination)
         events.signOutEnds.begin(for: token)
         events.settler.review(plan.keyState)
+        // The device may have further tokens of that run (`TokenRunRules.mayReplace`).
+        if token.row.run != nil { endToken(at: ordinal, in: plan) }
     }
 
     /// Whether the device's update token has no user because a guest registered it, after the user had signed out.

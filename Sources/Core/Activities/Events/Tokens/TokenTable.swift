@@ -100,6 +100,18 @@ package final class TokenTable {
         return found.sorted { $0.stored.bytes.lexicographicallyPrecedes($1.stored.bytes) }
     }
 
+    /// The tokens that name a run and that a device has for one instance, oldest first.
+    package func tokens(of owner: TokenOwner, app: UInt16) -> [TokenEntry] {
+        let own: [TokenEntry] = byUser.candidates(for: DeviceName(app: app, user: owner.user, device: owner.device))
+            .filter { $0.keyState == owner.keyState && $0.owner == owner && $0.row.run != nil && !$0.row.isReplaced }
+        return own.sorted {
+            guard $0.registeredAtMilliseconds == $1.registeredAtMilliseconds else {
+                return $0.registeredAtMilliseconds < $1.registeredAtMilliseconds
+            }
+            return $0.stored.bytes.lexicographicallyPrecedes($1.stored.bytes)
+        }
+    }
+
     private func find(_ destination: Destination) -> TokenEntry? {
         entries.key(like: destination) { $0.token.destination == destination }?.token
     }
@@ -196,7 +208,13 @@ package final class TokenTable {
         guard entries.removeValue(forKey: ByDestination(token: entry)) != nil else { return }
         if entry === lastReported { lastReported = nil }
         if entry.keyState.hasLeft { hiddenCount -= 1 }
-        owners.removeValue(forKey: ByOwner(token: entry))
-        byUser.remove(entry, on: entry.row.deviceName(app: entry.destination.app))
+        let row: TokenRow = entry.row
+        let wasLatest: Bool = owners.removeValue(forKey: ByOwner(token: entry)) != nil
+        byUser.remove(entry, on: row.deviceName(app: entry.destination.app))
+        // Tokens that name a run may stand side by side, because any of them could be of the live card.
+        guard wasLatest, row.run != nil, entry.keyState.isUsed, !entry.keyState.hasLeft,
+            let next = tokens(of: entry.owner, app: entry.destination.app).last
+        else { return }
+        owners.updateValue((), forKey: ByOwner(token: next))
     }
 }

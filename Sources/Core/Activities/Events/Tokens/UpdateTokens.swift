@@ -14,6 +14,9 @@ package final class UpdateTokens {
     /// Tokens that are in use but must be removed, because their user has signed out or their card was replaced.
     package private(set) var signedOut = FIFO<TokenEntry>()
 
+    /// Tokens that wait for their run, and that were added or loaded since `WaitingTokens` last looked.
+    package private(set) var newlyWaiting = FIFO<TokenEntry>()
+
     package private(set) var largeActivities = LargeActivities()
 
     private var former = FormerTokens()
@@ -153,6 +156,7 @@ package final class UpdateTokens {
     package func addToken(_ destination: Destination, _ keyState: KeyState, _ row: TokenRow) -> TokenEntry {
         let token = active.add(destination.moved(into: row.stored(key: tokenKey(destination))), row, to: keyState)
         noteIfSignedOut(token, row)
+        if row.awaitsRun { newlyWaiting.append(token) }
         return token
     }
 
@@ -184,6 +188,8 @@ package final class UpdateTokens {
     }
 
     package func takeSignedOut() -> TokenEntry? { signedOut.removeFirst() }
+
+    package func takeNewlyWaiting() -> TokenEntry? { newlyWaiting.removeFirst() }
 
     /// How many update tokens, in use or in quarantine, a producer has registered with this node. Tokens that were
     /// loaded from rows do not count.
@@ -260,8 +266,9 @@ package final class UpdateTokens {
     /// token also has a `behind` row.
     func load(_ destination: Destination, _ row: TokenRow, to keyState: KeyState) {
         let token = active.add(destination, row, to: keyState)
-        token.setServed(true)
+        token.setServed(!row.awaitsRun)
         noteIfSignedOut(token, row)
+        if row.awaitsRun { newlyWaiting.append(token) }
     }
 
     func addQuarantined(_ destination: Destination, of keyState: KeyState, row: TokenRow, rejection: RejectionRecord) {

@@ -135,6 +135,23 @@ extension KeyState {
         (end.payload, end.layout, end.storedLifecycle) = (full.bytes, full.layout, end.storedLifecycle ?? lifecycle)
     }
 
+    // MARK: Tokens that name their run
+
+    package func knownRuns(now: Moment) -> KnownRuns {
+        guard stem.isOfPartition else {
+            let memory: RunMemory = runMemory
+            return KnownRuns(memory, hasLapsed: runPhase(memory, now: now) == .lapsed)
+        }
+        // A partition may begin an instance before it hears which run that is, and must not guess.
+        return runRecord?.instance == instance ? KnownRuns(runMemory, hasLapsed: false) : KnownRuns()
+    }
+
+    package func tokenRunRules(now: Moment) -> TokenRunRules {
+        TokenRunRules(
+            runs: knownRuns(now: now), instance: instance, isOpen: newest != nil && !hasEnded,
+            endingInstance: protected.flatMap { $0.isEnd ? $0.record.instance : nil })
+    }
+
     // MARK: Waiting cards
 
     /// Whether a card that the app starts now is kept for the next run, instead of getting the last one's end.

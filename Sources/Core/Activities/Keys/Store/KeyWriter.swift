@@ -16,6 +16,8 @@ package final class KeyWriter {
     private var settlements: [KeyState] = []
     private var deferred = DeferredOutcomes()
     private var isStopping: Bool = false
+    /// The keys whose runs have changed while tokens wait for one.
+    private var keysWithNewRuns = FIFO<KeyState>()
 
     private let context: OwnerContext
 
@@ -78,8 +80,15 @@ package final class KeyWriter {
         // Release 0.8 cannot read a row that has these.
         if !context.featureLevel.supports(.putRepairs) { record?.replacedRuns = [] }
         if !context.featureLevel.supports(.resetRuns) { record?.resetRun = 0 }
+        if !keyState.subscribers.awaitingRuns.isEmpty, let record, keyState.runRecord?.hasRuns(of: record) != true {
+            keysWithNewRuns.append(keyState)
+        }
         if let row = keyState.setRunRecord(record) { context.buffer.write(keyState.shard, row) }
     }
+
+    package var hasKeysWithNewRuns: Bool { !keysWithNewRuns.isEmpty }
+
+    package func takeKeyWithNewRuns() -> KeyState? { keysWithNewRuns.removeFirst() }
 
     /// Schedules a key's outcomes to be written with the next batch, or after `settlementMilliseconds` at the latest.
     ///

@@ -1,3 +1,4 @@
+import CarillonActivityTypes
 package import CarillonDelivery
 package import CarillonPrimitives
 
@@ -21,7 +22,7 @@ package struct Subscribers {
     }
 
     /// For how many of a key's instances tokens are kept. The running instance may exceed it while the tokens of the
-    /// oldest are being removed.
+    /// oldest are being removed. The tokens that wait for a run have a group besides.
     private static let groupsMax = 8
 
     /// The subscribers that are channels. For a channel key: its APNs channel and then former ones that devices may
@@ -64,6 +65,9 @@ package struct Subscribers {
 
     package func tokenCount(of instance: UInt32) -> Int { group(of: instance).map { groups[$0].tokens.count } ?? 0 }
 
+    /// The tokens that wait for the run that they name.
+    package var awaitingRuns: [Subscriber] { tokens(of: TokenPlacement.noInstance) }
+
     /// One list of tokens for each instance that has any. An index is not an instance number.
     package var tokensByInstance: [[Subscriber]] { groups.map(\.tokens) }
 
@@ -81,7 +85,10 @@ package struct Subscribers {
     }
 
     /// Whether the tokens of an instance can be kept beside those of the others.
-    func hasGroup(for instance: UInt32) -> Bool { group(of: instance) != nil || groups.count < Self.groupsMax }
+    func hasGroup(for instance: UInt32) -> Bool {
+        instance == TokenPlacement.noInstance || group(of: instance) != nil
+            || groups.count { $0.instance != TokenPlacement.noInstance } < Self.groupsMax
+    }
 
     mutating func add(_ token: Subscriber, to instance: UInt32) {
         let group = group(of: instance) ?? groups.count
@@ -124,7 +131,9 @@ package struct Subscribers {
     {
         let keptMax: Int = isShortOfRoom ? 2 : Self.groupsMax
         guard groups.count >= keptMax else { return [] }
-        let staying: [UInt32] = groups.filter { !$0.isLeaving && $0.instance != instance }.map(\.instance)
+        let staying: [UInt32] = groups.filter { !$0.isLeaving }.map(\.instance).filter {
+            $0 != instance && $0 != TokenPlacement.noInstance
+        }
         let finished: [UInt32] = staying.filter { $0 < min(newest, instance) && $0 != ending }.sorted()
         let evicted: [UInt32] = Array(finished.prefix(max(0, staying.count + 1 - keptMax)))
         for index in groups.indices where evicted.contains(groups[index].instance) { groups[index].isLeaving = true }

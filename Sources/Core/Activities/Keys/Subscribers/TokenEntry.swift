@@ -1,3 +1,4 @@
+import CarillonActivityTypes
 import CarillonCoreTypes
 package import CarillonDelivery
 package import CarillonPrimitives
@@ -72,6 +73,11 @@ package final class TokenEntry: Subscriber {
     package var registeredAtMilliseconds: Int64 { row.registeredAtMilliseconds }
     package var followsSinceMilliseconds: Int64 { notes.fields.followsSinceMilliseconds ?? registeredAtMilliseconds }
 
+    /// When the token stops waiting for its run, in milliseconds since 1970; nil if it does not wait.
+    package var awaitsRunUntil: Int64? {
+        row.awaitsRun ? followsSinceMilliseconds + TokenRunRules.waitMilliseconds : nil
+    }
+
     /// The producer that registered the token; empty if the token was loaded from its row.
     package var producer: [UInt8] { notes.fields.producer }
 
@@ -85,13 +91,13 @@ package final class TokenEntry: Subscriber {
 
     package func setServed(_ wasServed: Bool) { registrant = wasServed ? 0 : StartTime.number(of: producer) }
 
-    /// Sets the token's registration time to now, and its environment if one is given. Reports from APNs that the token
-    /// was dead at an earlier time then no longer apply.
-    package func renew(now: Moment, environment: Destination.Environment? = nil) {
+    /// Sets the token's registration time to now, and its environment and run if they are given. Reports from APNs that
+    /// the token was dead at an earlier time then no longer apply.
+    package func renew(now: Moment, environment: Destination.Environment? = nil, run: UInt64? = nil) {
         var row = row
         updateNotes { ($0.followsSinceMilliseconds, $0.disputedSequence) = (followsSinceMilliseconds, 0) }
         row.registeredAtMilliseconds = max(row.registeredAtMilliseconds, now.wallMilliseconds)
-        row.environment = environment ?? row.environment
+        (row.environment, row.run) = (environment ?? row.environment, run ?? row.run)
         destination = destination.moved(into: row.stored(key: stored.key)).with(row.environment)
     }
 

@@ -112,6 +112,9 @@ final class PartitionFeed {
             (feed.base, feed.changes) = log.next(after: link.position)
             (feed.questions, feed.instance, feed.isOver) = (events.questions, keyState.instance, isOver)
             (feed.hasPendingEntry, feed.usesPut) = (keyState.hasPendingEntry, keyState.usesPut)
+            if keyState.hasRunMemory, context.featureLevel.supports(.tokenRuns), feed.lastPosition == position {
+                feed.runs = keyState.knownRuns(now: context.now)
+            }
             feed.split = link.isMissing ? share.split : nil
             feed.otherTokenCount = keyState.tokenCount + share.others.tokenCount - (totals(of: link)?.tokenCount ?? 0)
             let isRelayed: Bool = links[index].noteSent(feed, now: now)

@@ -144,15 +144,20 @@ final class PartitionReceiver {
             position = change.position
         }
         keyState.noteToken(of: feed.instance)
-        if feed.usesPut, keyState.newest?.record.instance == feed.instance { markServedByPut(keyState) }
+        if keyState.newest?.record.instance == feed.instance {
+            // The runs of a late message, or of changes that still wait, do not fit the partition's events.
+            remember(runs: position == feed.lastPosition ? feed.runs : nil, usesPut: feed.usesPut, in: keyState)
+        }
         return position
     }
 
-    /// Stores all that a partition needs of a `RunMemory`: that cards started after the end wait for the next run.
-    private func markServedByPut(_ keyState: KeyState) {
-        guard !keyState.usesPut else { return }
-        var memory = RunMemory(instance: keyState.instance)
-        memory.usesPut = true
+    /// Stores all that a partition needs of a `RunMemory`: which runs its tokens may name, and whether cards started
+    /// after the end wait for the next run.
+    private func remember(runs: KnownRuns?, usesPut: Bool, in keyState: KeyState) {
+        let known: KnownRuns = keyState.knownRuns(now: context.now)
+        guard runs ?? known != known || usesPut && !keyState.usesPut else { return }
+        var memory: RunMemory = (runs ?? known).memory(of: keyState.instance)
+        memory.usesPut = usesPut || keyState.usesPut
         inspector.events.writer.write(runs: memory, of: keyState)
     }
 

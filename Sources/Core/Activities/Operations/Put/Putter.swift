@@ -24,11 +24,13 @@ package final class Putter {
     private let retention: Retention
     private let splits: SplitActivities
     private let publisher: Publisher
+    private let waitingTokens: WaitingTokens
 
     package init(
         context: OwnerContext, events: EventLayer, cards: CardLayer, retention: Retention, splits: SplitActivities,
-        publisher: Publisher
+        publisher: Publisher, waitingTokens: WaitingTokens
     ) {
+        self.waitingTokens = waitingTokens
         (self.context, self.events, self.cards) = (context, events, cards)
         (self.retention, self.splits, self.publisher) = (retention, splits, publisher)
     }
@@ -118,7 +120,7 @@ package final class Putter {
             keyState.raiseClockRevision(to: revision)
             known.raiseRevision(to: revision)
         }
-        if plan.memory != known { events.writer.write(runs: plan.memory, of: keyState) }
+        if plan.memory != known { store(plan.memory, of: keyState) }
         guard let newest = newestEvent(of: keyState) else { return context.outbox.refuseMoved(input.event.origin) }
         var reply: PutResponse = response(to: input, newest, plan.result, keyState)
         reply.warnings += disputes(planner, keyState).record(plan)
@@ -149,7 +151,7 @@ package final class Putter {
             if let callHash { keyState.identifyNewest(by: callHash) }
         }
         plan.memory.instance = instance
-        events.writer.write(runs: plan.memory, of: keyState)
+        store(plan.memory, of: keyState)
         if let start = plan.start {
             _ = publisher.accept(start, keyState, instance: instance)
             keyState.postponeCheckOfStarts(now: context.now)
@@ -170,6 +172,12 @@ package final class Putter {
         let isPlainUpdate: Bool = plan.start == nil && [.updated, .refreshed].contains(plan.result)
         guard isPlainUpdate else { return splits.respond(to: origin, with: reply, for: keyState) }
         context.buffer.respondAfterWrites(keyState.shard, origin, reply)
+    }
+
+    /// The cards that have waited for the run join it at once, so that the ack counts them.
+    private func store(_ memory: RunMemory, of keyState: KeyState) {
+        events.writer.write(runs: memory, of: keyState)
+        waitingTokens.followNewRuns()
     }
 
     /// Checks the plan's events, applies the lifecycle settings to them, and returns their instance.

@@ -6,7 +6,7 @@ import CarillonPrimitives
 package import CarillonRows
 import Wire
 
-/// Answers requests about the cards that an app has started after a run's end, and that wait for the next `put`.
+/// Answers requests about the cards that an app has started while no run is open, and that wait for a `put`.
 package struct WaitingCards {
     private let context: OwnerContext
     private let events: EventLayer
@@ -19,7 +19,8 @@ package struct WaitingCards {
     /// Serves a check or an end of such a card. Returns false if the request is about the ended run instead.
     package func serves(_ input: CardInput) -> Bool {
         guard input.instance == nil, let keyState = events.keys.states[input.key],
-            keyState.awaitsNextRun(now: context.now), context.shards.serves(keyState.shard),
+            keyState.awaitsNextRun(now: context.now) || keyState.newest == nil && input.operation == .end,
+            context.shards.serves(keyState.shard),
             !context.buffer.storeIsFailing, let response = respond(to: input, keyState)
         else { return false }
         context.buffer.respondAfterWrites(keyState.shard, input.origin, .cards(response))
@@ -33,7 +34,8 @@ package struct WaitingCards {
         case .check, .restart: return nil
         case .end:
             let tokens: [TokenEntry] = events.tokens.active.tokens(matching: input.name).filter {
-                $0.keyState == keyState && $0.owner.instance > keyState.instance
+                $0.keyState == keyState
+                    && ($0.row.awaitsRun || keyState.hasEnded && $0.owner.instance > keyState.instance)
             }
             for token in tokens { signOuts.stop(token, ends: true) }
             return tokens.isEmpty ? nil : .changed(devices: tokens.count)

@@ -58,7 +58,9 @@ package final class PhoneRules {
             return Fault(.phoneLimit, "the user has tokens for \(most) activities that have had no event yet")
         }
         let most: Int = DeviceTable.devicesPerUserMax
-        guard !input.user.isEmpty, keyState.tokenCount >= most else { return nil }
+        guard !input.user.isEmpty, keyState.tokenCount + keyState.subscribers.awaitingRuns.count >= most else {
+            return nil
+        }
         let own: [TokenEntry] = tokens.active.tokens(matching: Self.owner(of: input)).filter { $0.keyState == keyState }
         // A device keeps its tokens of earlier instances too.
         let devices = Set<[UInt8]>(own.map(\.owner.device))

@@ -29,12 +29,19 @@ package final class Registrar {
     /// A token that its activity's instance does not have yet.
     private struct NewToken {
         let input: RegisterInput
-        let instance: UInt32
+        let placement: TokenPlacement
         /// Which of the device's cards it is for.
         let role: CardSuccession.Role
         /// Whether it may be older than the device's current token, and so must not replace that.
         let mayBeLate: Bool
+        /// When it was registered, if that was before it joined the instance. In milliseconds since 1970.
+        var registeredAt: Int64?
+
+        var instance: UInt32 { placement.instance }
     }
+
+    /// The most tokens with a `run` that a device keeps side by side, in one instance or waiting.
+    private static let tokensPerDeviceMax: Int = 8
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -74,7 +81,7 @@ package final class Registrar {
     private func checkPhone(_ input: RegisterInput, instance: UInt32, _ keyState: KeyState?) throws(Refusal) {
         if let fault = phones.refusal(ofOthers: input) { throw Refusal(fault) }
         // Before the first event a token sets the activity's instance, which would cut off the other subscribers.
-        guard keyState?.newest == nil, instance != keyState?.instance ?? 1 else { return }
+        guard input.run == nil, keyState?.newest == nil, instance != keyState?.instance ?? 1 else { return }
         throw Refusal(.overloaded, "instance \(instance) has no event yet; register again later", at: "instance")
     }
 
@@ -99,7 +106,7 @@ package final class Registrar {
         var hasEnded: Bool = false
         for (index, input) in batch.enumerated() {
             do throws(Refusal) {
-                guard case .registered(let isNew, _, _, let isOver, _) = try admit(input) else { continue }
+                guard case .registered(let isNew, _, _, let isOver, _, _) = try admit(input) else { continue }
                 if isNew { created += 1 }
                 hasEnded = hasEnded || isOver
             } catch {
@@ -111,22 +118,40 @@ package final class Registrar {
         context.buffer.respondAfterWrites(shard, origin, .devices(response))
     }
 
+    /// Lets a token join the instance of the run that it has waited for. It stays as it is if that has no room.
+    func move(waiting token: TokenEntry, to instance: UInt32) {
+        let (row, keyState): (TokenRow, KeyState) = (token.row, token.keyState)
+        guard keyState.wholeTokenCount(of: instance) < context.settings.tokensPerActivityMax else { return }
+        var input = RegisterInput(
+            origin: 0, key: keyState.key, instance: instance, destination: token.destination, user: row.user,
+            device: row.device)
+        (input.run, input.producer) = (row.run, row.producer)
+        // It keeps its time, so that a sign-out which this node has yet to hear of still covers it.
+        let joining = NewToken(
+            input: input, placement: .join(instance), role: .ordinary, mayBeLate: true,
+            registeredAt: row.registeredAtMilliseconds)
+        add(joining, to: keyState)
+        splits.noteToken(of: keyState)
+    }
+
     /// Serves one registration. The order of the checks decides which refusal a caller sees.
-    private func admit(_ input: RegisterInput) throws(Refusal) -> Reply {
-        let input: RegisterInput = try withStorableEnvironment(input)
-        try checkFields(of: input)
+    private func admit(_ request: RegisterInput) throws(Refusal) -> Reply {
+        let request: RegisterInput = try withStorableEnvironment(request)
+        try checkFields(of: request)
         // Nil for a new activity. The steps below may remove its tokens, but never the activity itself.
-        let keyState: KeyState? = events.keys.states[input.key.base]
-        guard let instance = instance(for: input, keyState) else {
+        let keyState: KeyState? = events.keys.states[request.key.base]
+        let placer = TokenPlacer(request, keyState, tokens: events.tokens, cards: cards, now: now)
+        let input: RegisterInput = placer.input
+        guard let placement = placer.placement else {
             if let keyState { endIfReplaced(input, keyState) }
             throw instanceRefusal(input, keyState)
         }
         if let detail = confusion(in: input) { throw Refusal(.badField, detail, at: "token") }
         // Apply a pending sign-out first, so that a token which it covers is not renewed as a known one.
         if signOuts.hasWork, let known = events.tokens.active[input.destination] { signOuts.stopIfSignedOut(known) }
-        if input.producer.isOfPhones { try checkPhone(input, instance: instance, keyState) }
-        if let keyState, let reply = admitIfKnown(input, instance: instance, keyState) { return reply }
-        return try admitNew(newToken(input, instance: instance, keyState), keyState)
+        if input.producer.isOfPhones { try checkPhone(input, instance: placement.instance, keyState) }
+        if let keyState, let reply = admitIfKnown(input, placement, keyState) { return reply }
+        return try admitNew(newToken(placer, placement, keyState), keyState)
     }
 
     private func checkFields(of input: RegisterInput) throws(Refusal) {
@@ -139,15 +164,17 @@ package final class Registrar {
     }
 
     /// Serves a registration that adds no token, and so meets no limit. Returns nil if the token is to be added.
-    private func admitIfKnown(_ input: RegisterInput, instance: UInt32, _ keyState: KeyState) -> Reply? {
+    private func admitIfKnown(_ input: RegisterInput, _ placement: TokenPlacement, _ keyState: KeyState) -> Reply? {
         let isUnowned: Bool = phones.namesUnownedToken(input)
-        if let known = events.tokens.active[input.destination], known.keyState == keyState, known.instance == instance {
+        if let known = events.tokens.active[input.destination], known.keyState == keyState,
+            known.instance == placement.instance, placement != .end
+        {
             registerAgain(known, as: input, isOwn: !isUnowned)
-            return registered(false, keyState, instance)
+            return registered(false, keyState, placement)
         }
         // A phone may not move a token that is not its own, and a replaced card that is being ended must not return.
         let isIgnored: Bool = isUnowned || events.signOutEnds.isReplacing(input.destination)
-        return isIgnored ? registered(false, keyState, instance) : nil
+        return isIgnored ? registered(false, keyState, placement) : nil
     }
 
     /// Adds a token, and creates its activity if `existing` is nil. That comes after all checks, so that a refusal
@@ -162,14 +189,14 @@ package final class Registrar {
         let keyState: KeyState = if let existing { existing } else { try createActivity(for: token.input) }
         add(token, to: keyState)
         splits.noteToken(of: keyState)
-        keyState.recordIfLate(tokenOf: token.instance, now: now)
+        if case .join(let instance) = token.placement { keyState.recordIfLate(tokenOf: instance, now: now) }
         let awaitsFirstEvent: Bool = token.instance > keyState.instance
         if awaitsFirstEvent {
             events.timers.watch(keyState)
             events.keys.splits.noteChange(of: keyState)
         }
         return registered(
-            true, keyState, token.instance, needsDevice: cards.mayDouble(cardOf: token.input.deviceName, in: keyState))
+            true, keyState, token.placement, needsDevice: cards.mayDouble(cardOf: token.input.deviceName, in: keyState))
     }
 
     /// Evicts the tokens of old instances, and refuses if the activity or the node is still full.
@@ -190,18 +217,21 @@ package final class Registrar {
     }
 
     /// Finds out how a new token relates to the device's current one. It changes nothing.
-    private func newToken(_ input: RegisterInput, instance: UInt32, _ keyState: KeyState?) -> NewToken {
-        guard let keyState else { return NewToken(input: input, instance: instance, role: .ordinary, mayBeLate: false) }
+    private func newToken(_ placer: TokenPlacer, _ placement: TokenPlacement, _ keyState: KeyState?) -> NewToken {
+        let input: RegisterInput = placer.input
+        guard let keyState, case .join(let instance) = placement else {
+            let role: CardSuccession.Role = placement == .end ? .outdated : .ordinary
+            return NewToken(input: input, placement: placement, role: role, mayBeLate: keyState != nil)
+        }
         let role: CardSuccession.Role = cards.succession.role(of: input, in: keyState, instance: instance)
         let owner = TokenOwner(keyState: keyState, instance: instance, user: input.user, device: input.device)
         // A `generation` proves that a token is the successor's. Without one, that is only assumed.
         let isProvenSuccessor: Bool = role == .successor && input.generation != nil
         if !isProvenSuccessor, events.tokens.isGivenUp(input.destination, by: owner) {
             return NewToken(
-                input: input, instance: instance, role: role == .outdated ? role : .givenUp, mayBeLate: true)
+                input: input, placement: placement, role: role == .outdated ? role : .givenUp, mayBeLate: true)
         }
-        let mayBeLate: Bool = events.tokens.mayBeLate(input, keyState, instance)
-        return NewToken(input: input, instance: instance, role: role, mayBeLate: mayBeLate)
+        return NewToken(input: input, placement: placement, role: role, mayBeLate: placer.mayBeLate(in: placement))
     }
 
     /// Checks the caller's limits and the node's memory limit. It changes nothing.
@@ -266,12 +296,13 @@ package final class Registrar {
             events.signOutEnds.begin(for: old)
         }
         if !new.mayBeLate, role != .outdated { replaceToken(of: owner) }
+        if input.run != nil, role != .outdated { limitTokens(of: owner) }
         keyState.noteToken(of: instance)
         var row = TokenRow(
             activity: keyState.rowKey, instance: instance,
-            registeredAtMilliseconds: registry.timeAfterSignOut(of: input.deviceName),
+            registeredAtMilliseconds: new.registeredAt ?? registry.timeAfterSignOut(of: input.deviceName),
             user: input.user, device: input.device)
-        row.producer = input.producer
+        (row.producer, row.run) = (input.producer, input.run)
         row.environment = environment
         row.isReplaced = role == .outdated
         if role != .givenUp { row.formerTokens = events.tokens.predecessors(of: destination, on: owner) }
@@ -308,7 +339,7 @@ package final class Registrar {
     private func registerAgain(_ known: TokenEntry, as input: RegisterInput, isOwn: Bool) {
         let keyState = known.keyState
         let former: Destination = known.destination
-        known.renew(now: now, environment: isOwn ? input.destination.environment : nil)
+        known.renew(now: now, environment: isOwn ? input.destination.environment : nil, run: isOwn ? input.run : nil)
         let changesHost: Bool =
             context.settings.isInOtherEnvironment(former) != context.settings.isInOtherEnvironment(known.destination)
         retention.noteUse(keyState)
@@ -360,27 +391,14 @@ package final class Registrar {
         return Refusal(.overloaded, "the tokens of an earlier instance are still being removed")
     }
 
-    private func registered(_ isNew: Bool, _ keyState: KeyState, _ instance: UInt32, needsDevice: Bool = false) -> Reply
-    {
-        .registered(
-            isNew: isNew, instance: instance, tokens: keyState.wholeTokenCount(of: instance),
-            hasEnded: keyState.isOver(instance, now: now), needsDevice: needsDevice)
-    }
-
-    /// The instance that a registered token belongs to; nil if `KeyState.takesTokens` refuses it. A known token keeps
-    /// its instance: each card has its own token, and a late repeat must not replace the device's current one.
-    private func instance(for input: RegisterInput, _ keyState: KeyState?) -> UInt32? {
-        guard let keyState else { return input.instance ?? 1 }
-        guard let asked = input.instance ?? events.tokens.knownInstance(input.destination, keyState) else {
-            return waitsForNextRun(input, keyState) ? keyState.instance + 1 : keyState.instance
-        }
-        return keyState.takesTokens(of: asked) ? asked : nil
-    }
-
-    /// Whether a new token is of a card that the app has started since the end, and not of one that a push started.
-    private func waitsForNextRun(_ input: RegisterInput, _ keyState: KeyState) -> Bool {
-        keyState.awaitsNextRun(now: now) && input.generation ?? 0 == 0
-            && !cards.awaitsToken(of: input.deviceName, in: keyState)
+    private func registered(
+        _ isNew: Bool, _ keyState: KeyState, _ placement: TokenPlacement, needsDevice: Bool = false
+    ) -> Reply {
+        let instance: UInt32 = placement.instance
+        return .registered(
+            isNew: isNew, instance: instance, tokens: placement == .end ? 0 : keyState.wholeTokenCount(of: instance),
+            hasEnded: placement == .end || placement.wait == nil && keyState.isOver(instance, now: now),
+            needsDevice: needsDevice, wait: placement.wait)
     }
 
     /// Sends an end to a card whose update token has arrived only after `replace` began a later instance. The
@@ -392,7 +410,7 @@ package final class Registrar {
             instance < keyState.instance, events.tokens.active[token] == nil, events.tokens.quarantine[token] == nil,
             !events.signOutEnds.isReplacing(token), confusion(in: input) == nil, phones.refusal(ofOthers: input) == nil
         else { return }
-        let late = NewToken(input: input, instance: instance, role: .outdated, mayBeLate: true)
+        let late = NewToken(input: input, placement: .join(instance), role: .outdated, mayBeLate: true)
         guard (try? checkLimits(late, keyState)) != nil else { return }
         retention.evictOldInstances(keyState, for: instance)
         guard events.tokens.hasRoom(for: token, keyState, instance) else { return }
@@ -408,6 +426,13 @@ package final class Registrar {
         let detail = "the token's instance has ended and gets no more pushes; the app must end that activity itself"
         guard let keyState, !keyState.hasEnded else { return Refusal(.ended, detail) }
         return Refusal(.ended, "\(detail). For a card of the running one, set `instance` to \(keyState.instance)")
+    }
+
+    /// Makes room for one more token that replaces none, so that a device cannot fill its activity.
+    private func limitTokens(of owner: TokenOwner) {
+        guard !owner.device.isEmpty, events.tokens.active[owner] != nil else { return }
+        let own: [TokenEntry] = events.tokens.active.tokens(of: owner, app: owner.keyState.account.app)
+        for old in own.dropLast(Self.tokensPerDeviceMax - 1) { events.tokens.remove(old.destination) }
     }
 
     /// Removes the device's previous update tokens for the instance, including quarantined ones, because a new token

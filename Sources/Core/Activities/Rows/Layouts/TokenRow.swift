@@ -14,7 +14,10 @@ package struct TokenRow: Hashable {
 
     /// The key of the activity that the token subscribes to, encoded as `Key.nameBytes`.
     package var activity: [UInt8]
+    /// `TokenPlacement.noInstance` if the token waits for its `run`, or is too late for it.
     package var instance: UInt32
+    /// The hash of the `run` that the token was registered for.
+    package var run: UInt64?
     package var registeredAtMilliseconds: Int64
     package var user: [UInt8]
     package var device: [UInt8]
@@ -62,6 +65,8 @@ package struct TokenRow: Hashable {
         coder.bytes(&address, limit: addressBytesMax)
     }
 
+    package var awaitsRun: Bool { instance == TokenPlacement.noInstance && run != nil && !isReplaced }
+
     package func deviceName(app: UInt16) -> DeviceName { DeviceName(app: app, user: user, device: device) }
 
     /// The row's value.
@@ -89,14 +94,16 @@ package struct TokenRow: Hashable {
         coder.bytes(&user, limit: 255)
         coder.bytes(&device, limit: DeviceName.bytesMax)
         coder.fault(&fault, environment: &environment)
-        guard coder.isReading ? coder.remaining > 0 : isReplaced || !formerTokens.isEmpty else { return }
+        // Later releases have appended the rest. The row stops after the last field that is set.
+        guard coder.isReading ? coder.remaining > 0 : isReplaced || !formerTokens.isEmpty || run != nil else { return }
         coder.field(&isReplaced)
-        if coder.isReading ? coder.remaining > 0 : !formerTokens.isEmpty {
-            coder.list(&formerTokens, limit: Self.formerTokensMax, smallest: 4, blank: 0) { $1.field(&$0) }
-            coder.require(!formerTokens.isEmpty)
-        } else {
-            coder.require(isReplaced)
+        guard coder.isReading ? coder.remaining > 0 : !formerTokens.isEmpty || run != nil else {
+            return coder.require(isReplaced)
         }
+        coder.list(&formerTokens, limit: Self.formerTokensMax, smallest: 4, blank: 0) { $1.field(&$0) }
+        guard coder.isReading ? coder.remaining > 0 : run != nil else { return coder.require(!formerTokens.isEmpty) }
+        run = coder.coded(run ?? 0)
+        coder.require(run != 0)
     }
 
     package init(

@@ -130,8 +130,12 @@ package struct Exporter {
     /// it is imported.
     private func sections(of keyState: KeyState, instance: UInt32) -> [ExportSection] {
         let (key, rest) = (keyState.key, UInt64(UInt32.max))
-        var sections: [ExportSection] = keyState.subscribers.tokensByInstance.map { list in
-            ExportSection(id: UInt64(list[0].instance ?? 1), count: list.count) { index in
+        // The tokens that wait for a run follow all instances, because the split has the ID 0.
+        let lists: [(UInt64, [Subscriber])] = keyState.subscribers.tokensByInstance.map {
+            ($0[0].instance == TokenPlacement.noInstance ? rest : UInt64($0[0].instance ?? 1), $0)
+        }
+        var sections: [ExportSection] = Dictionary(lists, uniquingKeysWith: +).map { id, list in
+            ExportSection(id: id, count: list.count) { index in
                 guard let token = list[index] as? TokenEntry else { return nil }
                 return record(
                     token.destination, token.row, of: key, isBehind: keyState.current.map(token.lacks) == true)
@@ -160,7 +164,7 @@ package struct Exporter {
         (record.key, record.instance, record.digits) = (key, row.instance, token.address)
         (record.user, record.device, record.registeredAt) = (row.user, row.device, row.registeredAtMilliseconds)
         (record.quarantine, record.isBehind) = (row.fault?.name ?? "", isBehind)
-        record.environment = TokenEnvironment(row.environment)
+        (record.environment, record.run) = (TokenEnvironment(row.environment), row.run)
         return .token(record)
     }
 }

@@ -15,16 +15,17 @@ extension RecordImporter {
     func add(_ token: TransferRecord.Token) throws(Fault) -> Bool {
         let destination = Destination(kind: .token, app: try index(ofApp: token.key.app), address: token.digits)
         if destination.provider == .fcm { try require(.cardControl) }
+        if token.run != nil { try require(.tokenRuns) }
         var row = TokenRow(
             activity: Array(token.key.nameBytes), instance: token.instance,
             registeredAtMilliseconds: token.registeredAt, user: token.user, device: token.device)
         row.fault = try fault(named: token.quarantine)
-        row.environment = Destination.Environment(token.environment)
+        (row.environment, row.run) = (Destination.Environment(token.environment), token.run)
         let (tokens, known) = (events.tokens, events.keys.states[token.key])
         guard tokens.active[destination] == nil, tokens.quarantine[destination] == nil,
             !registry.hasSignedOut(row.deviceName(app: destination.app), since: token.registeredAt)
         else { return false }
-        if let known, !known.takesTokens(of: token.instance) || isObsolete(row, of: known) {
+        if let known, !row.awaitsRun, !known.takesTokens(of: token.instance) || isObsolete(row, of: known) {
             guard token.instance > known.instance, !known.takesTokens(of: token.instance) else { return false }
             throw conflict(known, token.instance)
         }
@@ -41,6 +42,7 @@ extension RecordImporter {
         }
         let entry: TokenEntry = tokens.addToken(destination, keyState, row)
         context.buffer.write(keyState.shard, entry.stored)
+        guard !row.awaitsRun else { return true }
         entry.setServed(!token.isBehind)
         if !lacksState(of: keyState, isBehind: token.isBehind) {
             keyState.catchUp(entry, hasSettled: true)

@@ -425,6 +425,7 @@ extension ActivityToken {
     init(_ token: TokenEntry) {
         self.init(token.destination, token.row, isBehind: token.isBehind)
         awaitsNextRun = token.owner.instance == token.keyState.waitingCards?.instance
+        awaitsRunUntil = token.awaitsRunUntil
         guard let late = token.keyState.lateTokens else { return }
         isLate = token.instance == late.instance && token.followsSinceMilliseconds >= late.firstAt
     }

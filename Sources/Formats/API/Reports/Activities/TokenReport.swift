@@ -9,6 +9,8 @@ package struct TokenReport: TypedReport {
     /// Nil for an APNs token.
     package var isFCMSubscriber: Bool?
     package var awaitsNextRun: Bool = false
+    /// When the token gets an end, if the `run` that it waits for has not opened by then.
+    package var awaitsRunUntil: Int64?
     package var isLate: Bool = false
     package var isOnChannel: Bool = false
     /// Why APNs or FCM refuses the token; empty if it works.
@@ -30,6 +32,7 @@ package struct TokenReport: TypedReport {
         fields.field("is_behind", &isBehind)
         fields.field("is_subscriber", &isFCMSubscriber)
         fields.field("awaits_next_run", &awaitsNextRun, omitting: false)
+        fields.field("awaits_run_until_ms", &awaitsRunUntil)
         fields.field("is_late", &isLate, omitting: false)
         fields.field("is_on_channel", &isOnChannel, omitting: false)
         fields.field("quarantine", &quarantine)

@@ -102,6 +102,18 @@ def put_with_a_stale_date(play: Play) -> None:
     play.expect(ann, state={"n": 1})
 
 
+def tokens_with_their_run(play: Play) -> None:
+    ann, ben = map(play.phone, ("ann", "ben"))
+    run = {"run": "final"} if play.offers("awaits_run") else {}
+    for phone in (ann, ben):
+        phone.start_card()
+    register_card(play, ann, **run)
+    play.on_activity("devices tokens", lines=[ben.owner | {"token": ben.update_token} | run])
+    play.on_activity("put", state={"n": 1}, run="final")
+    for phone in (ann, ben):
+        play.expect(phone, state={"n": 1})
+
+
 def put_after_an_end(play: Play) -> None:
     ann = card_of_app(play, "ann")
     play.on_activity("put", state={"n": 1})
@@ -153,7 +165,7 @@ def put_with_mistakes(play: Play) -> None:
 STORIES = [
     Story(put_with_every_field, WITH_BATCHES),
     *map(Story, (put_with_only_an_audience, put_with_only_notifications, put_with_a_timeline)),
-    *map(Story, (put_repeated_through_every_node, put_with_mistakes)),
+    *map(Story, (put_repeated_through_every_node, put_with_mistakes, tokens_with_their_run)),
     Story(put_after_an_end, WITH_BATCHES),
     Story(put_with_a_stale_date, WITH_BATCHES),
 ]

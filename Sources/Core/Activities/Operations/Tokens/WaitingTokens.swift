@@ -1,0 +1,102 @@
+import CarillonActivityTypes
+import CarillonDelivery
+package import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+package import CarillonRows
+
+/// Lets the update tokens that wait for a `run` join it once it opens, and ends those whose run is over or never comes.
+///
+/// Such a token is an ordinary one of `TokenPlacement.noInstance`, so failover, sign-out, erasure, export and limits
+/// need no special case. Each has a timer from when it is added or loaded until it stops waiting.
+package final class WaitingTokens {
+    private static let stepsAtOnce: Int = 1_000
+    private static let retryMilliseconds: Int64 = 1_000
+
+    /// When each token is checked next, in milliseconds since 1970.
+    private var timers = TimeLine<TokenEntry>()
+    /// The tokens that are still to be checked, of a key whose runs have changed.
+    private var unchecked: ArraySlice<Subscriber> = []
+
+    private let context: OwnerContext
+    private let events: EventLayer
+    private let signOuts: SignOutEnforcer
+    private let registrar: Registrar
+
+    package init(context: OwnerContext, events: EventLayer, signOuts: SignOutEnforcer, registrar: Registrar) {
+        (self.context, self.events, self.signOuts, self.registrar) = (context, events, signOuts, registrar)
+    }
+
+    private var now: Moment { context.now }
+
+    /// When `takeTurn` next has work, in milliseconds since boot; `.max` if it has none.
+    package var deadline: Int64 {
+        guard unchecked.isEmpty, events.tokens.newlyWaiting.isEmpty, !events.writer.hasKeysWithNewRuns else {
+            return now.bootMilliseconds
+        }
+        return timers.first.map { now.bootMilliseconds + max(1, $0.milliseconds - now.wallMilliseconds) } ?? .max
+    }
+
+    /// Call it before the turn releases events and starts, so that a card that joins gets the alert and no second card.
+    package func takeTurn() {
+        followNewRuns()
+        for _ in 0..<Self.stepsAtOnce {
+            guard let token = events.tokens.takeNewlyWaiting() ?? timers.takeDue(now.wallMilliseconds) else { break }
+            place(token)
+            endIfOverdue(token)
+            if isWaiting(token) { checkAgain(token, at: mayChange(token) ? token.awaitsRunUntil : nil) }
+        }
+        if timers.hasDoubled { timers.keep { isWaiting($0.item) } }
+    }
+
+    /// Checks the tokens of the keys whose runs have changed.
+    func followNewRuns() {
+        for _ in 0..<Self.stepsAtOnce {
+            if let token = unchecked.popFirst() as? TokenEntry {
+                if isWaiting(token), !mayChange(token) { checkAgain(token, at: nil) } else { place(token) }
+            } else if let keyState = events.writer.takeKeyWithNewRuns() {
+                unchecked = keyState.subscribers.awaitingRuns[...]
+            } else {
+                return unchecked = []
+            }
+        }
+    }
+
+    private func isWaiting(_ token: TokenEntry) -> Bool {
+        token.keyState.isUsed && events.tokens.active[token.destination] === token
+    }
+
+    /// A shard that is still loading has its tokens before their activity's runs.
+    private func mayChange(_ token: TokenEntry) -> Bool {
+        context.shards.serves(token.keyState.shard) && !context.buffer.storeIsFailing
+    }
+
+    private func checkAgain(_ token: TokenEntry, at time: Int64?) {
+        let soonest: Int64 = now.wallMilliseconds + Self.retryMilliseconds
+        timers.append(TimeLine.Entry(item: token, milliseconds: max(time ?? soonest, soonest)))
+    }
+
+    private func place(_ token: TokenEntry) {
+        signOuts.stopIfSignedOut(token)
+        guard isWaiting(token), mayChange(token), let run = token.row.run else { return }
+        switch token.keyState.tokenRunRules(now: now).place(tokenOf: run, .unknown) {
+        case .join(let instance): registrar.move(waiting: token, to: instance)
+        case .end: end(token)
+        case .wait: break
+        }
+    }
+
+    private func endIfOverdue(_ token: TokenEntry) {
+        guard isWaiting(token), mayChange(token), token.awaitsRunUntil ?? .max <= now.wallMilliseconds else { return }
+        // A node without a lease may have a wrong clock, and a pause may have kept the backend from opening the run.
+        guard context.maySend, !context.isAppPaused(token.keyState),
+            context.pauses.idleGrace(of: token.keyState.account.app, now: now.wallMilliseconds) <= 0
+        else { return }
+        end(token)
+    }
+
+    private func end(_ token: TokenEntry) {
+        token.markReplaced()
+        signOuts.stop(token, ends: true)
+    }
+}
