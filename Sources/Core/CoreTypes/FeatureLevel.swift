@@ -104,6 +104,8 @@ extension FeatureLevel {
         case staleDates
         /// Storing `stale_from_event` with a scheduled start.
         case staleDateOrigins
+        /// A partition's count of the restarted and renewed cards that have no token yet.
+        case successorCounts
         case timelines
         /// `stale_from_event`, and moving a timeline with its start.
         case timelineOptions
@@ -126,7 +128,7 @@ extension FeatureLevel {
             case .android, .cardControl, .partitions: .release04
             case .channelMarks, .channelRepairs: .release010
             case .formerTokens: .release08
-            case .tokenRuns: .release010
+            case .successorCounts, .tokenRuns: .release010
             case .overtakingEnds, .signOutSearch: .release05
             case .channelOrigins, .keptFacts, .longEvents, .openings, .timelineOptions: .release06
             case .incidentCommands, .put, .staleDateOrigins: .release08

@@ -158,6 +158,14 @@ import Wire
         #expect(!found.text.contains("token again"))
     }
 
+    @Test func aRestartedCardHasTheAgeOfItsOwnStart() {
+        let card: JSONValue = ["reason": "awaiting-phone", "started_at_ms": 48_000]
+        let first: JSONValue = ["user": "ann", "device": "new", "state": "joined", "since_ms": 1]
+        let start: JSONValue = ["name": match([:]), "start": first]
+        let found: Answer = why(["found": [row(card), start], "devices": [["user": "ann", "device": "new"]]])
+        expect(found, isWell: true, "12 s ago")
+    }
+
     @Test func anUnconfirmedStartMayBeOffline() {
         #expect(why(card: ["reason": "awaiting-phone"]).text.contains("offline or locked"))
     }

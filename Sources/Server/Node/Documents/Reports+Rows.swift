@@ -99,6 +99,7 @@ extension CardReport {
         (reason, generation) = (card.explanation.reason.rawValue, Int64(clamping: card.explanation.generation))
         (isOnChannel, isMuted) = (card.explanation.isOnChannel, card.explanation.isMuted)
         frozenBy = card.explanation.frozenBy?.rawValue
+        startedAt = card.explanation.startedAt
         (nextAt, reportedAt) = (card.explanation.nextAt, card.explanation.reportedAt)
         (staleAt, cancelledAt) = (card.staleAt, card.cancelledAt)
         typeMismatch = card.typeMismatch.map { TypeMismatchReport($0) }

@@ -196,7 +196,7 @@ struct CardStatus {
                     fact: "The start of \(key.link) is queued or on its way to \(device.platform.service).",
                     advice: "`carillon budget` shows how many starts are waiting.")
         case "awaiting-phone":
-            let age: String = Format.duration(now - (start?.since ?? now))
+            let age: String = Format.duration(now - (card.startedAt ?? start?.since ?? now))
             let sent: String = start?.state == "unknown" ? "APNs may have accepted" : "APNs accepted"
             let silence: String =
                 key.hasUnidentifiedCards ? "" : "It has sent no update token, and may be offline or locked. "

@@ -42,7 +42,7 @@ enum ActivityReportSamples {
     private static let card: String = """
         \(recipient), "reason":"s2", "generation":3, "is_on_channel":true, "is_muted":true, "frozen_by":"s10",
         "next_at_ms":4, "reported_at_ms":5, "stale_at_ms":6, "cancelled_at_ms":7, "type_mismatch":{\(typeMismatch)},
-        "ended_topic":"s8", "topic_ended_at_ms":9
+        "ended_topic":"s8", "topic_ended_at_ms":9, "started_at_ms":11
         """
     private static let start: String = """
         \(recipient), "instance":2, "state":"s3", "since_ms":4, "reason":"s5"

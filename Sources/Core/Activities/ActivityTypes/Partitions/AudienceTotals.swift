@@ -41,13 +41,16 @@ package struct AudienceTotals: Hashable, Sendable {
     package var miss: EventOutcome?
     /// Whether the activity must not be forgotten yet.
     package var isInUse: Bool = false
-    /// Nil if no card waits for the next run. `PartitionMessage` codes it.
+    /// Nil if no card waits for the next run.
     package var waitingCards: WaitingCardTimes?
+    /// How many restarted or renewed cards have no token yet.
+    package var successorCount: Int = 0
 
     package init() {}
 
     package mutating func add(_ other: AudienceTotals) {
         tokenCount += other.tokenCount
+        successorCount += other.successorCount
         quarantinedCount += other.quarantinedCount
         tokenFaults.merge(other.tokenFaults, uniquingKeysWith: +)
         starts += other.starts
@@ -82,6 +85,14 @@ package struct AudienceTotals: Hashable, Sendable {
         coder.lenientText(&deferral, limit: 65_535)
         coder.optional(&miss, blank: .unknown) { $0.code(&$1) }
         coder.field(&isInUse)
+    }
+
+    /// Codes the fields that later releases have added, at the end of a message. They take no bytes after the last one
+    /// that is set, so that older nodes can read that message.
+    mutating func codeTrailing(_ coder: inout Coder) {
+        guard coder.isReading ? coder.remaining > 0 : waitingCards != nil || successorCount > 0 else { return }
+        WaitingCardTimes.code(&waitingCards, &coder)
+        if coder.isReading ? coder.remaining > 0 : successorCount > 0 { coder.count(&successorCount) }
     }
 }
 

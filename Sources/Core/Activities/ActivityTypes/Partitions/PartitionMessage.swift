@@ -116,7 +116,7 @@ package struct PartitionMessage: Hashable, Sendable {
                 $0.value.code(&$1)
             }
             report.results = Dictionary(pairs.map { ($0.key, $0.value) }) { first, _ in first }
-            WaitingCardTimes.code(trailing: &report.totals.waitingCards, &coder)
+            report.totals.codeTrailing(&coder)
         }
         if var last = feed, report == nil {
             KnownRuns.code(trailing: &last.runs, &coder)

@@ -25,14 +25,13 @@ package struct WaitingCardTimes: Hashable, Sendable {
         return WaitingCardTimes(instance: instance, first: min(first, other.first), last: max(last, other.last))
     }
 
-    /// Codes the last field of a message. Nil takes no bytes, so that nodes without `put` can read that message.
-    static func code(trailing value: inout WaitingCardTimes?, _ coder: inout Coder) {
-        guard coder.isReading ? coder.remaining > 0 : value != nil else { return }
+    /// Nil is coded as instance 0, which no card waits in.
+    static func code(_ value: inout WaitingCardTimes?, _ coder: inout Coder) {
         var coded: WaitingCardTimes = value ?? WaitingCardTimes(instance: 0, first: 0, last: 0)
         coder.field(&coded.instance)
         coder.field(&coded.first)
         coder.field(&coded.last)
         coder.require(times.contains(coded.first) && times.contains(coded.last))
-        value = coded
+        value = coded.instance == 0 ? nil : coded
     }
 }

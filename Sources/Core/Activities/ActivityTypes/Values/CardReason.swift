@@ -57,6 +57,8 @@ package struct CardExplanation: Hashable, Sendable {
     package var generation: UInt16 = 0
     package var isOnChannel: Bool = false
     package var isMuted: Bool = false
+    /// When the latest start was sent; nil if the app does not identify its cards, or started this one itself.
+    package var startedAt: Int64?
     /// When the phone last listed its cards.
     package var reportedAt: Int64?
     /// The limit that has refused the start, if it is one of Carillon's own.

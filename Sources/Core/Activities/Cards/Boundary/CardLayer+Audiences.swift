@@ -69,6 +69,7 @@ extension CardLayer {
     package func census(of keyState: KeyState) -> (cards: Int, hasPendingStarts: Bool) {
         let others: AudienceTotals? = keyState.share?.others
         var cards: Int = keyState.wholeTokenCount(of: keyState.instance)
+        cards += successorCount(of: keyState) + (others?.successorCount ?? 0)
         var hasPendingStarts: Bool = others?.funnel.isInProgress == true
         for starts in startTotals(of: keyState) + (others?.starts ?? []).map({ ($0.state, $0.reason, $0.count) }) {
             if starts.state.mayGetToken || starts.state == .channel { cards += starts.count }
@@ -77,6 +78,9 @@ extension CardLayer {
         }
         return (cards, hasPendingStarts || hasScheduledStart(keyState))
     }
+
+    /// How many cards were restarted or renewed and have no token yet. Their predecessors may have lost theirs.
+    package func successorCount(of keyState: KeyState) -> Int { records[keyState]?.ledger.successorCount ?? 0 }
 
     /// Whether devices that `census` does not count depend on the activity: their start is held back, or they get
     /// notifications in place of a card. `hasFallback` says whether the present call asks for those.

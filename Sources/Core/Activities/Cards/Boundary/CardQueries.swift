@@ -89,6 +89,7 @@ package struct CardQueries {
         if case .wait(let time) = decision.action, decision.reason != .starting { result.nextAt = time }
         (result.generation, result.isMuted) = (facts.sent.card?.generation ?? 0, facts.wanted.isMuted)
         result.isOnChannel = facts.sent.isOnChannel
+        if let card = facts.sent.card, card.wasSent { result.startedAt = card.sentAt }
         result.frozenBy = frozen.rules(for: plan).cause(of: facts.sent.storedStatus)
         if facts.seen.listsCards { result.reportedAt = facts.seen.reportedAt }
         return result

@@ -41,6 +41,8 @@ struct StartLedger: RandomAccessCollection {
     private(set) var revokedUsers: [[UInt8]: [Int]] = [:]
     /// The same for cards that await their restart, which a later end for the user must reach even after a sign-out.
     private(set) var restartedUsers: [[UInt8]: [Int]] = [:]
+    /// How many records are `joined` through an older card, while its successor has yet to report its own token.
+    private(set) var successorCount: Int = 0
     private var entries: [Entry] = []
     /// Each record's card, by position. It stays empty until a record has one, and may be shorter than `entries`.
     private var cards: [StoredCard?] = []
@@ -97,8 +99,15 @@ struct StartLedger: RandomAccessCollection {
             update(&revokedUsers, of: .revokedForUser)
             if !user.isEmpty { update(&restartedUsers, of: .restarted) }
         }
+        countSuccessor(at: ordinal, -1)
         while card != nil, cards.count <= ordinal { cards.append(nil) }
         if ordinal < cards.count { cards[ordinal] = card }
+        countSuccessor(at: ordinal, 1)
+    }
+
+    private mutating func countSuccessor(at ordinal: Int, _ change: Int) {
+        guard ordinal < cards.count, entries[ordinal].code.state == .joined else { return }
+        if cards[ordinal]?.card.awaitsOwnToken == true { successorCount += change }
     }
 
     @inline(__always)
@@ -171,7 +180,9 @@ struct StartLedger: RandomAccessCollection {
         count(entries[ordinal].code, -1)
         count(code, 1)
         assert(counts.reduce(0) { $0 + $1.count } == count, "the totals do not cover every record once")
+        countSuccessor(at: ordinal, -1)
         entries[ordinal].code = code
+        countSuccessor(at: ordinal, 1)
         entries[ordinal].since = status.since
     }
 

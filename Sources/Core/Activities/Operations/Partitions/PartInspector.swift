@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCards
+import CarillonCoreTypes
 import CarillonEvents
 import CarillonKeys
 import CarillonPrimitives
@@ -62,6 +63,9 @@ struct PartInspector {
         }
         (totals.miss, totals.isInUse) = (events.monitor.misses[keyState]?.outcome, !retention.isUnused(keyState))
         totals.waitingCards = keyState.waitingCards
+        if context.featureLevel.supports(.successorCounts) {
+            totals.successorCount = cards.successorCount(of: keyState)
+        }
         return totals
     }
 }

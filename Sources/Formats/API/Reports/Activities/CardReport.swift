@@ -7,6 +7,8 @@ package struct CardReport: TypedReport {
     package var isMuted: Bool = false
     /// The `FrozenCards.Cause`, if no push reaches the card.
     package var frozenBy: String?
+    /// When the device's latest start was sent, which after a restart is later than `StartReport.since`.
+    package var startedAt: Int64?
     package var nextAt: Int64?
     package var reportedAt: Int64?
     package var staleAt: Int64?
@@ -25,6 +27,7 @@ package struct CardReport: TypedReport {
         fields.field("is_on_channel", &isOnChannel)
         fields.field("is_muted", &isMuted)
         fields.field("frozen_by", &frozenBy)
+        fields.field("started_at_ms", &startedAt)
         fields.field("next_at_ms", &nextAt)
         fields.field("reported_at_ms", &reportedAt)
         fields.field("stale_at_ms", &staleAt)
