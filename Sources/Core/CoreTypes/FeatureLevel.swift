@@ -94,6 +94,8 @@ extension FeatureLevel {
         case putRepairs
         /// The higher defaults of the `limits` settings.
         case raisedLimits
+        /// Storing that a removed member was replaced by a node of its name.
+        case replacedMembers
         /// Starts with `replace`.
         case replacingStarts
         /// Storing which run an admin has reset.
@@ -129,6 +131,7 @@ extension FeatureLevel {
             case .channelMarks, .channelRepairs: .release010
             case .formerTokens: .release08
             case .successorCounts, .tokenRuns: .release010
+            case .replacedMembers: .release010
             case .overtakingEnds, .signOutSearch: .release05
             case .channelOrigins, .keptFacts, .longEvents, .openings, .timelineOptions: .release06
             case .incidentCommands, .put, .staleDateOrigins: .release08

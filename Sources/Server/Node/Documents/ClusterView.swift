@@ -98,6 +98,8 @@ struct ClusterView {
         facts.isRemoved = core.isRemoved
         if core.cluster == nil { facts.awaitedVoters = founders }
         facts.setup = SetupFacts(weakSecrets: settings.weakSecrets, isClockUnset: Clock.isUnset())
+        let ownVolume: FormerVolume? = core.obstacleToReturn.map { FormerVolume(name: nodeName, obstacle: $0) }
+        facts.setup.formerVolumes = ownVolume.map { [$0] } ?? core.formerVolumes(now: now)
         facts.hasCoordinator = core.coordinatorID != nil
         facts.hasLease = core.leaseUntil > now.bootMilliseconds
         facts.members = members(core).map { row in
@@ -106,6 +108,11 @@ struct ClusterView {
                 isStranded: row.member.isStranded, isCutOff: row.member.isCutOff,
                 roundTrip: core.roundTrip(to: row.member.id), clockOffset: core.clockOffset(of: row.member.id),
                 flapMilliseconds: core.flapPenalty(of: row.member.id, now: now))
+        }
+        // Gossip does not survive a restart of all nodes, so only the log knows the voters that have not returned.
+        facts.voters = core.voterNames
+        for name in facts.voters where core.member(named: name) == nil && !core.isRemoved {
+            facts.members.append(NodeFacts.MemberFact(name: name, isHeard: false))
         }
         facts.members.removeAll { $0.name != nodeName && rebalance.spare.contains($0.name) }
         (facts.owned, facts.active) = (owned - inTransit, active)
@@ -168,7 +175,7 @@ struct ClusterView {
             name: nodeName, id: core.id.map { "\($0)" } ?? "", generation: Int64(clamping: core.generation),
             zone: core.zone)
         cluster.coordinator = core.coordinatorID.flatMap { core.knownName(of: $0) }
-        cluster.voters = core.voters.map { core.knownName(of: $0) ?? "\($0)" }
+        cluster.voters = core.voterNames
         cluster.enrolled = core.state.present.prefix(Self.enrolledShown).map(\.member.name)
         if core.cluster == nil { cluster.founders = founders }
         cluster.rebalance = rebalance
