@@ -213,6 +213,7 @@ package final class TokenTable {
         byUser.remove(entry, on: row.deviceName(app: entry.destination.app))
         // Tokens that name a run may stand side by side, because any of them could be of the live card.
         guard wasLatest, row.run != nil, entry.keyState.isUsed, !entry.keyState.hasLeft,
+            entry.keyState.subscribers.tokenCount(of: row.instance) > 1,
             let next = tokens(of: entry.owner, app: entry.destination.app).last
         else { return }
         owners.updateValue((), forKey: ByOwner(token: next))
