@@ -106,12 +106,16 @@ extension FeatureLevel {
         case staleDates
         /// Storing `stale_from_event` with a scheduled start.
         case staleDateOrigins
+        /// A partition's count of the restarted and renewed cards that have no token yet.
+        case successorCounts
         case timelines
         /// `stale_from_event`, and moving a timeline with its start.
         case timelineOptions
         /// When a sign-out matches no registered device, asking every node whether it holds update tokens for it.
         case signOutSearch
         case tokenEnvironments
+        /// `run` in the registration of an update token, and telling partitions their activity's runs.
+        case tokenRuns
         /// Export and import.
         case transfer
         /// Pages of start records that say when each wait for an update token began.
@@ -126,6 +130,7 @@ extension FeatureLevel {
             case .android, .cardControl, .partitions: .release04
             case .channelMarks, .channelRepairs: .release010
             case .formerTokens: .release08
+            case .successorCounts, .tokenRuns: .release010
             case .replacedMembers: .release010
             case .overtakingEnds, .signOutSearch: .release05
             case .channelOrigins, .keptFacts, .longEvents, .openings, .timelineOptions: .release06
