@@ -39,6 +39,7 @@ import Foundation
     var screen: any Screen { self }
     var startToken: String { app.token }
     var device: String { app.device }
+    var isOnline: Bool { app.isOnline }
 
     func close() { app.isOnline = false }
 

@@ -87,7 +87,7 @@ import Testing
             }
         var (tally, failures, kinds) = (Tally(), 0, Set<String?>())
         for seed in seeds {
-            let story = StoryWriter.story(seed: seed)
+            let story = StoryWriter.withLastScene(seed: seed)
             let outcome = await StoryRun.play(story, isTraced: Self.environment["CARILLON_TRACE"] != nil)
             tally.add(outcome.tally)
             guard let failure = outcome.failure else { continue }

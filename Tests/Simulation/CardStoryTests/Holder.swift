@@ -35,6 +35,7 @@
 
     var screen: any Screen { handset }
     var device: String { app.device }
+    var isOnline: Bool { handset.isOnline }
 
     func close() { app.terminate() }
 

@@ -55,7 +55,8 @@ struct Tally: CustomStringConvertible {
         case cards = "running cards"
         case endedCards = "ended cards"
         case waitingCards = "cards that wait on full phones"
-        case runs, retries, starts, alerts, fallbacks, reasons, erasures
+        case runs, retries, starts, alerts, fallbacks, reasons, erasures, verdicts
+        case cardlessVerdicts = "verdicts without a card"
         case silences = "silent phones"
         case lateStarts = "starts after their match"
         case entries = "timeline entries"

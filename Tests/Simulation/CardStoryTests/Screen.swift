@@ -72,6 +72,7 @@ extension Handset: Screen {
     var screen: any Screen { get }
     /// The ID of the app's installation.
     var device: String { get }
+    var isOnline: Bool { get }
 
     func perform(_ action: PhoneAction) async
     /// Replaces the app with a new installation that nobody has opened.

@@ -23,6 +23,7 @@ import CarillonPrimitives
     private let backend: StoryBackend
     private let holders: [any PhoneHolder]
     private let handsets: [Handset]
+    private let witness: Witness
 
     /// - Parameter isRefereed: False plays to the end whatever the phones show, for a caller that compares `arrivals`.
     static func play(_ story: Story, isTraced: Bool = false, isRefereed: Bool = true) async -> Outcome {
@@ -35,10 +36,12 @@ import CarillonPrimitives
             await run.pass(step.pause)
             run.timeline.trace("STEP \(step.action.text)")
             outcome.stepCount += 1
+            run.witness.observe(before: step.action)
             await run.perform(step.action)
             if step.action == .wait { outcome.storedBytes.append(run.node.storedBytes) }
         }
         await run.finish()
+        if isRefereed, run.timeline.failure == nil { outcome.tally = run.checkVerdicts() }
         outcome.failure = run.timeline.failure
         outcome.tally.checked[.erasures] = run.backend.erasureCount
         outcome.tally.checked[.runs] = run.backend.matches.count
@@ -72,7 +75,7 @@ import CarillonPrimitives
         let androids = holders.compactMap { $0 as? AndroidHolder }
         let apns = PushService(timeline, story, handsets)
         (self.timeline, self.node, self.backend, self.holders) = (timeline, node, backend, holders)
-        self.handsets = handsets
+        (self.handsets, witness) = (handsets, Witness(timeline, backend))
         backend.holders = holders
         node.send = { item, destination in
             guard destination.provider == .fcm else { return apns.respond(item, for: destination) }
@@ -150,6 +153,29 @@ import CarillonPrimitives
             }
         }
         await pass(Time.minute)
+    }
+
+    /// Compares what an operator is told about each name's last run with the phones, which have all just reported.
+    private func checkVerdicts() -> Tally {
+        witness.observe(before: .wait)
+        let matches = Dictionary(backend.matches.map { ($0.name, $0) }) { $1 }.values.filter { match in
+            match.isCalm(at: timeline.now) && !match.isCancelled && match.firstDueAt <= timeline.now
+                && !match.starts.contains { $0.audience == StoryBackend.nobody }
+        }
+        let verdicts = StoryConsole(node).verdicts(on: matches.map(\.name))
+        var tally = Tally()
+        for match in matches.sorted(by: { $0.number < $1.number }) {
+            let phones = witness.sighting(of: match)
+            guard let verdict = verdicts[match.name] else {
+                if phones.isOpen { timeline.fail("why does not know \(match.name)") }
+                continue
+            }
+            timeline.trace("why \(match.name)\n\(verdict.answers[0].text)")
+            tally.checked[.verdicts, default: 0] += 1
+            if phones.isDeclined || phones.reach != .somebody { tally.checked[.cardlessVerdicts, default: 0] += 1 }
+            if let flaw = verdict.flaw(against: phones) { timeline.fail("verdict on \(match.name): \(flaw)") }
+        }
+        return tally
     }
 
     private func close() async {

@@ -34,6 +34,34 @@ struct StoryWriter {
         return writer.story
     }
 
+    /// The seed's story, and then a run that may be left without any card, for the check of verdicts. It draws from its
+    /// own generator and reuses a name, so that the steps before it play as they do without it.
+    static func withLastScene(seed: UInt64) -> Story {
+        var writer = StoryWriter(random: SplitMix64(seed: ~seed), story: story(seed: seed), isCrowded: false)
+        let names = writer.story.steps.compactMap { if case .backend(let name, _) = $0.action { name } else { nil } }
+        if !names.isEmpty { writer.writeLastScene(of: writer.pick(names)) }
+        return writer.story
+    }
+
+    /// Its audience is new, because the cluster may still count a deleted app to an earlier one.
+    private mutating func writeLastScene(of name: String) {
+        let audience = pick([Audience.topic("green"), .user("carla")])
+        let first = pick(Array(story.phones.indices))
+        let phones = (0..<pick([0, 1, 1, 1, 2])).map { (first + $0) % story.phones.count }
+        for index in phones {
+            add(.phone(index, .signIn("carla")), after: 0)
+            if audience.isTopic { add(.phone(index, .follow(audience.name)), after: 0) }
+        }
+        add(.backend(name, .replace(audience, nil)), after: 2 * Time.minute)
+        for index in phones {
+            let choices: [PhoneAction] = [.swipe(name), .swipe(name), .signOut, .unfollow("green", endingCards: true)]
+            let actions = choices.map { Action.phone(index, $0) } + [.backend(name, .endCard(user: "carla"))]
+            add(pick(actions), after: Time.minute)
+        }
+        if chance(75) { add(.backend(name, .update(.quiet)), after: Time.minute) }
+        if chance(15) { add(.backend(name, .end(.quiet)), after: Time.minute) }
+    }
+
     private mutating func writeSetting() {
         story.phones =
             [pick([17, 18])] + (0..<pick([1, 2, 2])).map { _ in pick([17, 18, Story.android, Story.android]) }

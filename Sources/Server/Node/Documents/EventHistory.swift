@@ -14,14 +14,15 @@ internal import Wire
 /// of recent events and its charts.
 final class EventHistory {
     private let core: NodeCore
-    private let apns: ProviderService
+    /// Nil for a core that runs without its senders, which then has no traffic and no responses.
+    private let apns: ProviderService?
     private(set) var trace = EventTrace()
     private(set) var acceptedEvents = AcceptedEvents()
     private(set) var traffic = TrafficHistory()
     private(set) var sentStates = SentStates()
     private(set) var responseNanoseconds = LatencyHistogram()
 
-    init(core: NodeCore, apns: ProviderService) {
+    init(core: NodeCore, apns: ProviderService?) {
         self.core = core
         self.apns = apns
     }
@@ -71,7 +72,7 @@ final class EventHistory {
 
     private func trafficTotals() -> TrafficHistory.Totals {
         var totals = TrafficHistory.Totals(events: core.owner.counters.accepted)
-        let statistics = apns.statistics()
+        guard let statistics = apns?.statistics() else { return totals }
         for app in statistics.apps + statistics.android.values.map(\.sending) {
             totals.pushes += app.accepted
             totals.errors += app.responsesLost + UInt64(app.failedConnects)
@@ -82,7 +83,7 @@ final class EventHistory {
 
     func traceDocument(of id: EventID, nodeName: String) -> [UInt8] {
         TraceDocument(
-            trace.notesByKey(of: id.bytes), responses: { apns.responses(keyHandles: $0) },
+            trace.notesByKey(of: id.bytes), responses: { apns?.responses(keyHandles: $0) ?? [] },
             key: { core.owner.inspector.key(ofKeyHandle: $0) }
         ).bytes(node: nodeName)
     }

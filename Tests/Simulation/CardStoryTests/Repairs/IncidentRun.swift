@@ -17,6 +17,7 @@ import Foundation
 
     /// The commands that were needed.
     private(set) var repairs: [String] = []
+    private(set) var hasCheckedLastRun = false
     let timeline: Timeline
     let admin: StoryAdmin
     private let incident: Incident
@@ -52,7 +53,9 @@ import Foundation
         await playHistory()
         await callCorrectly()
         if flaw != nil { await repair() }
+        checkVerdict(on: Sighting())
         await end()
+        await playLastRun()
         await close()
         return timeline.failure
     }
@@ -145,6 +148,39 @@ import Foundation
             await timeline.run(for: Time.minute)
         }
         if cardCount > 0 { timeline.fail("the end leaves a card") }
+    }
+
+    // MARK: The verdict
+
+    /// Uses the name once more, for a topic that nobody follows, or for a user who swipes the card away.
+    private func playLastRun() async {
+        let isMisspelled = incident.seed % 4 < 2
+        var fields = isMisspelled ? ["topics": #"["rde"]"#] : ["users": #"["dora"]"#]
+        (fields["attributes_type"], fields["attributes"]) = (#""StoryAttributes""#, #"{"run":1}"#)
+        fields["run"] = #""last""#
+        await timeline.run(for: Time.minute)
+        for number in [60, 61] where timeline.failure == nil {
+            fields["state"] = #"{"number":\#(number)}"#
+            await perform(.call(fields))
+            // What the history has left, such as a scheduled end, may refuse it.
+            guard responses.last?.status == 202 else { return }
+            await timeline.run(for: 30 * Time.second)
+            if number == 60, !isMisspelled { await perform(.swipe(phone: 3)) }
+            await timeline.run(for: 30 * Time.second)
+        }
+        checkVerdict(on: isMisspelled ? Sighting(reach: .unfollowedTopic) : Sighting(losses: [[.swipe]]))
+        hasCheckedLastRun = true
+    }
+
+    /// Compares what an operator is told with `expected` and the running cards.
+    private func checkVerdict(on expected: Sighting) {
+        guard timeline.failure == nil else { return }
+        var phones = expected
+        phones.links = customers.flatMap { $0.handset.shownCards }.filter { $0.stage == .running }.map(\.link)
+        guard let verdict = StoryConsole(node).verdicts(on: [Incident.name])[Incident.name] else {
+            return timeline.fail("why does not know the activity")
+        }
+        if let flaw = verdict.flaw(against: phones) { timeline.fail("verdict: \(flaw)") }
     }
 
     // MARK: Steps

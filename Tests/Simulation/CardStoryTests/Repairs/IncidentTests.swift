@@ -10,17 +10,18 @@ import Testing
             UInt64($0)
         }
         let seeds = try #require(bounds.first)...#require(bounds.last)
-        var (repairs, failures) = ([String: Int](), 0)
+        var (repairs, failures, lastRuns) = ([String: Int](), 0, 0)
         for seed in seeds {
             let run = IncidentRun(Incident(seed: seed), isTraced: Self.isTraced)
             if await run.play() != nil {
                 failures += 1
                 await record(Incident(seed: seed))
             }
+            if run.hasCheckedLastRun { lastRuns += 1 }
             for command in run.repairs { repairs[command.components(separatedBy: " --app")[0], default: 0] += 1 }
         }
         print("incidents: \(failures) of \(seeds.count) failed. Repairs: \(repairs.sorted { $0.key < $1.key })")
-        #expect(seeds.count < 40 || repairs.count >= 2)
+        #expect(seeds.count < 40 || repairs.count >= 2 && lastRuns > seeds.count / 2)
     }
 
     @Test(arguments: 1...6 as ClosedRange<UInt64>) func aHistoryWithoutMistakesNeedsNoRepair(seed: UInt64) async {

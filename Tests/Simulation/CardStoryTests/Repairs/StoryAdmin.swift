@@ -1,13 +1,7 @@
 import CarillonAPI
-import CarillonConfiguration
-import CarillonOverview
-import CarillonPages
-import CarillonPipeline
 import Codes
 import LiveActivity
 import Wire
-
-@testable import CarillonNode
 
 /// An operator, who has only the command line.
 @MainActor final class StoryAdmin {
@@ -19,20 +13,7 @@ import Wire
 
     /// What `carillon why` prints.
     func why(_ text: String) -> String {
-        var settings = Settings()
-        settings.apps = [AppSettings()]
-        settings.apps[0].name = StoryNode.app
-        let responses = node.members.compactMap { member in
-            member.pipeline.map { pipeline in
-                let document = SearchDocument(
-                    core: pipeline.core, gateway: pipeline.gateway, acceptedEvents: AcceptedEvents(),
-                    settings: settings,
-                    nodeName: member.name)
-                let bytes = document.bytes(of: text, PhoneRefusals(), payloadApps: [], now: node.now)
-                return NodeResponse(name: member.name, result: NodeResponse.read(bytes))
-            }
-        }
-        let printed = PlainAnswer.why(text, responses).text
+        let printed = StoryConsole(node).why(text).text
         timeline.trace("why \(text)\n\(printed)")
         return printed
     }

@@ -1,0 +1,22 @@
+import Testing
+
+/// The shortest stories in which nobody has a card. `StoryRun` compares each one's verdict with its phones.
+extension CardStoryTests {
+    @Test(
+        .enabled(if: given == nil),
+        arguments: ["iOS 18, the backend polls", "iOS 17, split at 1", "Android, the backend polls"],
+        [
+            "a1 starts for topic rde; a1 updates",
+            "a1 starts for user alcie; a1 updates",
+            "a1 starts for topic rde; a1 updates; phone 0 follows rde",
+            "a1 starts for user alice; phone 0 swipes a1 away; phone 0 opens the app; a1 updates",
+            "a1 starts for user alice; phone 0 swipes a1 away; phone 0 opens the app; a1 updates; a1 ends",
+            "a1 starts for topic red; phone 0 signs out; a1 updates",
+            "a1 starts for topic red; a1 is ended for alice; a1 updates; a node crashes",
+        ])
+    func aMissingCardIsPutDownToItsCause(setting: String, steps: String) async throws {
+        let opening = "phone 0 signs in as alice; phone 0 taps Allow; phone 0 follows red"
+        let outcome = await StoryRun.play(try Story(text: "\(setting); \(opening); \(steps)"))
+        #expect(outcome.failure == nil && outcome.tally.checked[.verdicts] == 1, "\(outcome.failure ?? "")")
+    }
+}

@@ -1,0 +1,94 @@
+/// Watches the steps of a story, to say at its end why a phone has no card.
+@MainActor final class Witness {
+    private struct Loss {
+        var causes: Set<Sighting.Cause> = []
+        var latestAt: Int64 = .min
+    }
+
+    private let timeline: Timeline
+    private let backend: StoryBackend
+    /// The audiences to which any phone has ever belonged.
+    private var everJoined: Set<Audience> = []
+    /// The audiences that a phone may have left without telling the cluster, as when its app was deleted.
+    private var leftSilently: Set<Audience> = []
+    /// By phone and match. A match has an entry from its first start for that phone on.
+    private var losses: [Int: [Int: Loss]] = [:]
+
+    init(_ timeline: Timeline, _ backend: StoryBackend) { (self.timeline, self.backend) = (timeline, backend) }
+
+    /// Call it before each step, and with `.wait` before `sighting`.
+    func observe(before action: Action) {
+        let open = backend.matches.suffix(30).filter { $0.isOpen(at: timeline.now) }
+        for holder in backend.holders {
+            let (index, person, cards) = (holder.screen.index, holder.person, holder.screen.shownCards)
+            everJoined.formUnion(person.audiences)
+            if leavesSilently(holder, by: action) {
+                leftSilently.formUnion(person.audiences.union(person.possibleAudiences).union(person.pastAudiences))
+            }
+            for match in open {
+                let card = cards.last { $0.match == match.number && $0.stage == .running }
+                var loss = losses[index]?[match.number]
+                if loss == nil, card == nil, !holder.inspector.starts.hasStarted(match) { continue }
+                if let card, card.startedAt > loss?.latestAt ?? .min { loss = Loss() }
+                let causes = causes(of: action, for: holder, match)
+                if !causes.isEmpty { loss = Loss(causes: causes.union(loss?.causes ?? []), latestAt: timeline.now) }
+                losses[index, default: [:]][match.number] = loss ?? Loss()
+            }
+        }
+    }
+
+    func sighting(of match: Match) -> Sighting {
+        let audiences = match.audiences(dueBy: timeline.now)
+        var sighting = Sighting(isOpen: match.isOpen(at: timeline.now))
+        if audiences.isDisjoint(with: everJoined) {
+            sighting.reach = audiences.allSatisfy(\.isTopic) ? .unfollowedTopic : .unregisteredUser
+        }
+        if !audiences.isDisjoint(with: leftSilently) { sighting.losses.append([.unknown]) }
+        for holder in backend.holders {
+            let (own, cards) = (audiences.intersection(holder.person.audiences), holder.screen.runningCards(of: match))
+            if own.contains(where: \.isTopic) { sighting.isFollowed = true }
+            sighting.links += cards.map(\.link)
+            let loss = losses[holder.screen.index]?[match.number]
+            guard cards.isEmpty, loss != nil || !own.isEmpty else { continue }
+            var causes = loss?.causes ?? []
+            if !holder.person.isEnabled, sighting.isOpen { causes.insert(.switchedOff) }
+            sighting.losses.append(causes.isEmpty || isInDoubt(holder, match) ? [.unknown] : causes)
+        }
+        return sighting
+    }
+
+    /// Whether the holder may want a card after all, or the app may have misread why it went.
+    private func isInDoubt(_ holder: any PhoneHolder, _ match: Match) -> Bool {
+        let mayWantCard = holder.person.isEnabled && holder.person.expectation(of: match, at: timeline.now) != .noCard
+        return mayWantCard || holder.person.isLeftOpen(match.number)
+            || holder.inspector.referee.excuse(for: .missingCard, of: match) != nil
+    }
+
+    private func leavesSilently(_ holder: any PhoneHolder, by action: Action) -> Bool {
+        if case .erase(let user) = action { return holder.person.possibleAudiences.contains(.user(user)) }
+        guard case .phone(holder.screen.index, let step) = action else { return false }
+        return switch step {
+        case .reinstall: true
+        case .signOut, .signOutByBackend, .signIn: !holder.isOnline
+        default: false
+        }
+    }
+
+    private func causes(of action: Action, for holder: any PhoneHolder, _ match: Match) -> Set<Sighting.Cause> {
+        let user = holder.person.user ?? ""
+        if action == .backend(match.name, .endCard(user: user)) { return [.removal] }
+        if case .backend(match.name, .restartCard) = action, !match.isCalm(at: timeline.now) { return [.unknown] }
+        guard case .phone(holder.screen.index, let step) = action else { return [] }
+        return switch step {
+        case .swipe(match.name) where !holder.screen.runningCards(of: match).isEmpty: [.swipe]
+        case .unfollow(let topic, endingCards: true) where match.starts.contains { $0.audience == .topic(topic) }:
+            [.removal]
+        case .signOut where !user.isEmpty, .signOutByBackend where !user.isEmpty: [.signOut]
+        case .signIn(let next) where !user.isEmpty && next != user: [.signOut]
+        case .signInByBackend: [.unknown]
+        // The switch removes the cards.
+        case .switchActivities(on: false, _): [.switchedOff, .removal]
+        default: []
+        }
+    }
+}
