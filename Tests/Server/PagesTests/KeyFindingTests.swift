@@ -38,6 +38,19 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        (
+            #""dismissed":2,"signed-out":1"#, true,
+            "ride has no card: the user dismissed the card on 2 devices; the user s"
+        ),
+        (#""time-limit":1"#, false, "\(missedUpdate): iOS ended the card after 8 hours on 1 device."),
+        (#""dismissed":1,"limited":1"#, false, "\(missedUpdate): the user dismissed the card on 1 device; the hourly"),
+    ])
+    func onlyACardThatNobodyGaveUpIsAMiss(counts: String, isChosen: Bool, expected: String) throws {
+        let cardless = #""cardless":{"cause":"devices","is_chosen":\#(isChosen),"counts":{\#(counts)}}"#
+        #expect(try firstFact(#"\#(Self.tokenless),"stale_at_ms":1,\#(cardless)"#).hasPrefix(expected))
+    }
+
     @Test func eachProblemOfAnUpdateIsNamed() throws {
         let cases: [(fields: String, expected: String)] = [
             (#""start_counts":{"known":2,"no-start-token":2}"#, "2 devices: "),

@@ -1,5 +1,6 @@
 internal import CarillonAPI
 internal import CarillonActivityTypes
+internal import CarillonCards
 internal import CarillonConfiguration
 internal import CarillonDelivery
 internal import CarillonDevices
@@ -23,12 +24,28 @@ extension KeyReport {
         (isTokenless, notifiesUsers, waitingCardsEndAt) = (row.isTokenless, row.notifiesUsers, row.waitingCardsEndAt)
         (isAppPaused, isCancelled) = (row.isAppPaused, row.isCancelled)
         (dispute, endedBy) = (row.dispute, row.endedBy.map { String(decoding: $0, as: UTF8.self) })
+        (lastCallAt, cardless) = (row.lastCallAt, row.absence.map { CardlessReport($0) })
         (startsAt, nextEntryAt, endsAt) = (row.startsAt, row.nextEntryAt, row.endsAt)
         if let first = row.lostPlans.first(where: { $0.kind == .end }) ?? row.lostPlans.first {
             lost.count = Int64(row.lostPlans.count)
             (lost.kind, lost.id, lost.dueAt) = (first.kind.rawValue, first.id, first.dueAt)
         }
         if let result = row.outcome { (outcome, reason, isPartial) = (result.name, result.reason, row.isPartial) }
+    }
+}
+
+extension CardlessReport {
+    init(_ absence: CardAbsence) {
+        self.init()
+        isChosen = absence.isChosen
+        switch absence {
+        case .noFollower(let names): (cause, topics) = (.noFollower, names.map { String(decoding: $0, as: UTF8.self) })
+        case .noDevice: cause = .noDevice
+        case .devices(let byReason):
+            counts.entries = CardAbsence.Reason.allCases.compactMap { reason in
+                byReason[reason].map { (reason.rawValue, Int64($0)) }
+            }
+        }
     }
 }
 

@@ -141,7 +141,7 @@ struct Diagnosis {
         let last: RefusalReport? = refusals.first {
             ($0.device.app, $0.activity) == (key.app, key.name) && !$0.isTemporary
         }
-        if let refused = last, key.event != "end", key.isTokenless || waiting > 0 {
+        if let refused = last, key.event != "end", key.isTokenless && !key.isDeclined || waiting > 0 {
             let found: DiagnosisFinding = refused.finding(
                 of: refused.device.link, isCause: !key.isFew(waiting), now: now)
             findings.insert(found, at: found.isCause ? 0 : findings.count)

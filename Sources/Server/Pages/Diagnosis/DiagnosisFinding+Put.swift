@@ -24,7 +24,7 @@ extension DiagnosisFinding {
 
     /// The finding for a running activity without any card, whose users get notifications; nil for any other.
     static func notificationsOnly(of key: KeyListRow) -> DiagnosisFinding? {
-        guard key.isTokenless, key.event == "update", key.notifiesUsers else { return nil }
+        guard key.isTokenless, key.event == "update", key.notifiesUsers, !key.isDeclined else { return nil }
         return DiagnosisFinding(
             isCause: false, fact: "\(key.link) has no card, so its users get its alerts as notifications.",
             advice: "If an app has started a card, check that it registers the update token for this name.")

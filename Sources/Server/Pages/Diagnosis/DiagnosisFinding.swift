@@ -45,7 +45,7 @@ extension DiagnosisFinding {
             lateToken(of: key, now: now),
             failedStart(of: key, events: events) ?? (cardless == nil ? problem(of: key) : stall(of: key)),
             channelProblem(of: key),
-            staleness(of: key, at: key.details.staleAt, now: now),
+            key.cardless == nil ? staleness(of: key, at: key.details.staleAt, now: now) : nil,
         ]
         var facts: Set<HTML> = []
         let all: [DiagnosisFinding] = explainingTypes(
@@ -88,7 +88,13 @@ extension DiagnosisFinding {
                 advice: "To use the name again, `put` with a new `run`. If you publish events, send a start with "
                     + "`replace=true` or an update with `begin=true`.\(afterReset)")
         }
-        if key.event == "start", key.unsent == nil, let pending = starts(of: key, in: "pending"), pending.isCause {
+        if key.event != "end", let absence = key.absence {
+            return DiagnosisFinding(
+                isCause: false, fact: "\(key.link) has no card: \(absence.phrase).", advice: absence.advice)
+        }
+        // A card without its update token gets no update, even if APNs has accepted that for a channel.
+        let hasOnlyStarts: Bool = key.event == "start" || key.event == "update" && key.phoneCount == 0
+        if hasOnlyStarts, key.unsent == nil, let pending = starts(of: key, in: "pending"), pending.isCause {
             return DiagnosisFinding(isCause: false, fact: pending.fact, advice: pending.advice)
         }
         return progress(of: key, now: now)
@@ -205,7 +211,7 @@ extension DiagnosisFinding {
         let state: String = "no-start-token"
         let count: Int64 = key.startCount(in: state)
         let isRecent: Bool = events.contains { $0.instance == key.instance && $0.reason == state }
-        guard count == key.startTotal, count > 0 || isRecent else { return nil }
+        guard count == key.startTotal, count > 0 || isRecent, key.cardless?.cause != .noDevice else { return nil }
         return DiagnosisFinding(
             fact: "The start of \(key.link) was not delivered: \(Words.failure(state)).",
             advice: Words.start(state, of: key).advice)
@@ -248,7 +254,7 @@ extension DiagnosisFinding {
                 fact: "No device followed the topics of \(key.link) when its start was due.",
                 advice: "Check their spelling. Devices that follow one later are still started.")
         }
-        if key.miss != nil, let off = starts(of: key, in: activitiesOff),
+        if key.miss != nil || key.isTokenless, let off = starts(of: key, in: activitiesOff),
             key.startCount(in: activitiesOff) == key.startTotal
         {
             return off

@@ -87,6 +87,8 @@ struct KeyListPage {
         if !row.newChannelID.isEmpty, row.miss == nil { return "<mark>has a new channel ID</mark>" }
         if row.delay == "not-before" { return "scheduled" }
         if row.event.isEmpty { return "no events yet" }
+        if row.event == "end", row.isDeclined, row.isTokenless { return "ended" }
+        if row.event != "end", let absence = row.absence { return "no card<small>\(absence.phrase)</small>" }
         let outcome: String = row.unsent != nil ? "pending" : Words.outcome(row.outcome, on: row.platform)
         if row.event == "end" { return outcome.isEmpty ? "ended" : "ended, \(outcome)" }
         return outcome.isEmpty ? "no pending update" : "\(outcome)"

@@ -125,9 +125,23 @@ struct KeyListRow {
         "Devices on the old ID get no updates. The app must subscribe to \(report.newChannelID)."
     }
 
+    /// Nil unless the owner knows why no phone has a card.
+    var absence: CardlessWords? { report.cardless.map { CardlessWords(report: $0, platform: platform) } }
+
+    /// Whether users, apps or the backend wanted every card gone.
+    var isDeclined: Bool { report.cardless?.isChosen == true }
+
+    /// The `absence` that is why the latest state had no token to go to. The reason of a failed push says more.
+    private var absenceBehindMiss: CardlessWords? {
+        let hasRefusal: Bool = report.outcome == "failed" && report.cardless?.cause == .devices
+        return report.isTokenless && !hasRefusal ? absence : nil
+    }
+
     /// Why the key's latest state was not delivered, as a phrase to follow a colon. Nil unless it failed, expired or
-    /// had no token to go to.
+    /// had no token to go to, and nil if it had none because nobody wants the card.
     var miss: String? {
+        if isDeclined, report.isTokenless { return nil }
+        if let absenceBehindMiss { return absenceBehindMiss.phrase }
         if isTurnedOff { return "Live Activities \(platform == .ios ? "" : "or notifications ")are turned off" }
         if report.outcome == "failed" { return Words.failure(report.reason) }
         if report.isTokenless { return Words.delay("no-token", on: platform) }
@@ -141,6 +155,7 @@ struct KeyListRow {
 
     /// Advice for a key whose latest state was not delivered for the reason in `miss`.
     var remedy: String {
+        if let absenceBehindMiss { return absenceBehindMiss.advice }
         if isTurnedOff { return Words.start("activities-off", on: platform).advice }
         if report.reason == "refused" { return "Run `carillon why \(ShellWord.argument(report.name))` for the reason." }
         if report.outcome == "failed" {

@@ -43,6 +43,7 @@ struct NowPage {
             \(TrafficSections(data: data).charts)
             \(waits)
             \(Undelivered(data, .missed).table)
+            \(Undelivered(data, .tokenless).table)
             \(TrafficSections(data: data).busiest)
             \(metrics)
             <div class="pair">

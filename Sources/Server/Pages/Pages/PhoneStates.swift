@@ -39,6 +39,7 @@ struct PhoneStates {
         if row.kind == "activity", row.phoneCount ?? document.tokenCount == 0, taken == nil {
             return newest.card("Latest state", row.startsAt == nil ? "\(published); no active token" : published)
         }
+        if row.absence != nil, row.event != "end" { return newest.card("Latest state", "\(published); no card") }
         let waits = row.isLate || row.delay == "not-before"
         if row.isPartial, !waits { return newest.card("Latest state", "\(published); failed for some devices") }
         let title = waits ? "Pending" : row.miss == nil ? "Not confirmed" : "Not delivered"

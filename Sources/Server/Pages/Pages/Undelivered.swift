@@ -12,6 +12,7 @@ struct Undelivered {
     /// A key with this many devices matters however many other keys there are.
     private static let largeAudience: Int64 = 100
 
+    private let kind: Kind
     private let count: Int64
     /// How many channels and activities the cluster has.
     private let keyCount: Int64
@@ -26,7 +27,7 @@ struct Undelivered {
             total += (kind == .missed ? report.missedCount : report.tokenlessCount) ?? Int64(keys.count)
             found += keys.map { KeyListRow($0, node: node).listed(in: data) }
         }
-        count = total
+        (self.kind, count) = (kind, total)
         keyCount = max(total, data.sum(\.route[.keys]) ?? 0)
         rows = found.sorted { (Self.isLarge($0) ? 0 : 1, $0.name) < (Self.isLarge($1) ? 0 : 1, $1.name) }
     }
@@ -34,6 +35,8 @@ struct Undelivered {
     private static func isLarge(_ row: KeyListRow) -> Bool {
         row.kind == "channel" || (row.phoneCount ?? 0) + row.refusedCount >= largeAudience
     }
+
+    private static func isDue(_ row: KeyListRow) -> Bool { row.startsAt == nil && !row.isCancelled }
 
     /// Whether the failures are more than the few bad tokens that every app has.
     var isSerious: Bool {
@@ -43,7 +46,7 @@ struct Undelivered {
 
     /// The keys without scheduled or cancelled activities, and without those that missed only a few bad tokens.
     private var affected: (rows: [KeyListRow], count: Int64) {
-        let serious: [KeyListRow] = self.rows.filter { !$0.isMissMinor && $0.startsAt == nil && !$0.isCancelled }
+        let serious: [KeyListRow] = self.rows.filter { !$0.isMissMinor && Self.isDue($0) }
         // If no listed key is serious but there are unlisted ones, report the listed ones anyway: the others may be
         // worse.
         let rows: [KeyListRow] = serious.isEmpty && self.count > self.rows.count ? self.rows : serious
@@ -71,11 +74,13 @@ struct Undelivered {
     }
 
     var table: HTML {
+        let rows: [KeyListRow] = kind == .missed ? self.rows : self.rows.filter { Self.isDue($0) && $0.miss != nil }
         guard !rows.isEmpty else { return "" }
         let lines = rows.prefix(8).map { row -> HTML in
             let why: String = (row.isPartial ? "for some devices, " : "") + (row.miss ?? "")
             return "<tr><th scope=\"row\">\(row.link)</th><td>\(why.capitalisedFirst). \(.prose(row.remedy))</td></tr>"
         }
-        return .section("Failed updates", .table([.text("Name"), .text("Reason")], lines))
+        let title: HTML = kind == .missed ? "Failed updates" : "Updates that reached no phone"
+        return .section(title, .table([.text("Name"), .text("Reason")], lines))
     }
 }

@@ -14,6 +14,7 @@ enum ActivityReportSamples {
         ReportSample(KeyPageReport.Budget.self, keyPageBudget),
         ReportSample(KeyReport.self, key),
         ReportSample(LostPlansReport.self, lostPlans),
+        ReportSample(CardlessReport.self, cardless),
         ReportSample(ProfileReport.self, profile),
         ReportSample(ProfileReport.Topic.self, profileTopic),
         ReportSample(RecipientReport.self, recipient),
@@ -88,9 +89,12 @@ enum ActivityReportSamples {
         "is_simulated":true, "tokens":13, "on_channel":14, "refused":15, "turned_off":16, "next_entry_at_ms":17,
         "late_token_instance":18, "late_token_at_ms":19, "waiting_cards_end_at_ms":20, "notifies_users":true,
         "is_app_paused":true, "not_applied":{"cause":"revision", "repair":"reset", "is_late":true, "count":2,
-        "last_at_ms":3}, "ended_by":"s25",
+        "last_at_ms":3}, "last_call_at_ms":26, "cardless":{\(cardless)}, "ended_by":"s25",
         "is_cancelled":true, \(lostPlans), "starts_at_ms":21, "ends_at_ms":22, "outcome":"s23",
         "reason":"s24", "is_partial":true, \(keyDetails)
+        """
+    private static let cardless: String = """
+        "cause":"no-follower", "is_chosen":true, "topics":["s2"], "counts":{"a":3}
         """
     private static let lostPlans: String = """
         "lost_count":2, "lost_kind":"s3", "lost_id":"s4", "lost_due_at_ms":5

@@ -72,4 +72,9 @@ package enum EventOutcome: Hashable, Sendable {
         guard case .failed(let reason) = self else { return false }
         return TokenFault(status: 400, reason: reason) != nil
     }
+
+    /// Whether it is that of a start which found no follower, or no device with a push-to-start token.
+    package var foundNoDevice: Bool {
+        self == .failed(reason: "no-follower") || self == .failed(reason: StartState.tokenless.name)
+    }
 }

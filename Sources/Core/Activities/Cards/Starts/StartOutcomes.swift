@@ -22,13 +22,17 @@ struct StartOutcomes {
             event.settleAddedStart()
             events.settler.announce(request.outcome, of: event, keyState)
         }
+        events.monitor.reviewChannels(of: keyState)
     }
 
     func record(_ report: LaneReport, of request: StartRequest) {
         if case .deferred(let reason) = report.outcome, report.offer.counts {
             events.settler.noteDeferred(request.storedEvent, reason, request.keyState)
         }
-        if report.outcome == .accepted { request.noteAccepted() }
+        if report.outcome == .accepted {
+            request.noteAccepted()
+            if request.plan.isCurrent { events.monitor.noteStartAccepted(for: request.keyState) }
+        }
         guard report.outcome == .accepted, request.outcome.isFinal, request.outcome != .apnsAccepted else { return }
         // A late device was started after all. The status changes, but there is no second receipt.
         request.outcome = .apnsAccepted

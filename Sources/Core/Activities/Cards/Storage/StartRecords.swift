@@ -48,6 +48,11 @@ final class StartRecords {
 
     subscript(keyState: KeyState) -> StartPlan? { plans[keyState] }
 
+    /// The plan of the key's newest instance, if that has one.
+    func current(of keyState: KeyState) -> StartPlan? {
+        plans[keyState].flatMap { $0.instance == keyState.instance ? $0 : nil }
+    }
+
     /// The key's `StartPlan`. If it has none, an empty one is created for its newest instance.
     func plan(of keyState: KeyState, id: UInt64? = nil) -> StartPlan {
         if let known = plans[keyState] { return known }

@@ -3,6 +3,7 @@ package import CarillonDelivery
 package import CarillonKeys
 package import CarillonPrimitives
 import CarillonRows
+import LiveActivity
 import Wire
 
 /// Tracks which keys are late, have missed an update or have timestamps far in the future.
@@ -19,6 +20,9 @@ package final class DeliveryMonitor {
     private var stragglers = LargeMap<KeyState, Stragglers>()
     /// Keys whose timestamps were far in the future when they were loaded.
     private var keysInFuture: Set<KeyState> = []
+
+    /// The failure of an activity's starts, if none has found a device. `CardLayer`, which has the starts, sets it.
+    package var failureOfStarts: (KeyState) -> EventOutcome? = { _ in nil }
 
     private let context: OwnerContext
     private let keys: KeyStore
@@ -65,7 +69,41 @@ package final class DeliveryMonitor {
         misses.renumber(former, to: sequence, of: keyState)
     }
 
-    package func unmarkTokenless(_ keyState: KeyState) { misses.unmarkTokenless(keyState) }
+    package func unmarkTokenless(_ keyState: KeyState) {
+        if misses.tokenless.contains(keyState), emptyChannelFailure(keyState) == nil {
+            misses.unmarkTokenless(keyState)
+        }
+    }
+
+    // MARK: Empty channels
+
+    /// Nil unless the newest event is an update whose only subscribers are automatic channels on which no card was ever
+    /// started. APNs accepts such a broadcast, but it reaches nobody.
+    func emptyChannelFailure(_ keyState: KeyState) -> EventOutcome? {
+        guard keyState.tokenCount == 0, !keyState.isChannel, !keyState.subscribers.channels.isEmpty,
+            keyState.share == nil, keyState.newest?.record.event == .update
+        else { return nil }
+        return failureOfStarts(keyState)
+    }
+
+    /// Counts the key as tokenless if its channels are empty.
+    package func reviewChannels(of keyState: KeyState) {
+        if emptyChannelFailure(keyState) != nil { noteTokenless(keyState) }
+    }
+
+    /// Call it when a start was accepted. It carries the newest state, so if that had only reached an empty channel, it
+    /// has now reached a device.
+    package func noteStartAccepted(for keyState: KeyState) {
+        guard misses.tokenless.contains(keyState), let newest = keyState.newest, newest.record.event == .update,
+            newest.isSettled, !keyState.channels(of: keyState.instance).isEmpty
+        else { return }
+        misses.unmarkTokenless(keyState)
+        guard keyState.recent.outcome(ofSequence: newest.sequence)?.foundNoDevice == true else { return }
+        keyState.correctOutcome(of: newest.sequence, .apnsAccepted)
+        keys.writer.touchSettlement(keyState)
+    }
+
+    // MARK: Retried pushes
 
     package func hasStragglers(_ keyState: KeyState) -> Bool { stragglers.contains(keyState) }
 
@@ -169,7 +207,7 @@ package final class DeliveryMonitor {
         // A channel that was created for a start which found no device does not count as a subscriber.
         let hasSubscribers =
             keyState.isChannel || keyState.tokenCount > 0
-            || !keyState.subscribers.channels.isEmpty && keyState.newest?.isStart == false
+            || !keyState.subscribers.channels.isEmpty && keyState.newest?.isStart == false && !outcome.foundNoDevice
         // A key whose tokens have simply died has no miss: that happens whenever users close their cards.
         guard isRefusal || outcome.blamesSettings || hasSubscribers
         else {
@@ -202,6 +240,7 @@ package final class DeliveryMonitor {
         // An event gets no final outcome if all tokens were already quarantined, so use their refusal as the miss.
         let refusal = last.outcome.isFinal ? nil : tokens.refusalOfAllTokens(of: keyState)
         noteOutcome(keyState, last.sequence, refusal.map { .failed(reason: $0) } ?? last.outcome)
+        reviewChannels(of: keyState)
         // The time of the miss is not stored. Use the record's, so that a failover does not make the miss recent again.
         if let accepted = keyState.newest?.record.acceptedAtMilliseconds { misses.backdate(keyState, to: accepted) }
     }

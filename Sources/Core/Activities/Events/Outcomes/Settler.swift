@@ -123,7 +123,8 @@ package final class Settler {
         keyState.queueOffer(after: context.buffer.batchNumber)
     }
 
-    package func conclude(_ event: StoredEvent, of keyState: KeyState, _ found: EventOutcome) {
+    package func conclude(_ event: StoredEvent, of keyState: KeyState, _ reported: EventOutcome) {
+        let found: EventOutcome = discountingEmptyChannels(reported, of: event, keyState)
         let outcome = keyState.allowingForLostResponses(found, of: event)
         keyState.settle(event, outcome)
         // Pass `found`, the outcome before allowing for lost responses, because devices may lack a state that has
@@ -131,6 +132,7 @@ package final class Settler {
         monitor.noteOutcome(keyState, event.sequence, found, isRefusal: event.tally.failed > 0)
         if outcome == .apnsAccepted {
             monitor.notePartialMiss(keyState, event)
+            monitor.reviewChannels(of: keyState)
             writer.noteAccepted(event, of: keyState)
         } else {
             writer.touchSettlement(keyState)
@@ -138,6 +140,19 @@ package final class Settler {
         announce(outcome, of: event, keyState)
         // A superseded event keeps its key late until its replacement is sent, even if the receipt says `unknown`.
         monitor.noteSettled(event, of: keyState, found == .superseded ? found : outcome)
+    }
+
+    /// A `put` states its audience, so if it was only broadcast to empty channels, it fails as its start has. A
+    /// published update has no audience of its own, and keeps the outcome that APNs gave it.
+    private func discountingEmptyChannels(_ outcome: EventOutcome, of event: StoredEvent, _ keyState: KeyState)
+        -> EventOutcome
+    {
+        guard outcome == .apnsAccepted, let failure = monitor.emptyChannelFailure(keyState), keyState.usesPut,
+            event.record.instance == keyState.instance, !event.isStart, event.tally.fallbacks == 0,
+            event.tally.offered <= keyState.channels(of: keyState.instance).count
+        else { return outcome }
+        event.discardTally()
+        return failure
     }
 
     /// Emits an event's receipt and feedback, and the end of its trace. A part of a split activity only records the

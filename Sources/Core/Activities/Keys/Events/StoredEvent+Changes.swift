@@ -41,6 +41,9 @@ extension StoredEvent {
 
     package func countFallback() { tally.fallbacks += 1 }
 
+    /// Forgets the destinations of an event that is about to be settled, because no phone was behind any of them.
+    package func discardTally() { tally = Tally() }
+
     // MARK: Starts
 
     package func noteFoundRunning() { foundRunning = true }

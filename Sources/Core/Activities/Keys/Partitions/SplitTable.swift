@@ -9,6 +9,8 @@ package final class SplitTable {
 
     package var isEmpty: Bool { parts.isEmpty }
     package var hasChanges: Bool { !changed.isEmpty }
+    /// The split activities that this node owns, without their partitions.
+    package var activities: [KeyState] { parts.values.joined().filter { !$0.stem.isOfPartition }.sorted() }
 
     /// The split of an activity, if this node serves any of its parts. A partition may outlast its split for a moment.
     package subscript(activity: Key) -> AudienceSplit? {

@@ -36,6 +36,7 @@ package final class KeyState {
         var channelOrigin: Int64?
         var silencedEventID: [UInt8]?
         var lateTokens: LateTokens?
+        var lastCallAt: Int64?
     }
 
     /// The key's app, kind and name. Once there is a newest record, they share the bytes of its row.
@@ -210,6 +211,12 @@ package final class KeyState {
     package var calls: CallHistory? {
         get { rare?.calls.first }
         set { (newValue == nil ? rare : madeRare())?.calls = newValue.map { [$0] } ?? [] }
+    }
+
+    /// When this owner last accepted a `put` or `end`, even one that changed nothing, in milliseconds since 1970.
+    package var lastCallAt: Int64? {
+        get { rare?.lastCallAt }
+        set { (newValue == nil ? rare : madeRare())?.lastCallAt = newValue }
     }
 
     /// The `ChannelEntry.createdAt` of the channel that the key's events were published to; nil if it is not stored.

@@ -51,6 +51,7 @@ package final class Putter {
             } else {
                 try carryOut(planner.plan(), of: planner)
             }
+            keyState?.lastCallAt = context.now.wallMilliseconds
         } catch {
             let fault: Fault = keyState.map { disputes(planner, $0).record(error) } ?? error.fault
             context.outbox.refuse(origin, fault.code, fault.detail, at: fault.place)

@@ -16,6 +16,8 @@ package final class KeyInspector {
     private static let lateMax = 10_000
     /// Most keys that one query scans.
     private static let lookMax = 20_000
+    /// For how many of those keys each device is examined, to see why it has no card.
+    private static let detailedMax: Int = 100
     /// Most topics of one activity that are listed.
     private static let topicsMax: Int = 16
     /// A key is listed as failing once its newest state has been unsent for longer than this. Shorter waits are normal,
@@ -78,9 +80,24 @@ package final class KeyInspector {
         return (found.count, rows)
     }
 
-    /// Rows for up to `count` activities whose last state found no token to go to.
-    package func tokenlessKeys(atMost count: Int, now: Moment) -> [KeyRow] {
-        events.monitor.misses.tokenless.keyStates.suffix(count).reversed().map { keyRow($0, now) }
+    /// How many activities' last state has reached no phone although nobody has chosen that, and rows for up to `count`
+    /// of them. Only the latest `lookMax` that found no token are examined.
+    package func unreachedKeys(atMost count: Int, now: Moment) -> (count: Int, rows: [KeyRow]) {
+        let tokenless = events.monitor.misses.tokenless.keyStates.suffix(Self.lookMax).reversed().enumerated()
+        let unsplit: [KeyState] = tokenless.filter { index, keyState in
+            cards.absence(of: keyState, isDetailed: index < Self.detailedMax)?.isChosen != true
+        }.map(\.element)
+        let found: [KeyState] = events.keys.splits.activities.filter(isSplitWithoutAudience) + unsplit
+        return (found.count, found.prefix(count).map { keyRow($0, now) })
+    }
+
+    /// No single part of a split activity knows that it is tokenless.
+    private func isSplitWithoutAudience(_ keyState: KeyState) -> Bool {
+        keyState.share != nil && !keyState.hasEnded && cards.absence(of: keyState)?.lacksAudience == true
+    }
+
+    private func isTokenless(_ keyState: KeyState) -> Bool {
+        events.monitor.misses.tokenless.contains(keyState) || isSplitWithoutAudience(keyState)
     }
 
     /// Rows for up to `count` activities whose calls have been refused for five minutes.
@@ -126,7 +143,8 @@ package final class KeyInspector {
         case .failing:
             guard cards.lostPlans(of: keyState).isEmpty else { return true }
             let misses: Bool =
-                events.monitor.misses[keyState] != nil || events.monitor.misses.tokenless.contains(keyState)
+                events.monitor.misses[keyState] != nil
+                || isTokenless(keyState) && cards.absence(of: keyState, isDetailed: false)?.isChosen != true
             let others: AudienceTotals? = keyState.share?.others
             let isLateElsewhere: Bool = others?.unsentSeconds ?? 0 >= Self.lateMilliseconds / 1_000
             return (isLate(keyState, now) || misses || isLateElsewhere || others?.miss != nil) && hasBegun
@@ -261,7 +279,7 @@ package final class KeyInspector {
             acceptedAtMilliseconds: keyState.newest?.record.acceptedAtMilliseconds,
             unsentMilliseconds: since.map { max(0, now.bootMilliseconds - $0) },
             delay: since == nil ? nil : cards.delay(of: keyState), outcome: events.monitor.lastOutcome(keyState),
-            isTokenless: events.monitor.misses.tokenless.contains(keyState),
+            isTokenless: isTokenless(keyState),
             isPartial: events.monitor.misses[keyState]?.isPartial ?? false, deferral: keyState.deferral ?? "",
             newChannelID: isReplaced ? events.keys.channels[keyState.key]?.channelID : nil)
         (row.tokenCount, row.startsAt) = (keyState.tokenCount, cards.scheduledTime(of: keyState))
@@ -272,7 +290,8 @@ package final class KeyInspector {
         row.waitingCardsEndAt = keyState.waitingCards?.endMilliseconds
         row.notifiesUsers = keyState.hasRunMemory && keyState.runMemory.notifiesUsers
         row.isAppPaused = context.holdsEvents(of: keyState)
-        row.dispute = keyState.dispute
+        (row.dispute, row.lastCallAt) = (keyState.dispute, keyState.lastCallAt)
+        row.absence = cards.absence(of: keyState)
         row.endedBy = keyState.newest.flatMap { $0.isAdminEnd ? $0.record.producer : nil }
         if row.outcome == .accepted, keyState.startsHaveDeliveredNewest { row.outcome = .apnsAccepted }
         row.lostPlans = cards.lostPlans(of: keyState)

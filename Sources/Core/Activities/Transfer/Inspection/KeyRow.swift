@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+package import CarillonCards
 package import CarillonDelivery
 package import LiveActivity
 package import Wire
@@ -49,6 +50,10 @@ package struct KeyRow: Hashable, Sendable {
     package var notifiesUsers: Bool = false
     package var isAppPaused: Bool = false
     package var dispute: Dispute?
+    /// When this owner last accepted a `put` or `end`, in milliseconds since 1970.
+    package var lastCallAt: Int64?
+    /// Nil unless it is known why no phone has a card.
+    package var absence: CardAbsence?
     /// The admin who has ended the newest instance; nil if none has.
     package var endedBy: [UInt8]?
     /// Whether its scheduled starts were all cancelled.

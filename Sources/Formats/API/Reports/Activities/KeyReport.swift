@@ -30,6 +30,10 @@ package struct KeyReport: TypedReport {
     package var notifiesUsers: Bool = false
     package var isAppPaused: Bool = false
     package var dispute: Dispute?
+    /// When its owner last accepted a `put` or `end`. Unlike `acceptedAt`, it counts calls that changed nothing.
+    package var lastCallAt: Int64?
+    /// Nil if a phone may have a card, or if the owner cannot say why none has.
+    package var cardless: CardlessReport?
     /// The admin who has ended the latest run; nil if none has.
     package var endedBy: String?
     package var isCancelled: Bool = false
@@ -72,6 +76,8 @@ package struct KeyReport: TypedReport {
         fields.field("is_app_paused", &isAppPaused, omitting: false)
         // Release 0.9 would print an activity's repair for a channel's `not_applied`.
         fields.field(kind == "channel" ? "refused_events" : "not_applied", &dispute)
+        fields.field("last_call_at_ms", &lastCallAt)
+        fields.field("cardless", &cardless)
         fields.field("ended_by", &endedBy)
         fields.field("is_cancelled", &isCancelled, omitting: false)
         lost.code(&fields)
