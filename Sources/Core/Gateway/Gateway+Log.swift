@@ -20,7 +20,10 @@ extension Gateway {
 
     /// Reports the refusal of the message that is being handled.
     mutating func logRefusal(_ nack: Nack, on connection: Connection) {
-        guard let handled, sessions.session(of: connection.number)?.isGreetedByListener != true else { return }
+        guard let handled, case let session = sessions.session(of: connection.number),
+            session?.isGreetedByListener != true
+        else { return }
+        session?.refusals.add(nack, of: handled.subject)
         effects.append(.refused(handled.subject, nack, user: handled.user))
     }
 
@@ -29,9 +32,16 @@ extension Gateway {
     mutating func logResponse(_ response: Response, to request: PendingRequest, of session: Session) {
         guard let subject = request.subject else { return }
         if let nack = response.nack {
-            if !session.isGreetedByListener { effects.append(.refused(subject, nack, user: session.user)) }
+            guard !session.isGreetedByListener else { return }
+            session.refusals.add(nack, of: subject)
+            effects.append(.refused(subject, nack, user: session.user))
         } else if case .publish = request.kind {
             session.allowance.accepted = ((session.allowance.accepted?.count ?? 0) + 1, subject)
+            guard !session.refusals.isEmpty, let key = subject.key else { return }
+            if let order = session.refusals.order(accepted: request.sequence, of: key, user: session.user) {
+                effects.append(order)
+            }
+            if !session.hasUnansweredRequests { session.refusals = RecentRefusals() }
         }
     }
 }

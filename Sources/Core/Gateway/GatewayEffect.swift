@@ -26,6 +26,8 @@ package enum GatewayEffect: Sendable {
     case command(AuditedCommand, refusal: String?)
     /// Record in the event log that a request of the caller named `user` was refused.
     indirect case refused(RequestSubject, Nack, user: String)
+    /// An event for the same key as this refused one was accepted. `isSettled` says that its caller sent it later.
+    indirect case refusalOrdered(RequestSubject, Nack, user: String, isSettled: Bool)
     /// The caller named `user` was refused for exceeding this limit.
     case overLimit(user: String, CallerLimit)
     /// Build the report that the query asks for, such as this node's status, and send it on the connection.

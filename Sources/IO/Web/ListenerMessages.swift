@@ -86,6 +86,10 @@ public struct ListenerNode: Sendable {
     package var phoneRefused: @Sendable (PhoneRefusal) -> Void = { _ in }
     /// Reports a refusal that a caller of the API gets.
     package var requestRefused: @Sendable (Nack, RequestSubject, _ caller: String) -> Void = { _, _, _ in }
+    /// Follows `requestRefused` if its batch had an accepted event for that key. `isSettled` says that it came later.
+    package var refusalOrdered: @Sendable (Nack, RequestSubject, _ caller: String, _ isSettled: Bool) -> Void = {
+        _, _, _, _ in
+    }
 
     /// Creates the value from its mailbox and callbacks.
     public init(

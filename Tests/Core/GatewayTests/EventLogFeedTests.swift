@@ -42,6 +42,17 @@ import Wire
         #expect(node.gateway.takeAccepted().isEmpty)
     }
 
+    @Test(arguments: [true, false]) func onlyALaterEventSettlesARefusalOfTheSameTurn(isRefusalFirst: Bool) throws {
+        _ = node.submit(hello, scores)
+        let (good, bad): (Int64, Int64) = isRefusalFirst ? (3, 2) : (2, 3)
+        let target = try #require(Target(app: "shop", kind: .activity, name: "match/1"))
+        let malformed = Publish(
+            sequence: bad, target: target, id: try #require(EventID("b")), payload: Array("{}".utf8))
+        let messages: [ProducerMessage] = [try event(good, "match/1"), .publish(malformed)]
+        _ = node.submit(together: isRefusalFirst ? messages.reversed() : messages)
+        #expect(node.loggedRefusals.last == (isRefusalFirst ? "lint-failed is settled" : "lint-failed stands"))
+    }
+
     @Test func refusalsOverHTTPAreLeftToTheListener() throws {
         _ = node.greet(scores)
         try publishFourEvents()

@@ -307,6 +307,8 @@ final class LoneNode {
             case .refused(let subject, let nack, let user):
                 let name: String = subject.key.map { String(decoding: $0.ownNameBytes, as: UTF8.self) } ?? "-"
                 loggedRefusals.append("\(user) \(nack.slug) \(name)")
+            case .refusalOrdered(_, let nack, _, let isSettled):
+                loggedRefusals.append("\(nack.slug) \(isSettled ? "is settled" : "stands")")
             case .command(let command, let refusal):
                 commands.append("\(command.who.user) \(refusal ?? "ok")")
                 ways.append(command.who.through)

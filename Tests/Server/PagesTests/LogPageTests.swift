@@ -46,6 +46,24 @@ import Wire
         #expect(text.contains("- Earlier, Carillon refused") != isVerdict)
     }
 
+    /// The refusal is from the time 100,000.
+    @Test(arguments: [
+        (99_999, "", true), (100_000, "", false), (99_990, "before-accepted", false), (100_000, "after-accepted", true),
+        (100_001, "after-accepted", false),
+    ])
+    func aLaterAcceptedCallSettlesARefusal(calledAt: Int, order: String, isVerdict: Bool) {
+        var (report, entry): (LogReport, LoggedEvent) = (LogReport(), LoggedEvent())
+        (entry.cause.kind, entry.cause.app, entry.cause.reason, entry.activity) = (.refused, "a", "bad-field", "order")
+        (entry.time, entry.order) = (100_000, LoggedEvent.Order(rawValue: order))
+        report.entries = [entry]
+        let key: JSONValue = ["app": "a", "name": "order", "accepted_at_ms": 1, "last_call_at_ms": .count(calledAt)]
+        let search: JSONValue = ["time_ms": 200_000, "is_whole": true, "names": [key]]
+        let why = PlainAnswer.why(
+            "order", [NodeResponse(name: "n1", result: .success(search))],
+            log: { _ in [NodeResponse(name: "n1", result: .success(report.json))] })
+        #expect(why.text.hasPrefix("Carillon refused 1 event for order") == isVerdict && why.isWell != isVerdict)
+    }
+
     @Test(arguments: ["hours=-1", "hours=99999999999", "kind=other"]) func refusesABadFilter(query: String) {
         #expect(Page("/console/log?" + query) == nil)
     }

@@ -31,6 +31,13 @@ class RepairTests(unittest.TestCase):
         self.assertEqual(self.put(2, revision=1000)["result"], "updated")
         bench.expect(anna, "state", [{"n": 2}])
 
+        for _ in range(2):
+            self.assertIn("usual for a late call", self.put(3)["detail"])
+            for text in ("order", "anna"):
+                self.assertNotIn("refused", json.loads(bench.run(f"why {text} -o json"))["verdict"])
+            for printed in (bench.run("why order"), dry_run := bench.run("app resume cricket --dry-run")):
+                self.assertNotIn("activity reset", printed)
+            self.assertIn("Late calls were dropped for 1 activity", dry_run)
         refusal = self.put(3)
         why = json.loads(bench.run("why anna -o json"))
         self.assertIn("was refused as superseded", why["verdict"])
@@ -63,6 +70,42 @@ class RepairTests(unittest.TestCase):
         wait_for("the outcome", lambda: self.bench.call(outcome)["outcome"] == "apns_accepted")
         self.assertIn("FCM accepted", self.bench.run("why anna"))
         self.assertNotIn("pending", self.bench.run("names"))
+
+    def test_a_later_accepted_call_settles_a_refusal(self):
+        bench, anna = self.bench, self.bench.add_phone("anna")
+        self.put(1)
+        bench.expect(anna, "state", [{"n": 1}])
+        call = {"state": {"n": 1}, "run": 9}
+        good, bad = {"activity": "order", "put": call}, {"activity": "order", "put": call | {"priority": 7}}
+
+        def expect(count, is_verdict):
+            def why():
+                return bench.run("why order", statuses=(0, 1))
+
+            wait_for("the refusal", lambda: f"Carillon refused {count} event" in why(), 60, 1)
+            wait_for("the verdict", lambda: why().startswith("Carillon refused") == is_verdict, 60, 1)
+
+        bench.call(f"POST {APP}/batch", {"events": [bad, good]})
+        expect(1, is_verdict=False)
+        bench.call(f"POST {APP}/batch", {"events": [good, bad]})
+        expect(2, is_verdict=True)
+        self.assertEqual(bench.call(f"PUT {ORDER}", call)["result"], "unchanged")
+        expect(2, is_verdict=False)
+
+    def test_a_put_for_a_topic_that_nobody_follows_fails_until_somebody_does(self):
+        def outcome(ack):
+            status = self.bench.call(f"GET {ORDER}/events/{ack['id']}")
+            return status["outcome"], status.get("reason", "")
+
+        for number in (1, 2):
+            ack = self.put(number, users=None, topics=["team.rde"])
+            wait_for("the outcome", lambda ack=ack: outcome(ack) == ("failed", "no-follower"), 60)
+            wait_for("the broadcast", lambda: "pending" not in self.bench.run("names"), 60, 1)
+            self.assertEqual(outcome(ack), ("failed", "no-follower"))
+        self.assertIn("no device follows the topic team.rde", self.bench.run("why order", statuses=(1,)))
+        self.bench.add_phone("anna", topics=["team.rde"])
+        wait_for("the late start", lambda: outcome(ack)[0] == "apns_accepted", 60)
+        self.assertIn("APNs accepted", self.bench.run("why order"))
 
     def test_a_null_command_in_a_batch_is_unset(self):
         items = [{"put": {"state": {}}, "end": None}, {"end": None}, {"put": None, "end": []}]

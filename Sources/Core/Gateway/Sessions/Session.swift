@@ -30,6 +30,7 @@ final class Session {
     var mustGreet = false
     /// Whether its listener has no `hello`, and calls `Gateway.greet` with every request instead.
     var isGreetedByListener = false
+    var refusals = RecentRefusals()
 
     init(
         _ principal: Principal, connection: Connection, allowance: Allowance, credit: NodeCredit,

@@ -41,6 +41,12 @@ package struct LogCause: TypedReport, Hashable {
 
 /// An entry of the event log: one occurrence, which also stands for similar ones that were only counted.
 package struct LoggedEvent: TypedReport, Hashable {
+    /// Where a refused event stood among the accepted ones that its caller sent for the same name at the same time.
+    package enum Order: String, ReportValue {
+        case beforeAccepted = "before-accepted"
+        case afterAccepted = "after-accepted"
+    }
+
     /// When it happened, in milliseconds since 1970.
     package var time: Int64 = 0
     package var node: String = ""
@@ -54,6 +60,8 @@ package struct LoggedEvent: TypedReport, Hashable {
     package var user: String = ""
     /// The target of an admin action, or the name of an app that is not configured.
     package var about: String = ""
+    /// Nil if no such event is known. Only the latest refusal of each name, which `why` asks for, has it.
+    package var order: Order?
 
     package init() {}
 
@@ -84,6 +92,7 @@ package struct LoggedEvent: TypedReport, Hashable {
         fields.field("channel", &channel, omitting: "")
         fields.field("user", &user, omitting: "")
         fields.field("about", &about, omitting: "")
+        fields.field("order", &order)
     }
 }
 

@@ -13,13 +13,25 @@ extension APISite {
         if work.items.isEmpty, let nack = response.refusal {
             node.requestRefused(nack, work.refusedSubject ?? work.call.subject, owner.name)
         }
-        for (item, own) in zip(work.items, work.responses) {
+        var latest: [Key: (line: Int, nack: Nack, subject: RequestSubject)] = [:]
+        for (line, (item, own)) in zip(work.items, work.responses).enumerated() {
             let unanswered: Nack? = own == nil ? response.refusal ?? Nack(.noAnswer, sequence: nil) : nil
             guard let nack = own?.refusal ?? unanswered else { continue }
-            switch item {
-            case .success(let request): node.requestRefused(nack, RequestSubject.of(request), owner.name)
-            case .failure(let refused): node.requestRefused(nack, refused.subject ?? work.call.subject, owner.name)
-            }
+            let subject: RequestSubject =
+                switch item {
+                case .success(let request): RequestSubject.of(request)
+                case .failure(let refused): refused.subject ?? work.call.subject
+                }
+            node.requestRefused(nack, subject, owner.name)
+            if let key = subject.key { latest[key.base] = (line, nack, subject) }
+        }
+        guard !latest.isEmpty else { return }
+        // The lines of a batch share their time, so only their order says which call was a name's last.
+        for (line, (item, own)) in zip(work.items, work.responses).enumerated().reversed() {
+            guard let own, own.refusal == nil, case .success(let request) = item, case .publish = request,
+                let key = RequestSubject.of(request).key, let refusal = latest.removeValue(forKey: key.base)
+            else { continue }
+            node.refusalOrdered(refusal.nack, refusal.subject, owner.name, line > refusal.line)
         }
     }
 

@@ -24,6 +24,14 @@ final class EventLogInbox: Sendable {
         add(LoggedEvent(nack, of: subject, by: producer, at: Clock.wallMilliseconds()))
     }
 
+    /// Notes for `why` that an event was accepted beside one whose refusal was just added. `isSettled` says that the
+    /// accepted one was sent later.
+    func order(_ nack: Nack, of subject: RequestSubject, by producer: String, isSettled: Bool) {
+        var event = LoggedEvent(nack, of: subject, by: producer, at: Clock.wallMilliseconds())
+        (event.count, event.order) = (0, isSettled ? .beforeAccepted : .afterAccepted)
+        sampler.withLock { $0.revise(event) }
+    }
+
     func add(_ refusal: PhoneRefusal) {
         let app: String = refusal.sender?.app ?? ""
         let subject = RequestSubject(

@@ -49,6 +49,9 @@ struct LogSampler {
         batch.entries.append(event)
     }
 
+    /// Replaces a name's latest refusal without adding an entry.
+    mutating func revise(_ refusal: LoggedEvent) { if apps.contains(refusal.cause.app) { batch.refusals.add(refusal) } }
+
     /// Removes and returns what has been added. `now` is in milliseconds since 1970.
     mutating func takeBatch(now: Int64) -> Batch {
         if now / 60_000 != minute { (minute, spent) = (now / 60_000, [:]) }

@@ -256,6 +256,8 @@ final class NodeIO: PipelineIO {
         case .session(let who, let client, let refusal): audit.session(who, client: client, refusal: refusal)
         case .command(let command, let refusal): audit.command(command, refusal: refusal)
         case .refused(let subject, let nack, let user): audit.eventLog.add(nack, of: subject, by: user)
+        case .refusalOrdered(let subject, let nack, let user, let isSettled):
+            audit.eventLog.order(nack, of: subject, by: user, isSettled: isSettled)
         case .overLimit(let user, let limit):
             producers.noteOverLimit(user, limit)
             refusals.report(limit, of: user, now: now)

@@ -51,6 +51,7 @@ extension ProducerTransport {
         listener.simulator = SimulatorAccess(settings, rules, control: simulator)
         listener.credentials = credentials.gate
         listener.phoneRefused = { [audit] in audit.refused($0) }
+        listener.refusalOrdered = { [audit] in audit.eventLog.order($0, of: $1, by: $2, isSettled: $3) }
         listener.requestRefused = { [audit] in audit.eventLog.add($0, of: $1, by: $2) }
         return try closingOnFault { () throws(Fault) in
             try PortRetry(log).open { () throws(Fault) in try WebService(places, listener) }

@@ -52,7 +52,7 @@ struct RefusedEvents {
             let key: KeyListRow? = keys.first { $0.app == refusal.cause.app && $0.name == refusal.name }
             let isRecent: Bool = now - refusal.time < LogCount.hourMilliseconds
             let isNamed: Bool = refusal.name == text || refusal.user == text
-            let isLatest: Bool = key.map { Self.acceptance(of: $0) <= refusal.time } ?? (isRecent || groups.isEmpty)
+            let isLatest: Bool = key.map { !Self.isOvertaken(refusal, by: $0) } ?? (isRecent || groups.isEmpty)
             let isCause: Bool = isLatest && !Self.mayBeSettled(refusal, now: now)
             guard key != nil || isNamed, isCause || isRecent else { continue }
             var finding: DiagnosisFinding = Self.finding(refusal, isCause: isCause, now: now)
@@ -75,7 +75,17 @@ struct RefusedEvents {
         return code == .noAnswer || now - refusal.time > retryMilliseconds
     }
 
-    private static func acceptance(of key: KeyListRow) -> Int64 { key.acceptedAt ?? 0 }
+    /// Whether a later event or call was accepted. Within one millisecond it counts as later, unless the node that
+    /// refused the event knows the order.
+    private static func isOvertaken(_ refusal: LoggedEvent, by key: KeyListRow) -> Bool {
+        switch refusal.order {
+        case .beforeAccepted: true
+        case .afterAccepted: acceptance(of: key) > refusal.time
+        case nil: acceptance(of: key) >= refusal.time
+        }
+    }
+
+    private static func acceptance(of key: KeyListRow) -> Int64 { max(key.acceptedAt ?? 0, key.lastCallAt ?? 0) }
 
     private static func finding(_ refusal: LoggedEvent, isCause: Bool, now: Int64) -> DiagnosisFinding {
         let cause: LogCause = refusal.cause
@@ -83,7 +93,7 @@ struct RefusedEvents {
         let age: String = (refusal.count > 1 ? ", the latest " : " ") + Format.duration(now - refusal.time)
         let opening: String = isCause ? "" : "Earlier, "
         let fact: HTML = """
-            \(opening)Carillon refused \(Format.count(refusal.count, "event")) for \
+            \(opening)Carillon refused \(Format.count(max(1, refusal.count), "event")) for \
             <bdi>\(refusal.name)</bdi>\(sender)\(age) ago: \(cause.fullReason).
             """
         let app: String = cause.app.isEmpty ? "" : " --app \(ShellWord.quoted(cause.app))"

@@ -30,6 +30,6 @@ enum LogReportSamples {
         """
     private static let loggedEvent: String = """
         "at_ms":2, "node":"s3", "number":4, \(logCause), "count":5, "activity":"s6", "channel":"s7", "user":"s8",
-        "about":"s9"
+        "about":"s9", "order":"after-accepted"
         """
 }
