@@ -36,7 +36,7 @@ extension Gateway {
             session.refusals.add(nack, of: subject)
             effects.append(.refused(subject, nack, user: session.user))
         } else if case .publish = request.kind {
-            session.allowance.accepted = ((session.allowance.accepted?.count ?? 0) + 1, subject)
+            session.allowance.countAccepted(subject)
             guard !session.refusals.isEmpty, let key = subject.key else { return }
             if let order = session.refusals.order(accepted: request.sequence, of: key, user: session.user) {
                 effects.append(order)
@@ -44,6 +44,21 @@ extension Gateway {
             if !session.hasUnansweredRequests { session.refusals = RecentRefusals() }
         }
     }
+
+    /// Counts or reports a response whose session has ended. The event log is then the only trace of a refusal.
+    mutating func logUndelivered(_ response: Response, to request: PendingRequest) {
+        guard let subject = request.subject else { return }
+        let user = String(decoding: request.user, as: UTF8.self)
+        if let nack = response.nack {
+            effects.append(.refused(subject, nack, user: user))
+        } else if case .publish = request.kind {
+            allowances[user]?.countAccepted(subject)
+        }
+    }
+}
+
+extension Allowance {
+    fileprivate func countAccepted(_ subject: RequestSubject) { accepted = ((accepted?.count ?? 0) + 1, subject) }
 }
 
 extension Response {

@@ -207,6 +207,12 @@ extension Code {
         "An update token has no `device`, so its phone can get a second card, or an alert twice.",
         "Register update tokens with the same `user` and `device` as the phone's other tokens.")
 
+    /// A warning: an update token names a `run`, but the activity's calls name none.
+    public static let openRunUnnamed = Code(
+        "CRL-P187", "open-run-unnamed",
+        "The token waits for its `run`, because the open run has no name. Until then its card gets no updates.",
+        "Pass the same `run` to `put`, or register the token without `run`.")
+
     /// A warning: `ignore_changes` names something below the top level of the state.
     public static let ignoredKeyNested = Code(
         "CRL-P177", "ignored-key-nested",
@@ -272,6 +278,12 @@ extension Code {
         "CRL-P161", "fits-no-type", "None of the schema's types can decode the state, so phones will drop the event.",
         "Correct the state. To have such events refused, map names to types with `attributes_types`.")
 
+    /// Only logs show this code, because the request's sender is no longer there.
+    public static let senderGone = Code(
+        "CRL-P184", "sender-gone", "A request was read after its connection had closed, too late to be applied safely.",
+        "Have the producer wait for each response before it exits, and repeat a request that gets none.",
+        retryable: true, exit: .temporary)
+
     /// The codes of area P: the producer protocol.
     static let producerCodes: [Code] = [
         malformed, unsupportedVersion, unknownApp, notAllowed, unknownChannel, lintFailed, tooLarge, overloaded,
@@ -283,5 +295,7 @@ extension Code {
         cardsNotReached,
         ownChannelNotReached, idOfEarlierRun, alertBlank, fallbackUnreachable, fitsNoType, attributesChanged,
         notRenewed, noAttributesType, noAudience, pushesPaused, notApplied, tokenWithoutDevice, ignoredKeyNested,
+        openRunUnnamed,
+        senderGone,
     ]
 }

@@ -70,15 +70,29 @@ public struct ClusterHealth: Sendable {
         checkQuorum(responses)
         subjects = Set(conditions.map(Self.subject))
         checkNextLoss(responses)
+        leaveOutHearsay(responses)
         adviseOnSilence(responses)
         conditions = conditions.map(Founders(responses).explaining).deferringToSetupMistakes
+    }
+
+    /// A node that the cluster has removed cannot relay queries. If only such nodes have responded, the silence of the
+    /// others says nothing about them.
+    private mutating func leaveOutHearsay(_ responses: [NodeResponse]) {
+        let responding: [NodeResponse] = responses.filter { $0.status != nil }
+        let areAllOutside: Bool = responding.allSatisfy { response in
+            let own: [HealthCondition] = response.status.map(Self.conditions(toldBy:)) ?? []
+            let codes: [Code] = own.filter { $0.about == response.name }.map(\.code)
+            return codes.contains(.nodeRemoved) || codes.contains(.volumeReplaced) && codes.contains(.clusterUnmade)
+        }
+        guard !responding.isEmpty, areAllOutside else { return }
+        conditions.removeAll { [.nodeSilent, .nodeUnasked, .nodeUnlisted, .shardsUnserved].contains($0.code) }
     }
 
     /// What to do about a silent node depends on how many others there are, and whether they run.
     private mutating func adviseOnSilence(_ responses: [NodeResponse]) {
         let listed: [String] = responses.flatMap { $0.status?.members ?? [] }.map(\.name)
         let enrolled: [String] = responses.flatMap { $0.status?.cluster?.enrolled ?? [] }
-        let members = Set<String>(enrolled.isEmpty ? listed : enrolled)
+        let members: Set<String> = Set(enrolled.isEmpty ? listed : enrolled).union(Self.awaitedVoters(responses))
         let silent = Set<String>(conditions.filter { $0.code == .nodeSilent }.map(\.about))
         for (index, condition) in conditions.enumerated() {
             if condition.code == .nodeSilent {
@@ -95,7 +109,7 @@ public struct ClusterHealth: Sendable {
     private static func silence(of name: String, _ fault: Fault, among responses: [NodeResponse]) -> HealthCondition {
         let text = "\(name) is not responding (\(fault.code.slug))"
         let enrolled: [String] = responses.flatMap { $0.status?.cluster?.enrolled ?? [] }
-        if !enrolled.isEmpty, !enrolled.contains(name) {
+        if !enrolled.isEmpty, !enrolled.contains(name), !awaitedVoters(responses).contains(name) {
             return HealthCondition(.nodeAbsent, about: name, "\(name) is not a member of the cluster")
         }
         let rows = responses.flatMap { $0.status?.members ?? [] }.filter { $0.name == name }
@@ -105,6 +119,12 @@ public struct ClusterHealth: Sendable {
         let isHeard = !isMissed && rows.contains { $0.isAlive }
         guard isHeard || fault.code != .noAnswer else { return HealthCondition(.nodeSilent, about: name, text) }
         return HealthCondition(.nodeUnasked, about: name, isHeard ? "\(text), but its peers can reach it" : text)
+    }
+
+    /// Without a coordinator, a restarted node lists as enrolled at most the members of its last snapshot.
+    private static func awaitedVoters(_ responses: [NodeResponse]) -> [String] {
+        guard coordinator(in: responses) == nil else { return [] }
+        return responses.flatMap { $0.status?.unheardVoters ?? [] }
     }
 
     private static func subject(of condition: HealthCondition) -> [String] { [condition.code.id, condition.about] }

@@ -16,7 +16,8 @@ struct RemoteCluster: Sendable {
             .variable("CARILLON_URL").repeatable(),
         .path("token-file", "FILE", "With --url: a file with the HTTP token. Or set CARILLON_TOKEN to the token.")
             .variable("CARILLON_TOKEN_FILE"),
-        .path("ca-file", "FILE", "With --url: PEM certificates to trust for HTTPS.").variable("CARILLON_CA_FILE"),
+        .path("ca-file", "FILE", "With --url: PEM certificates to trust for HTTPS, in addition to the system's.")
+            .variable("CARILLON_CA_FILE"),
         RequestHeaderList.option,
     ]
 
@@ -45,8 +46,10 @@ struct RemoteCluster: Sendable {
         } else if ["endpoint", "as", "config"].contains(where: { invocation.origin($0) == .commandLine }) {
             return nil
         }
-        let token: String = try Self.token(program, invocation)
-        if token.isEmpty {
+        let (token, file): (String, String?) = try Self.token(program, invocation)
+        if token.isEmpty, let file {
+            tokenFault = Fault(.tokenMissing, "the token file \(Printable.text(file)) is empty")
+        } else if token.isEmpty {
             tokenFault = Fault(.tokenMissing, Self.missingTokenAdvice)
         } else {
             tokenFault = StrayText(inArgument: token).map { Fault(.tokenUnknown, "the token is refused").naming($0) }
@@ -85,12 +88,14 @@ struct RemoteCluster: Sendable {
         return urls
     }
 
-    /// The token; empty if there is none, which only an insecure cluster accepts.
-    private static func token(_ program: Program, _ invocation: Invocation) throws(Fault) -> String {
+    /// The token, and its file if it came from one. It is empty if there is none, which only an insecure cluster
+    /// accepts.
+    private static func token(_ program: Program, _ invocation: Invocation) throws(Fault) -> (String, file: String?) {
+        var file: String?
         var (text, source) = (program.environment[tokenVariable] ?? "", tokenVariable)
         if let path = invocation.text("token-file"), text.isEmpty || invocation.origin("token-file") == .commandLine {
             let bytes = SavedText(try CommandFiles.read(path, bytesMax: 4096).get()).bytes
-            (text, source) = (String(decoding: bytes, as: UTF8.self), "--token-file")
+            (text, source, file) = (String(decoding: bytes, as: UTF8.self), "--token-file", path)
         }
         let words = text.split(whereSeparator: \.isWhitespace)
         let token = String(words.first ?? "")
@@ -98,7 +103,7 @@ struct RemoteCluster: Sendable {
             throw Fault(.badOptionValue, "expected only the token that carillon keys new --http printed", at: source)
                 .naming(StrayText(in: text))
         }
-        return token
+        return (token, file)
     }
 
     func client(timeoutMilliseconds: Int64) -> CarillonProducer {
@@ -181,16 +186,25 @@ struct RemoteCluster: Sendable {
             code != .unknownPath, code != .unknownMethod
         else {
             let isTemporary = [429, 502, 503, 504].contains(response.status)
-            let isDenied: Bool = [302, 401, 403].contains(response.status)
-            let advice: String = isDenied ? "; if an access proxy needs credentials, pass them with --header" : ""
             throw Fault(
                 isTemporary ? .noAnswer : .urlUnusable,
-                "unexpected response with HTTP status \(response.status)" + advice)
+                "unexpected response with HTTP status \(response.status)" + Self.advice(forProxyStatus: response.status)
+            )
         }
         if response.status == 401, let tokenFault { throw tokenFault }
         var nack = Nack(
             code, sequence: nil, field: problem["field"]?.string ?? "", retryMilliseconds: problem["retry_ms"]?.integer)
         nack.text = problem["detail"]?.string ?? nack.text
         return .nack(nack)
+    }
+
+    private static func advice(forProxyStatus status: Int) -> String {
+        switch status {
+        case 302, 401, 403: "; if an access proxy needs credentials, pass them with --header"
+        case 502, 503:
+            "; the load balancer may have no ready node. Give --url a node's own address, or run the command on a "
+                + "node, as in: docker exec carillon carillon status"
+        default: ""
+        }
     }
 }

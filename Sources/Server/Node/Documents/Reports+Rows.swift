@@ -95,6 +95,7 @@ extension TokenReport {
         (holder, registeredAt) = (RecipientReport(token.name), token.registeredAtMilliseconds)
         if token.destination.provider == .fcm { isFCMSubscriber = token.destination.kind == .token }
         (isBehind, awaitsNextRun, isLate) = (token.isBehind, token.awaitsNextRun, token.isLate)
+        awaitsRunUntil = token.awaitsRunUntil
         (isOnChannel, quarantine) = (token.isOnChannel, token.fault?.name ?? "")
         isSimulated = settings.apps[Int(token.destination.app)].environment == .simulator
     }
@@ -115,6 +116,7 @@ extension CardReport {
         (reason, generation) = (card.explanation.reason.rawValue, Int64(clamping: card.explanation.generation))
         (isOnChannel, isMuted) = (card.explanation.isOnChannel, card.explanation.isMuted)
         frozenBy = card.explanation.frozenBy?.rawValue
+        startedAt = card.explanation.startedAt
         (nextAt, reportedAt) = (card.explanation.nextAt, card.explanation.reportedAt)
         (staleAt, cancelledAt) = (card.staleAt, card.cancelledAt)
         typeMismatch = card.typeMismatch.map { TypeMismatchReport($0) }

@@ -1,5 +1,6 @@
 internal import CarillonActivityTypes
 internal import CarillonCluster
+internal import CarillonGateway
 internal import CarillonStorage
 internal import Codes
 internal import Loops
@@ -94,6 +95,8 @@ struct NodeFacts {
     var reachesAPNs: Bool = false
     /// Whether the cluster has removed this node for good.
     var isRemoved = false
+    /// Whether it did so because the node has since joined with another data directory.
+    var isReplaced: Bool { isRemoved && setup.formerVolumes.contains { $0.name == name } }
     /// The node names under which two processes run, each with the address of the active process (`goesOn`) and of the
     /// one that is kept out (`waits`).
     var duplicates: [(name: String, goesOn: String, waits: String)] = []
@@ -128,6 +131,7 @@ struct NodeFacts {
     var hasCoordinator = true
     var hasLease = true
     var members: [MemberFact] = []
+    var voters: [String] = []
     /// How many shards this node owns, and how many of them it serves.
     var owned = 0
     var active = 0
@@ -206,6 +210,10 @@ struct NodeFacts {
     /// The callers whose CURVE key is blocked because too many of its connections set their own ZeroMQ routing ID (see
     /// `HiddenConnections`).
     var shutOut: [String] = []
+    /// The callers that may have such connections, with their count and the count above which a key is blocked.
+    var hiddenConnections: [(name: String, count: Int, most: Int)] = []
+    /// The producers whose new ZeroMQ connections were recently refused at a limit.
+    var connectionLimits: [(name: String, cause: HandshakeRefusal)] = []
     /// Why the key directories of callers or of nodes cannot be read.
     var keysFaults: [String] = []
     /// The process's limit on open file descriptors, and the most that the node's settings may need.
