@@ -173,7 +173,7 @@ import Wire
         let aps: JSONValue = ["content-state": ["eta": "<3"], "alert": ["title": "Here", "body": ["loc-key": "DOOR"]]]
         let event: JSONValue = ["id": "e1", "outcome": "superseded", "priority": 10, "payload": ["aps": aps]]
         let page = KeyPageReport(json: ["name": Self.ride, "events": [event]])
-        let text = RecentEventsTable(document: page, row: KeyListRow(Self.ride, node: ""), now: 0).body.text
+        let text = HistoryTable(document: page, row: KeyListRow(Self.ride, node: ""), now: 0).body.text
         for part in ["event?id=e1", "priority 10", "eta: <bdi>&lt;3", "Here: DOOR"] { #expect(text.contains(part)) }
     }
 

@@ -5,16 +5,17 @@ internal import LiveActivity
 internal import Loops
 internal import Wire
 
-/// `carillon activity show`: who follows an activity, and where it was started.
+/// `carillon activity show`: who follows an activity, where it was started, and what has happened to it.
 enum ActivityCommand {
     static let command = Command(
-        "activity show", "Show an activity's push tokens and the devices it was started on.",
+        "activity show", "Show an activity's push tokens, its devices and its history.",
         details: """
             The funnel counts the devices of all starts; up to 100 starts and 100 tokens are listed. \
             Tokens are abbreviated. A start is `pending` until the app registers its update token, `overdue` if that \
             takes too long, and `unknown` if the APNs response was lost. A quarantined token \
             is retried only occasionally until it is registered again. An Android device has no update token \
-            of its own: it is `joined` as soon as FCM accepts its start.
+            of its own: it is `joined` as soon as FCM accepts its start. An admin also gets the revision, the \
+            attributes, and the calls, starts, tokens, swipes and ends in order of time.
             """,
         arguments: [CommandArgument("NAME", "Activity name.")],
         options: [Program.appOption] + Program.askingOptions,
@@ -25,12 +26,20 @@ enum ActivityCommand {
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let target: Target = try program.activity(invocation)
-        let report = try program.ask(invocation) { client throws(Refusal) in try await client.activity(target) }
-        program.console.show(table(report), json: json(report))
-        if program.console.format != .json, let funnel = report.funnel {
-            program.console.write("\n")
-            program.console.show(table(funnel), json: funnel.json)
+        let (report, past) = try program.ask(invocation) { client throws(Refusal) in
+            (try await client.activity(target), await HistoryOutput.read(target, with: client))
         }
+        let (console, history): (Console, HistoryOutput?) = (program.console, try? past?.get())
+        let fields: [JSONValue.Member] = (json(report).object ?? []) + (history?.fields ?? HistoryOutput.absentFields)
+        console.show(table(report), json: .object(fields))
+        if console.format != .json {
+            for further in [report.funnel.map(table)].compactMap(\.self) + (history?.tables ?? []) {
+                console.write("\n")
+                console.show(further, json: .null)
+            }
+        }
+        if let omission = history?.omission { console.say(Printable.text(omission)) }
+        if case .failure(let fault)? = past { console.say("The history is left out (\(fault.code)). Try again.") }
         return .success
     }
 

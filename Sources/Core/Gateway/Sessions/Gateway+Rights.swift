@@ -15,7 +15,10 @@ extension Gateway {
         let names: [String] = settings.apps.filter {
             settings.access.covers(user: session.user, role: session.role, app: $0)
         }
-        let document: JSONValue = ["apps": .array(names.map { ["app": .string($0)] })]
+        let document: JSONValue = [
+            "apps": .array(names.map { ["app": .string($0)] }),
+            "may_read_reports": .bool(session.role?.has(.look) == true),
+        ]
         return Array(document.line.utf8)
     }
 

@@ -48,14 +48,23 @@ struct AcceptedEvents {
         next += 1
     }
 
-    /// The most recent events of `key` that are still in this log, newest first and at most `count`.
-    func records(of key: Key, atMost count: Int) -> [EventRecord] {
+    /// The events of `key` whose IDs have one of these hashes (`EventID.mark`), newest first.
+    func records(of key: Key, marks: Set<UInt64>) -> [EventRecord] {
         let hash = TraceID.hash(key.nameBytes)
-        var found: [EventRecord] = []
-        for number in (oldest..<next).reversed() where found.count < count {
-            if let entry = entries[number % capacity], entry.id.key == hash { found.append(entry.record) }
+        return (oldest..<next).reversed().compactMap { number in
+            guard let entry = entries[number % capacity], entry.id.key == hash else { return nil }
+            return marks.contains(entry.id.event) ? entry.record : nil
         }
-        return found
+    }
+
+    /// The oldest event of an instance that is still in this log. It goes by the key's handle, because the name may
+    /// have belonged to an activity that was forgotten or erased.
+    func oldestRecord(keyHandle: UInt64, instance: UInt32) -> EventRecord? {
+        for number in oldest..<next {
+            guard let entry = entries[number % capacity], entry.keyHandle == keyHandle else { continue }
+            if entry.record.instance == instance { return entry.record }
+        }
+        return nil
     }
 
     /// How many events each key had, by its handle (the number that stands for the key in the lanes) and highest count

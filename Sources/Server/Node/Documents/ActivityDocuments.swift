@@ -103,7 +103,8 @@ struct ActivityDocuments {
         if showsPayloads, let time {
             report.earlier = states.last { $0.atMilliseconds <= time }.map { KeyPageReport.SentState($0) }
         }
-        report.events = events(of: view, showsPayloads: showsPayloads)
+        let past = KeyPast(view, stored: inspector.history(of: name), remembered: history, showsPayloads: showsPayloads)
+        (report.events, report.history) = (past.recentEvents, past.history)
         report.tokenCount = Int64(view.activity.tokenCount)
         report.hasQuarantined = view.activity.tokens.contains { $0.fault != nil }
         report.starts = view.activity.starts.map { StartReport($0) }
@@ -143,23 +144,6 @@ struct ActivityDocuments {
             field.name = property.name
             field.isDate = property.shape == Shape.date || property.shape == Shape.optional(.date)
             return field
-        }
-    }
-
-    private func events(of view: KeyView, showsPayloads: Bool) -> [RecentEventReport] {
-        let times = history.trace.times(of: view.row.key)
-        let records =
-            (view.record.map { [$0] } ?? [])
-            + history.acceptedEvents.records(of: view.row.key, atMost: view.events.count)
-        return view.events.map { event in
-            var report = RecentEventReport()
-            report.instance = Int64(clamping: event.instance)
-            (report.outcome, report.reason) = (event.outcome.name, event.outcome.reason)
-            let record = records.first { $0.instance == event.instance && EventID.mark(of: $0.eventID) == event.mark }
-            if let record { report.record = RecordReport(record, showsPayload: showsPayloads) }
-            report.publishedAt = record?.acceptedAtMilliseconds ?? times[event.mark]?.first
-            report.settledAt = times[event.mark]?.settled
-            return report
         }
     }
 }

@@ -58,6 +58,7 @@ extension RecordReport {
         (event, hasAlert, timestampSeconds) = (record.event.name, record.layout.hasAlert, record.timestampSeconds)
         (isImportant, priority, payloadBytes) = (record.important, Int64(record.priority), Int64(record.payload.count))
         (notBefore, expiresAt) = (record.notBeforeMilliseconds, record.expiresAtMilliseconds)
+        revision = record.revision
         if showsPayload { payload = .stored(Array(record.payload)) }
     }
 }

@@ -95,8 +95,8 @@ struct SearchDocument {
         }
         guard row.isTokenless, starts.isEmpty, let view = inspector.view(of: row.key, now: now) else { return details }
         let superseded = view.events.filter { $0.outcome == .superseded && $0.instance == row.key.instance }.map(\.mark)
-        details.isStartSuperseded = acceptedEvents.records(of: row.key, atMost: view.events.count).contains {
-            $0.event == .start && superseded.contains(EventID.mark(of: $0.eventID))
+        details.isStartSuperseded = acceptedEvents.records(of: row.key, marks: Set(superseded)).contains {
+            $0.event == .start
         }
         return details
     }

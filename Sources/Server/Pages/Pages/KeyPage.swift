@@ -1,8 +1,9 @@
 internal import CarillonAPI
 internal import Codes
+internal import LiveActivity
 internal import Wire
 
-/// The page of one key: its delivered and pending states, events, subscribers and budget.
+/// The page of one key: its delivered and pending states, history, subscribers and budget.
 struct KeyPage {
     private let data: PageData
     private let target: Target
@@ -51,7 +52,7 @@ struct KeyPage {
             <p class="lead">\(status.fact)</p><p class="advice">\(.prose(status.advice))</p></section>
             \(PhoneStates(document, row, at: time, now: data.now).body)
             \(TimelineSection(row: row, now: data.now).body)
-            <div class="pair uneven">\(RecentEventsTable(document: document, row: row, now: data.now).body)
+            <div class="pair uneven">\(HistoryTable(document: document, row: row, now: data.now).body)
             <div>\(notes)\(budget(document))\(starts(document))\(subscribers(document))
             \(facts(document, row))</div></div>
             """
@@ -178,6 +179,11 @@ struct KeyPage {
         if let newest = document.newest {
             facts.append(("Producer", "\(newest.producer)"))
             facts.append(("Payload", "\(Format.count(reported: newest.payloadBytes, "byte"))"))
+        }
+        if let revision = document.history?.revision { facts.append(("Revision", "\(revision)")) }
+        if let type = document.history?.attributesType { facts.append(("Attributes type", "<code>\(type)</code>")) }
+        if let attributes = document.history?.attributes {
+            facts.append(("Attributes", "<code>\(attributes.value.line)</code>"))
         }
         let rows = facts.map { "<div><dt>\($0)</dt><dd>\($1)</dd></div>" as HTML }
         return "<section><h2>Details</h2><dl class=\"facts\">\(rows)</dl></section>"

@@ -12,6 +12,9 @@ enum ActivityReportSamples {
         ReportSample(KeyPageReport.StateField.self, keyPageStateField),
         ReportSample(KeyPageReport.SentState.self, keyPageSentState),
         ReportSample(KeyPageReport.Budget.self, keyPageBudget),
+        ReportSample(HistoryReport.self, history),
+        ReportSample(HistoryReport.Step.self, historyStep),
+        ReportSample(CallerReport.self, #""may_read_reports":true"#),
         ReportSample(KeyReport.self, key),
         ReportSample(LostPlansReport.self, lostPlans),
         ReportSample(ProfileReport.self, profile),
@@ -71,7 +74,14 @@ enum ActivityReportSamples {
         "starts":[{\(start)}], "funnel":{"targeted":9, "sent":8, "accepted":7, "on_channel":6, "token_reported":5,
         "dismissed":4, "unknown":3, "failed":{"a":2}, "in_progress":true, "topics":["t"], "channel_id":"c",
         "on_android":1, "no_channel":"n"}, "followers":[{\(token)}], "next":6, "channel_id":"s7",
-        "budget":{\(keyPageBudget)}
+        "budget":{\(keyPageBudget)}, "history":{\(history)}
+        """
+    private static let history: String = """
+        "other_events":[{\(recentEvent)}], "steps":[{\(historyStep)}], "has_more_devices":true, "revision":2,
+        "attributes_type":"s3", "attributes":{"a":4}
+        """
+    private static let historyStep: String = """
+        "at_ms":2, "kind":"s3", "user":"s4", "device":"s5", "reason":"s6"
         """
     private static let keyPageStateField: String = """
         "name":"s2", "is_date":true
@@ -107,11 +117,11 @@ enum ActivityReportSamples {
         "user":"s2", "device":"s3"
         """
     private static let recentEvent: String = """
-        "instance":2, "outcome":"s3", "reason":"s4", \(record), "first_ms":5, "settled_ms":6
+        "instance":2, "outcome":"s3", "reason":"s4", \(record), "first_ms":5, "settled_ms":6, "sequence":7
         """
     private static let record: String = """
         "id":"s2", "producer":"s3", "event":"s4", "has_alert":true, "stamp_s":5, "important":true, "priority":6,
-        "payload_bytes":7, "not_before_ms":8, "expires_at_ms":9, "payload":{"a":10}
+        "payload_bytes":7, "not_before_ms":8, "expires_at_ms":9, "payload":{"a":10}, "revision":11
         """
     private static let refusal: String = """
         "app":"s2", "user":"s3", "code":"s4", "device":"s5", "activity":"s6", "detail":"s7", "is_temporary":true,

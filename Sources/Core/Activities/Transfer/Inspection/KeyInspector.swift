@@ -226,12 +226,16 @@ package final class KeyInspector {
         return KeyView(
             row: keyRow(keyState, now), record: keyState.newest?.record, keyHandle: keyState.keyHandles.current,
             events: zip(keyState.recent.items, keyState.recent.entries).map {
-                ($0.mark, $1.instance, $1.outcome)
+                ($0.mark, $1.sequence, $1.instance, $1.outcome)
             },
             activity: activity(keyState).adding(keyState.share?.others),
             channelID: events.keys.channels[key.base]?.channelID,
             allowance: events.scheduler.admission.allowance(
                 of: keyState.keyHandles.first, keyState.budgetAccount, now: now))
+    }
+
+    package func history(of key: Key) -> KeyHistory? {
+        events.keys.states[key].map { KeyHistory($0, tokens: events.tokens, cards: cards.queries) }
     }
 
     /// A channel has no state before its first event. Every node knows it, but only its shard's owner reports it.

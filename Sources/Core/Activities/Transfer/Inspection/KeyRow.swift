@@ -64,7 +64,7 @@ package struct KeyView: Sendable {
     /// The key handle that identifies the key to the lanes.
     package var keyHandle: UInt64
     /// The key's recent events, oldest first. `mark` is the hash of the event ID (`EventID.mark`).
-    package var events: [(mark: UInt64, instance: UInt32, outcome: EventOutcome)]
+    package var events: [(mark: UInt64, sequence: UInt64, instance: UInt32, outcome: EventOutcome)]
     /// The key's update tokens and starts.
     package var activity: ActivityResponse
     /// The ID that APNs has given the key's channel; nil if it is not a channel, or has none yet.

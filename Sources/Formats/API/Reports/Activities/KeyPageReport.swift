@@ -67,6 +67,8 @@ package struct KeyPageReport: TypedReport {
     package var next: Int?
     package var channelID: String?
     package var budget: Budget?
+    /// Nil from an owner before 0.10, and for a channel without events.
+    package var history: HistoryReport?
 
     package init() {}
 
@@ -90,6 +92,7 @@ package struct KeyPageReport: TypedReport {
         fields.field("next", &next)
         fields.field("channel_id", &channelID)
         fields.field("budget", &budget)
+        fields.field("history", &history)
     }
 }
 

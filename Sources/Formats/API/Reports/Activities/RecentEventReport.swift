@@ -6,6 +6,8 @@ package struct RecentEventReport: TypedReport, Equatable {
     package var record = RecordReport()
     package var publishedAt: Int64?
     package var settledAt: Int64?
+    /// Rises with each event of the key, and so orders those whose time is no longer known.
+    package var sequence: Int64?
 
     package init() {}
 
@@ -16,6 +18,7 @@ package struct RecentEventReport: TypedReport, Equatable {
         record.code(&fields)
         fields.field("first_ms", &publishedAt)
         fields.field("settled_ms", &settledAt)
+        fields.field("sequence", &sequence)
     }
 }
 
@@ -32,6 +35,8 @@ package struct RecordReport: TypedReport, Equatable {
     package var payloadBytes: Int64?
     package var notBefore: Int64?
     package var expiresAt: Int64?
+    /// The instance's highest revision, up to this event.
+    package var revision: Int64?
     /// Nil unless the caller may see payloads.
     package var payload: ReportedPayload?
 
@@ -50,5 +55,6 @@ package struct RecordReport: TypedReport, Equatable {
         fields.field("not_before_ms", &notBefore)
         fields.field("expires_at_ms", &expiresAt)
         fields.field("payload", &payload)
+        fields.field("revision", &revision)
     }
 }
