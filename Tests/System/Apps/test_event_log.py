@@ -159,6 +159,7 @@ class EventLogTests(unittest.TestCase):
         self.refuse_everywhere("kept")
         wait_for("the files", lambda: sum('"kept"' in text for text in cluster.files()) == 3, 30)
         totals = cluster.report("reason=lint-failed")["totals"]
+        outage = f"producer=@nodes&cursor={cluster.report()['cursor']}"
         cluster.stop(["n3"], kill=False)
         report = json.loads(cluster.run("log -o json", statuses=(1,)))
         self.assertIn({"name": "n3", "reason": "no-answer"}, report["missing"])
@@ -168,6 +169,10 @@ class EventLogTests(unittest.TestCase):
         self.assertNotIn("erased-", json.dumps(cluster.report()))
         self.assertEqual(cluster.report("reason=lint-failed")["totals"], totals)
         self.assertEqual(len(cluster.entries("prefix=kept&reason=lint-failed", "node")), 3)
+        changes = {("n3", "node down", "stopped"), ("n3", "node up", "started"), ("n1", "node up", "restarted")}
+        fields = ("node", "request", "reason", "about")
+        wait_for("the outage", lambda: {(*seen, "n3") for seen in changes} <= set(cluster.entries(outage, *fields)), 60)
+        self.assertEqual(cluster.entries(f"{outage}&failed=true", "node"), [])
 
 
 class MemoryTests(unittest.TestCase):

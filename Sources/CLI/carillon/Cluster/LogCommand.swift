@@ -26,7 +26,7 @@ enum LogCommand {
     ]
 
     static let command = Command(
-        "log", "Show refused requests, failed pushes and admin actions.",
+        "log", "Show refused requests, failed pushes, admin actions and node outages.",
         details: """
             Merges the event logs of all nodes, which also have a sample of accepted events. An entry with a COUNT \
             above 1 also stands for similar ones, which may have had other names and users. Exits with status 1 if a \
@@ -36,6 +36,7 @@ enum LogCommand {
         examples: [
             CommandExample("carillon log --failed --since 1h", "Shows what went wrong in the last hour."),
             CommandExample("carillon log --follow --prefix order/", "Follows the entries about orders."),
+            CommandExample("carillon log --producer @nodes", "Shows when nodes went down and came back."),
             CommandExample("carillon log --counts --since 7d", "Counts a week by producer and reason."),
         ])
 

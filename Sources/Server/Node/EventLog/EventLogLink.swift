@@ -17,6 +17,7 @@ final class EventLogLink {
     private static let stopMilliseconds: Int64 = 2_000
     private static let jobsMax: Int = 256
 
+    private let node: String
     private let inbox: EventLogInbox
     private let pipeline: Pipeline
     private let mesh: MeshTransport
@@ -29,6 +30,7 @@ final class EventLogLink {
     private var openQueryCount: Int = 0
     private var collectAt: Int64 = .min
     private var poll = PeerLogPoll()
+    private var peers = NodeChanges()
     private var erasureRevision: Int = 0
     /// Until when the latest erasure is applied again, to cover its margin, in milliseconds since boot.
     private var erasesUntil: Int64?
@@ -37,7 +39,7 @@ final class EventLogLink {
 
     /// Starts the worker's thread.
     init(_ parts: borrowing CoreLoop.Parts, pipeline: Pipeline, mesh: MeshTransport) {
-        (inbox, self.pipeline, self.mesh) = (parts.audit.eventLog, pipeline, mesh)
+        (node, inbox, self.pipeline, self.mesh) = (parts.nodeName, parts.audit.eventLog, pipeline, mesh)
         documents = Mailbox(capacity: .max, wakeup: parts.thread.wakeup)
         let settings: Settings = parts.settings
         let worker = EventLogWorker(
@@ -48,6 +50,7 @@ final class EventLogLink {
         (feed, isUndecided) = (pipeline.core.owner.logFeed, settings.cluster.eventLog == .auto)
         (feed.isEnabled, pipeline.gateway.feedsEventLog) = (true, true)
         use(settings)
+        record(.started, of: node, at: Clock.wallMilliseconds())
         LoopThread(name: "event-log").start { [inbox, jobs, documents, ended] in
             var running: EventLogWorker = worker
             running.run(inbox: inbox, jobs: jobs, documents: documents)
@@ -64,6 +67,9 @@ final class EventLogLink {
         collectAt = now.bootMilliseconds + Self.collectMilliseconds
         collectAccepted(now: now)
         passErasures(now: now)
+        for (peer, change) in peers.changes(in: pipeline.core.members.filter { $0.member.name != node }) {
+            record(change, of: peer, at: now.wallMilliseconds)
+        }
         guard feed.hasRecentErasures || isUndecided else { return }
         for (request, peer) in poll.takeDue(pipeline.core, now: now.bootMilliseconds) {
             mesh.send(.forward(request), to: peer, now: now)
@@ -101,9 +107,14 @@ final class EventLogLink {
     func stop(now: Moment) {
         collectAccepted(now: now)
         passErasures(now: now)
+        record(.stopped, of: node, at: now.wallMilliseconds)
         jobs.close()
         jobs.wakeup.signal()
         _ = ended.wait(milliseconds: Self.stopMilliseconds)
+    }
+
+    private func record(_ change: NodeChange, of subject: String, at time: Int64) {
+        inbox.add(LoggedEvent(change, of: subject, seenBy: node, at: time))
     }
 
     private func collectAccepted(now: Moment) {
