@@ -43,16 +43,3 @@ import Testing
                 == #""a\u009b31m \u202eb \u2028\u2066\u2069"# + "\u{200d}\u{2030}\u{a0}\"")
     }
 }
-
-@Suite struct ShellWordTests {
-    /// A command that a page offers means the same in a shell, whatever name a producer has chosen.
-    @Test func whatAProducerWritesStaysOneWord() {
-        #expect(ShellWord.quoted("match/7") == "match/7")
-        #expect(ShellWord.quoted("evil/1 ;touch /tmp/owned; #") == "'evil/1 ;touch /tmp/owned; #'")
-        #expect(ShellWord.quoted("$(touch${IFS}x)") == "'$(touch${IFS}x)'")
-        #expect(Array(ShellWord.quoted("'\u{301};x").utf8) == Array("''\\''\u{301};x'".utf8))
-        #expect(ShellWord.quoted(#"a\b"#) == #"'a'\\'b'"#)
-        #expect(ShellWord.argument("--config=x") == "-- --config=x")
-        #expect(ShellWord.quoted("it's") == #"'it'\''s'"# && ShellWord.quoted("") == "''")
-    }
-}

@@ -45,7 +45,12 @@ enum WhyCommand {
         } log: { query in
             connections.ask(log: query, except: responses.filter { $0.document == nil }.map(\.name))
         }
-        program.console.write(program.console.format == .json ? why.json.pretty + "\n" : why.text)
+        if program.console.format == .json {
+            program.console.write(json: why.json.pretty + "\n")
+        } else {
+            let lines: [Substring] = why.text.split(separator: "\n", omittingEmptySubsequences: false)
+            program.console.write(lines.map { Printable.text(String($0)) }.joined(separator: "\n"))
+        }
         return why.isWell ? .success : .failed
     }
 }

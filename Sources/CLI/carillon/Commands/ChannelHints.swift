@@ -14,7 +14,7 @@ struct ChannelHints {
 
     func forName(_ name: String) -> String? {
         guard (try? ChannelCommands.find(name, in: app, program, invocation)) != nil else { return nil }
-        return "It has a channel of that name: run `\(command) \(Printable.text(ShellWord.argument(name)))`"
+        return "It has a channel of that name: run `\(command) \(ShellWord.argument(name))`"
     }
 
     func forPrefix(_ prefix: String) -> String? {
@@ -26,7 +26,7 @@ struct ChannelHints {
             .map(\.activity).sorted()
         guard !names.isEmpty else { return nil }
         return "This leaves out \(ChannelIncidentCommands.count(names.count)) with that prefix (\(names.sample)). "
-            + "Run `\(command) --prefix \(Printable.text(ShellWord.quoted(prefix)))` too."
+            + "Run `\(command) --prefix \(ShellWord.quoted(prefix))` too."
     }
 
     /// It lacks `--yes`, so that it first shows what it would do.

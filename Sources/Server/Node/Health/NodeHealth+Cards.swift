@@ -21,10 +21,5 @@ extension FrozenSummary {
     var subject: String { "\(activity.app) \(activity.name) \(cards.cause.rawValue)" }
 
     /// Remedies are printed as they are, so commands have no backticks.
-    var remedy: String {
-        let parts: [Substring] = cards.advice(app: activity.app, activity: activity.name)
-            .split(separator: "`", omittingEmptySubsequences: false)
-        // A name may have backticks of its own.
-        return activity.name.contains("`") ? parts.joined(separator: "`") : parts.joined()
-    }
+    var remedy: String { cards.advice(app: activity.app, activity: activity.name).filter { $0 != "`" } }
 }

@@ -48,6 +48,7 @@ extension HTML {
     }
 
     /// Escapes a message and renders its backtick spans as code. An unpaired backtick stays as it is.
+    /// A name in a command must come from `ShellWord`, which spells out its backticks.
     static func prose(_ text: String) -> HTML {
         let parts: [String] = text.split(separator: "`", omittingEmptySubsequences: false).map(String.init)
         var html = HTML()

@@ -34,7 +34,8 @@ extension CardLayer {
         guard context.featureLevel.supports(.putRepairs) else { return [] }
         return frozen.takeWarnings(of: keyState, endsRun: endsRun).map { cards in
             let key: Key = keyState.key
-            let advice: String = cards.advice(app: key.app, activity: key.name)
+            var advice: String = cards.advice(app: key.app, activity: key.name)
+            if !ShellWord.fitsInFault(advice) { advice = "The console has the repair command." }
             return Fault(.cardsNotReached, "\(cards.fact(activity: "this activity")). \(advice)", at: "activity")
         }
     }

@@ -144,6 +144,8 @@ struct Disputes {
     private func advice(_ dispute: Dispute) -> String {
         let key: Key = input.event.key
         let condition: String = dispute.cause == .otherRun ? "that other run should end too" : "the call is right"
-        return "If \(condition), an admin can run `\(dispute.command(app: key.app, activity: key.name))`."
+        let command: String = dispute.command(app: key.app, activity: key.name)
+        guard ShellWord.fitsInFault(command) else { return "If \(condition), the console has the repair command." }
+        return "If \(condition), an admin can run `\(command)`."
     }
 }
