@@ -1,4 +1,5 @@
 internal import CarillonNode
+internal import CarillonPages
 internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
@@ -21,24 +22,46 @@ enum VersionCommand {
 /// `carillon errors`: what the codes mean.
 enum ErrorsCommand {
     static let command = Command(
-        "errors", "Explain an error code, or list all codes.",
-        arguments: [CommandArgument("CODE", "Code or slug, such as CRL-P104 or unknown-channel.", optional: true)],
-        examples: [CommandExample("carillon errors CRL-P104", "Shows the code's meaning and remedy.")])
+        "errors", "Explain an error code or a reason in the event log, or list all codes.",
+        arguments: [
+            CommandArgument("CODE", "Code, slug or reason, such as CRL-P104 or unknown-channel.", optional: true)
+        ],
+        examples: [
+            CommandExample("carillon errors CRL-P104", "Shows the code's meaning and remedy."),
+            CommandExample("carillon errors BadDeviceToken", "Explains a reason that `carillon log` has printed."),
+        ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         guard let name = invocation.argument("CODE") else {
             list(program, Code.all)
             return .success
         }
+        let reason = LogReason(named: name)
         guard let code = Code.named(name) ?? Code.named(name.uppercased()) else {
-            throw Fault(.unknownCode, "unknown error code '\(Printable.text(name))'")
+            guard let reason else { throw Fault(.unknownCode, "unknown error code '\(Printable.text(name))'") }
+            explain(program, reason, named: name)
+            return .success
         }
         if program.console.format == .table {
             program.console.write("\(code)\n\(code.meaning)\n\(code.action)\n")
+            // A word such as `ended` is both a refusal's code and the reason of a failed start.
+            if let reason { program.console.write("\nFor a failed push: \(reason.meaning)\n\(reason.action)\n") }
         } else {
             list(program, [code])
         }
         return .success
+    }
+
+    /// A reason has no code, and no command exits with it.
+    private static func explain(_ program: Program, _ reason: LogReason, named name: String) {
+        guard program.console.format == .json else {
+            program.console.write("\(name)\n\(reason.meaning)\n\(reason.action)\n")
+            return
+        }
+        let entry: JSONValue = [
+            "slug": .string(name), "meaning": .string(reason.meaning), "action": .string(reason.action),
+        ]
+        program.console.write(json: JSONValue.array([entry]).pretty + "\n")
     }
 
     private static func list(_ program: Program, _ codes: [Code]) {

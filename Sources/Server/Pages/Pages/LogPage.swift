@@ -62,9 +62,11 @@ struct LogPage {
             let link = Link(
                 Frame.Place.log.address, ("hours", "\(filter.hours)"), ("producer", cause.producer),
                 ("reason", cause.reason))
+            let meaning: String? =
+                cause.kind == .refused ? cause.explanation?.meaning : LogReason(named: cause.reason)?.meaning
             return """
                 <tr><th scope="row"><a href="\(link.text)">\(cause.reason)</a>\
-                <small>\(.prose(cause.explanation?.meaning ?? ""))</small></th>
+                <small>\(.prose(meaning ?? ""))</small></th>
                 <td class="wide">\(cause.kind.rawValue)</td>
                 <td>\(cause.producer)</td><td class="number">\(Format.count(total.count))</td></tr>
                 """

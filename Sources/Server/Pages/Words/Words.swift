@@ -72,6 +72,12 @@ enum Words {
 
     /// Explains an error reason from APNs or FCM, such as `BadDeviceToken`, with advice.
     static func reason(_ reason: String) -> String {
+        knownReason(reason)
+            ?? "See Docs/\(Platform(ofReason: reason) == .android ? "Android" : "APNs").md for this reason."
+    }
+
+    /// The same; nil for a reason that Apple and Google do not document.
+    static func knownReason(_ reason: String) -> String? {
         switch reason {
         case "BadDeviceToken":
             "The token is incomplete or not valid in the app's `environment`. Xcode debug builds use sandbox tokens."
@@ -90,9 +96,13 @@ enum Words {
             "The channel does not exist at APNs. Carillon creates a replacement with a new ID."
         case "ServiceUnavailable", "InternalServerError", "Shutdown": "APNs is unavailable. Carillon retries."
         case "BadExpirationDate", "BadPriority", "BadTopic", "MissingTopic": "APNs rejected a request header."
-        default:
-            AndroidWords.reason(reason) ?? settingsAdvice(reason)
-                ?? "See Docs/\(Platform(ofReason: reason) == .android ? "Android" : "APNs").md for this reason."
+        case "BadCollapseId", "BadMessageId", "DuplicateHeaders", "InvalidPushType", "MissingPushType", "BadPath",
+            "MissingDeviceToken", "MissingChannelId", "BadRequestParams", "BadRequestPayload", "MethodNotAllowed":
+            "APNs found the request malformed. Run `carillon doctor`, and report a bug unless a proxy changes requests."
+        case "IdleTimeout", "UnrelatedKeyIdInToken": "APNs no longer serves that connection. Carillon opens another."
+        case "CannotCreateChannelConfig": "The app has Apple's maximum of 10,000 channels. Delete unused ones."
+        case "LayoutMismatch": "Carillon could not insert the timestamp into the stored payload. Report this as a bug."
+        default: AndroidWords.reason(reason) ?? settingsAdvice(reason)
         }
     }
 
