@@ -298,7 +298,7 @@ extension Gateway {
             warnings += settings.phoneNotes(app: app, nowMilliseconds: now.wallMilliseconds)
                 .findings(of: publish, review.report)
             if review.isStart, !settings.repeatsPriority5, publish.priority != 10 {
-                warnings.append(WireFinding(note: .lowPriority))
+                warnings.append(.unrepeatedPriority5)
             }
             let call = Call(
                 caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt,

@@ -27,7 +27,7 @@ extension Gateway {
             if let warning = warning(ofStart: publish, app, core) { warnings.insert(warning, at: 0) }
             if core.owner.pauses.isPaused(app) { warnings.insert(.pushesPaused, at: 0) }
             warnings += review.notes(settings.phoneNotes(app: app, nowMilliseconds: now.wallMilliseconds))
-            if !settings.repeatsPriority5, publish.priority != 10 { warnings.append(WireFinding(note: .lowPriority)) }
+            if !settings.repeatsPriority5, publish.priority != 10 { warnings.append(.unrepeatedPriority5) }
             let call = Call(
                 caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt,
                 subject: handled?.subject)

@@ -53,6 +53,13 @@ extension WireFinding {
             + "iPhone may show it minutes late. Pass `priority` 10 only for the changes that matter.",
         line: 0, column: 0)
 
+    /// Use it only while `GatewaySettings.repeatsPriority5` is off.
+    static var unrepeatedPriority5: WireFinding {
+        var note = WireFinding(note: .lowPriority)
+        note.text += " Or turn on `budget.app.repeat_priority_5`, which needs frequent updates."
+        return note
+    }
+
     init(note doubt: PhoneDoubt, at path: String? = nil) {
         self.init(
             rule: doubt.rawValue, severity: .info, path: path ?? doubt.path, text: doubt.text, line: 0, column: 0)

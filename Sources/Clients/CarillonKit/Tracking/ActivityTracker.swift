@@ -97,7 +97,7 @@ import Foundation
 
     private func observe(_ activity: ActivitySnapshot, in source: any ActivitySource) {
         guard activity.card != nil else {
-            let advice = "Set `identify_cards` or `card_attribute` on the server, and start local cards with the kit."
+            let advice = "Pushed cards need `identify_cards` or `card_attribute`. Start local cards with the kit."
             onError(CarillonError("A \(source.attributesType) activity has no `carillon` attribute. \(advice)"))
             return
         }

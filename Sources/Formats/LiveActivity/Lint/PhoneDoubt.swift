@@ -54,7 +54,8 @@ package enum PhoneDoubt: String, CaseIterable, Sendable {
         }
     }
 
-    /// What may happen, and the remedy.
+    /// What may happen, and the remedy. It advises turning on no setting, because a simulated phone or `lint` cannot
+    /// know whether that is on already.
     package var text: String {
         switch self {
         case .alertWithoutTitle: "An iPhone may ignore a push whose alert has no title. Add a `title`."
@@ -66,11 +67,11 @@ package enum PhoneDoubt: String, CaseIterable, Sendable {
             "An iPhone's card may not ring for the alert of an end. Send it in an update, and then end without it."
         case .staleStart:
             "An iPhone that was offline may drop a start that is stale when it arrives. "
-                + "Set `start_expiration_s` so that the start expires before its stale date."
+                + "Lower `start_expiration_s` so that the start expires before its stale date."
         case .endWithoutState: "An iPhone may ignore an end without a state. Pass the final state."
         case .lowPriority:
             "A locked iPhone may hold back updates of priority 5 for many minutes. "
-                + "Pass `priority` 10, or turn on `budget.app.repeat_priority_5`, which needs frequent updates."
+                + "Pass `priority` 10 for the changes that must show at once."
         }
     }
 

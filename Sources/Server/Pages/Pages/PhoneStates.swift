@@ -19,8 +19,8 @@ struct PhoneStates {
         guard let newest = document.newest else { return "" }
         guard document.showsPayloads, let payload = newest.payload else {
             return """
-                <p class="none">Payloads are hidden for this token. To show them, set \
-                <code>payloads = true</code> in <code>[reader.NAME]</code>.</p>
+                <p class="none">Payloads are hidden for this token. They are shown to an admin of this app, and \
+                to a reader with <code>payloads = true</code> in <code>[reader.NAME]</code>.</p>
                 """
         }
         let cards = time.map { then($0, screen(payload)) } ?? now(screen(payload))

@@ -10,6 +10,8 @@ struct PhoneScreen {
     let simulator: SimulatedPhones
     /// What `why` says about cards that the phone lacks, or that get no updates.
     let causes: [DiagnosisFinding]
+    /// Whether the app is known to have `identify_cards` off now. A card may be older than the setting.
+    let hasUnidentifiedCards: Bool
     let now: Int64
 
     private var isOnline: Bool { phone.isOnline }
@@ -75,7 +77,8 @@ struct PhoneScreen {
                     + "Like iOS, it limits the starts per hour, and shows only five cards with valid payloads.")
         }
         if phone.cards.contains(where: { $0.activity == nil }) {
-            problems.append("The app cannot tell which activity a card shows. Set `identify_cards = true`.")
+            let advice: String = hasUnidentifiedCards ? "Set `identify_cards = true`, and start" : "Start"
+            problems.append("The app cannot tell which activity a card shows. \(advice) a new card.")
         }
         let lines: [HTML] =
             causes.prefix(2).map { "\($0.fact)<small>\(.prose($0.advice))</small>" } + problems.map { .prose($0) }

@@ -23,9 +23,13 @@ struct PhonesPage {
         let phones: [SimulatedPhoneReport] = listing.phones
         let screens: [HTML] = phones.map { phone in
             let id: [String] = [phone.app, phone.user, phone.deviceID]
-            let own: Diagnosis.Group? = Diagnosis(data, text: phone.holder).groups.first { $0.report?.device.id == id }
+            let found = Diagnosis(data, text: phone.holder)
+            let own: Diagnosis.Group? = found.groups.first { $0.report?.device.id == id }
             let causes: [DiagnosisFinding] = own?.findings.filter { $0.isCause && $0.reason != "dismissed" } ?? []
-            return PhoneScreen(phone: phone, simulator: simulator, causes: causes, now: data.now).body
+            let isOff: Bool = found.keys.contains { $0.app == phone.app && $0.hasUnidentifiedCards }
+            return PhoneScreen(
+                phone: phone, simulator: simulator, causes: causes, hasUnidentifiedCards: isOff, now: data.now
+            ).body
         }
         var lead: HTML = "Start a sample card, or publish a start for a phone's user or topic."
         if phones.isEmpty {

@@ -32,6 +32,13 @@ import Wire
         #expect(notes == [["priority-5"], []] && poller.ack?.notes.map(\.path) == ["alert"])
     }
 
+    @Test(arguments: [false, true]) func anAckAdvisesRepeatsOnlyWhileTheyAreOff(areOn: Bool) throws {
+        let poller = try Poller()
+        poller.node.change { $0.settings.repeatsPriority5 = areOn }
+        try poller.put(1)
+        #expect(poller.ack?.notes.contains { $0.text.contains("repeat_priority_5") } == !areOn)
+    }
+
     @Test(arguments: [false, true]) func ofEventsOnlyAStartNotesPriority5(isUrgent: Bool) throws {
         let cluster = try SplitCluster()
         var isNoted: [Bool] = []
