@@ -32,6 +32,11 @@ public struct Code: Hashable, Sendable, CustomStringConvertible {
         self.exit = exit
     }
 
+    /// The same code with a remedy for one of its cases, where the usual one would not help.
+    package func advising(_ action: String) -> Code {
+        Code(id, slug, meaning, action, retryable: retryable, exit: exit)
+    }
+
     /// The ID and the slug, such as `CRL-P104 unknown-channel`.
     public var description: String { "\(id) \(slug)" }
 

@@ -15,6 +15,12 @@ public struct Fault: Error, Hashable, Sendable, CustomStringConvertible {
         self.place = isKeyGivenAsPath ? "[redacted]" : SecretKind.redact(place)
     }
 
+    /// The fault as a request that only reads should report it: without the warning that a change may have been made.
+    package var whileReading: Fault {
+        guard code == .noAnswer else { return self }
+        return Fault(code.advising("Check that the node is running and reachable."), detail, at: place)
+    }
+
     /// The location, detail, code and next step, such as `cluster.toml:3:1: unknown key 'portt' (CRL-C102
     /// unknown-setting). See …`.
     public var description: String {

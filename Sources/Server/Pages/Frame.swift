@@ -126,7 +126,7 @@ extension HTTPResponse {
             <section class="answer">
             <p class="question">\(fault.code.id)</p>
             <h1>\(.prose(fault.code == .tokenMissing ? "Sign in to the console" : fault.code.meaning))</h1>
-            \(detail)<p class="advice">\(.prose(status == 401 ? signIn : fault.code.action))</p>
+            \(detail)<p class="advice">\(.prose(status == 401 ? signIn : fault.whileReading.code.action))</p>
             </section>
             """
         // For status 429 and 5xx the error page refreshes itself, so that it recovers after an overload or a failover.

@@ -200,6 +200,28 @@ class CommandLineTests(unittest.TestCase):
             urls = f"--url http://127.0.0.1:{silent.getsockname()[1]} --url {self.node.url}"
             self.assertIsInstance(self.node.json(f"channel list --timeout 6s {urls}"), list)
 
+    def test_only_a_change_may_have_been_applied_by_a_silent_node(self) -> None:
+        with socket.socket() as closed:
+            closed.bind(("127.0.0.1", 0))
+            options = f"--url http://127.0.0.1:{closed.getsockname()[1]} --timeout 100ms"
+            for line in ("status", "why a", "activity show a --app cricket", "activity forget a --app cricket --yes"):
+                with self.subTest(line):
+                    self.assertEqual("A change" in self.error(f"{line} {options}", 69)["action"], "forget" in line)
+
+    def test_a_call_that_is_too_large_is_sent_to_the_api_that_takes_it(self) -> None:
+        entries = [{"at_ms": (LATER + step * 60) * 1000, "state": {"n": 1, "a": "x" * 2000}} for step in range(40)]
+        (self.node.directory / "long.json").write_text(json.dumps(entries))
+        error = self.error('put long {"n":1} --timeline long.json', 65)
+        self.assertEqual(error["slug"], "too-large")
+        self.assertIn("PUT /v1/apps/APP/activities/NAME", error["action"])
+        ack = self.node.call(f"PUT {APP}/activities/long", {"state": STATE, "timeline": entries})
+        self.assertEqual(ack["result"], "opened")
+
+    def test_errors_explains_a_reason_of_the_log(self) -> None:
+        self.assertIn("no device followed", self.node.run("errors no-follower"))
+        self.assertEqual([entry["slug"] for entry in self.node.json("errors BadDeviceToken")], ["BadDeviceToken"])
+        self.assertEqual(self.error("errors BadWeather", 64)["slug"], "unknown-code")
+
     def test_errors_are_json_and_name_the_cause(self) -> None:
         self.assertEqual(self.error("activity show none", 65)["slug"], "unknown-key")
         self.assertEqual(self.error("activity shwo", 64)["code"], "CRL-U100")

@@ -15,6 +15,13 @@ enum CommandTable {
 
     static let all: [Entry] = groups.flatMap(\.entries)
 
+    /// The commands that ask a node and change nothing.
+    static let reading: Set<String> = [
+        "status", "why", "log", "get", "names", "trace", "budget", "metrics", "shards", "members", "node list",
+        "export",
+        "activity list", "activity show", "channel list", "channel show", "device list", "event show", "topic show",
+    ]
+
     private static let everyday: [Entry] = [
         (StatusCommand.command, StatusCommand.run),
         (WhyCommand.command, WhyCommand.run),
@@ -124,7 +131,14 @@ enum CommandTable {
         guard let entry = all.first(where: { $0.command.name == name }) else {
             preconditionFailure("command \(name) has no body")
         }
-        return entry.body
+        return { program, invocation throws(Fault) in
+            do throws(Fault) {
+                return try entry.body(program, invocation)
+            } catch {
+                let isDryRun: Bool = invocation.declares("dry-run") && invocation.flag("dry-run")
+                throw isDryRun || reading.contains(name) ? error.whileReading : error
+            }
+        }
     }
 }
 

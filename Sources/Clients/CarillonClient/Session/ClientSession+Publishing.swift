@@ -3,6 +3,11 @@ import Wire
 
 /// Sends, retries and settles publishes, keeping the events of each name in order.
 extension ClientSession {
+    /// The limits of APNs, which the code's usual remedy names, are not what such a call exceeds.
+    private static let callTooLarge: Code = .tooLarge.advising(
+        "Send the call to the HTTP API, where PUT /v1/apps/APP/activities/NAME takes \(PutCall.bodyBytesMax) bytes, or "
+            + "shorten its timeline or audience.")
+
     /// A publish is handed over.
     func submit(_ submission: Submission) {
         guard !isClosing, phase != .closed else {
@@ -18,7 +23,7 @@ extension ClientSession {
         }
         if let size = submission.publish.put?.body.count, size > ProducerProtocol.publishHeaderBytesMax {
             let detail: String = "the body has \(size) bytes; the limit is \(ProducerProtocol.publishHeaderBytesMax)"
-            return report(submission, .failure(Refusal(Fault(.tooLarge, detail))))
+            return report(submission, .failure(Refusal(Fault(Self.callTooLarge, detail))))
         }
         if submission.publish.audience != nil, let fault = Self.headerFault(of: submission.publish) {
             return report(submission, .failure(Refusal(fault)))
@@ -98,7 +103,8 @@ extension ClientSession {
         {
             let detail: String = "the request has a frame of \(size) bytes, and `limits.frame_bytes` allows \(most)"
             let fault: Fault =
-                submission.publish.put == nil ? Fault(.badField, detail, at: "audience") : Fault(.tooLarge, detail)
+                submission.publish.put == nil
+                ? Fault(.badField, detail, at: "audience") : Fault(Self.callTooLarge, detail)
             settlePending(submission.publish.sequence, .failure(Refusal(fault)))
             return
         }

@@ -38,7 +38,8 @@ enum HeaderScanner {
             try JSONScanner.scan(bytes.span, limits: limits, visitor: &collector)
         } catch {
             guard error.reason != .tooLarge else {
-                throw WireFault(.tooLarge, "The body has \(bytes.count) bytes; the limit is \(limits.bytesMax)")
+                let code: Code = .tooLarge.advising("Shorten the timeline, or split the audience over several calls.")
+                throw WireFault(code, "The body has \(bytes.count) bytes; the limit is \(limits.bytesMax)")
             }
             throw WireFault(.malformed, "The body is not valid JSON: \(error.explanation(in: bytes.span))")
         }
