@@ -211,11 +211,11 @@ class CommandLineTests(unittest.TestCase):
     def test_a_call_that_is_too_large_is_sent_to_the_api_that_takes_it(self) -> None:
         entries = [{"at_ms": (LATER + step * 60) * 1000, "state": {"n": 1, "a": "x" * 2000}} for step in range(40)]
         (self.node.directory / "long.json").write_text(json.dumps(entries))
-        error = self.error('put long {"n":1} --timeline long.json', 65)
+        line = 'put long {"n":1} --timeline long.json'
+        error = self.error(line, 65, CARILLON_URL="")
         self.assertEqual(error["slug"], "too-large")
-        self.assertIn("PUT /v1/apps/APP/activities/NAME", error["action"])
-        ack = self.node.call(f"PUT {APP}/activities/long", {"state": STATE, "timeline": entries})
-        self.assertEqual(ack["result"], "opened")
+        self.assertIn("over HTTP", error["action"])
+        self.assertEqual(self.node.json(line)["result"], "opened")
 
     def test_errors_explains_a_reason_of_the_log(self) -> None:
         self.assertIn("no device followed", self.node.run("errors no-follower"))

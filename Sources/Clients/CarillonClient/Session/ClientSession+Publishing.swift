@@ -5,8 +5,8 @@ import Wire
 extension ClientSession {
     /// The limits of APNs, which the code's usual remedy names, are not what such a call exceeds.
     private static let callTooLarge: Code = .tooLarge.advising(
-        "Send the call to the HTTP API, where PUT /v1/apps/APP/activities/NAME takes \(PutCall.bodyBytesMax) bytes, or "
-            + "shorten its timeline or audience.")
+        "Send the call over HTTP (in the CLI, with --url), which takes \(PutCall.bodyBytesMax) bytes, or shorten its "
+            + "timeline or audience.")
 
     /// A publish is handed over.
     func submit(_ submission: Submission) {
