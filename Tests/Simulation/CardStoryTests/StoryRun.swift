@@ -159,8 +159,8 @@ import CarillonPrimitives
     private func checkVerdicts() -> Tally {
         witness.observe(before: .wait)
         let matches = Dictionary(backend.matches.map { ($0.name, $0) }) { $1 }.values.filter { match in
-            match.isCalm(at: timeline.now) && !match.isCancelled && match.firstDueAt <= timeline.now
-                && !match.starts.contains { $0.audience == StoryBackend.nobody }
+            match.isCalm(at: timeline.now) && !match.isCancelled
+                && !match.starts.contains { $0.audience == StoryBackend.nobody || $0.dueAt > timeline.now }
         }
         let verdicts = StoryConsole(node).verdicts(on: matches.map(\.name))
         var tally = Tally()

@@ -45,7 +45,7 @@ extension DiagnosisFinding {
         guard let instance = key.lateTokenInstance else { return nil }
         let time: Int64 = token?.registeredAt ?? key.lateTokenAt ?? now
         return DiagnosisFinding(
-            isCause: key.event != "end" && key.isTokenless,
+            isCause: key.event != "end" && key.isTokenless && key.cardless == nil,
             fact: """
                 A token that was registered \(Format.duration(now - time)) ago joined instance \(instance) of \
                 \(key.link), which had ended, so its card got that end.

@@ -249,7 +249,7 @@ extension DiagnosisFinding {
             let reached: [String] = ["pending", "overdue", "joined", "channel", "dismissed", "ended"]
             if reached.contains(where: { key.startCount(in: $0) > 0 }) { return nil }
         }
-        if key.event == "start", key.reason == "no-follower" {
+        if key.event == "start", key.reason == "no-follower", key.cardless?.cause != .devices {
             return DiagnosisFinding(
                 fact: "No device followed the topics of \(key.link) when its start was due.",
                 advice: "Check their spelling. Devices that follow one later are still started.")
@@ -286,7 +286,7 @@ extension DiagnosisFinding {
                 fact: "\(key.details.typeName) cannot decode the latest state of \(key.link).",
                 advice: key.details.undecodable)
         }
-        guard key.outcome == "unknown" else { return nil }
+        guard key.outcome == "unknown", !key.isDeclined else { return nil }
         return DiagnosisFinding(
             fact: "It is unknown whether \(key.platform.service) accepted the \(key.latest) of \(key.link).",
             advice: "If the phone is out of date, publish the state again with a new event ID.")
@@ -303,7 +303,7 @@ extension DiagnosisFinding {
                 if fault.value > sampleMin { finding?.isCause = !key.isFew(key.refusedCount) }
                 return finding
             } ?? [rejection(key.details.quarantine, of: key)]
-        guard key.event != "end" else { return found.compactMap(\.self) }
+        guard key.event != "end", !key.isDeclined else { return found.compactMap(\.self) }
         found +=
             key.details.startRefusals?.entries.filter { $0.name != activitiesOff }.map {
                 var finding: DiagnosisFinding = refusal($0.name, of: key).affecting($0.value, of: key)

@@ -133,7 +133,9 @@ struct KeyListRow {
 
     /// The `absence` that is why the latest state had no token to go to. The reason of a failed push says more.
     private var absenceBehindMiss: CardlessWords? {
-        let hasRefusal: Bool = report.outcome == "failed" && report.cardless?.cause == .devices
+        let hasRefusal: Bool =
+            report.outcome == "failed" && report.cardless?.cause == .devices
+            && !["no-follower", "followers-left"].contains(report.reason)
         return report.isTokenless && !hasRefusal ? absence : nil
     }
 

@@ -59,7 +59,7 @@ import Wire
             .filter { $0.contains("<bdi>\(name)</bdi>") }
         let answers = [
             Verdict.Answer(
-                source: "why", lead: ["verdict", "advice"].compactMap { why.json[$0]?.string }.joined(separator: " "),
+                source: "why", lead: Self.lead(of: why.json),
                 text: why.text,
                 isWell: why.isWell),
             Verdict.Answer(
@@ -71,6 +71,13 @@ import Wire
             overview: mentions.map(Self.words).joined(separator: " "))
     }
 
+    /// A refused call comes first in `why`. The statement about the cards is then its first finding.
+    private static func lead(of why: JSONValue) -> String {
+        let first = why["not_applied"]?.array?.isEmpty == false ? why["findings"]?.array?.first : nil
+        return [first?["fact"] ?? why["verdict"], (first ?? why)["advice"]].compactMap { $0?.string }.joined(
+            separator: " ")
+    }
+
     private static func words(in html: String) -> String {
         let pieces = html.split(separator: "<").map { $0.split(separator: ">", omittingEmptySubsequences: false).last }
         return pieces.compactMap(\.self).joined().replacingOccurrences(of: "\n", with: " ")
@@ -79,7 +86,11 @@ import Wire
     private func search(_ text: String) -> [NodeResponse] {
         nodes.map {
             let bytes = $0.documents.search.bytes(of: text, PhoneRefusals(), payloadApps: [], now: node.now)
-            return NodeResponse(name: $0.name, result: NodeResponse.read(bytes))
+            // A story's nodes serve only the shards that it uses, so `why` would call every search incomplete.
+            let document = NodeResponse.read(bytes).map {
+                JSONValue.object($0.object?.filter { $0.name != "shards" } ?? [])
+            }
+            return NodeResponse(name: $0.name, result: document)
         }
     }
 

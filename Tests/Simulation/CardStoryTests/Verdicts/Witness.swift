@@ -11,7 +11,7 @@
     private var everJoined: Set<Audience> = []
     /// The audiences that a phone may have left without telling the cluster, as when its app was deleted.
     private var leftSilently: Set<Audience> = []
-    /// By phone and match. A match has an entry from its first start for that phone on.
+    /// By phone and match. A match has an entry from when the phone should first have had its card.
     private var losses: [Int: [Int: Loss]] = [:]
 
     init(_ timeline: Timeline, _ backend: StoryBackend) { (self.timeline, self.backend) = (timeline, backend) }
@@ -28,9 +28,12 @@
             for match in open {
                 let card = cards.last { $0.match == match.number && $0.stage == .running }
                 var loss = losses[index]?[match.number]
-                if loss == nil, card == nil, !holder.inspector.starts.hasStarted(match) { continue }
+                let isMember = !match.audiences(dueBy: timeline.now).isDisjoint(with: person.audiences)
+                if loss == nil, card == nil, !isMember, !holder.inspector.starts.hasStarted(match) { continue }
                 if let card, card.startedAt > loss?.latestAt ?? .min { loss = Loss() }
-                let causes = causes(of: action, for: holder, match)
+                var causes = causes(of: action, for: holder, match)
+                if !person.isEnabled { causes.insert(.switchedOff) }
+                if match.endedFor[person.user ?? ""] != nil { causes.insert(.removal) }
                 if !causes.isEmpty { loss = Loss(causes: causes.union(loss?.causes ?? []), latestAt: timeline.now) }
                 losses[index, default: [:]][match.number] = loss ?? Loss()
             }
@@ -40,7 +43,7 @@
     func sighting(of match: Match) -> Sighting {
         let audiences = match.audiences(dueBy: timeline.now)
         var sighting = Sighting(isOpen: match.isOpen(at: timeline.now))
-        if audiences.isDisjoint(with: everJoined) {
+        if audiences.isDisjoint(with: everJoined), Set(audiences.map(\.isTopic)).count == 1 {
             sighting.reach = audiences.allSatisfy(\.isTopic) ? .unfollowedTopic : .unregisteredUser
         }
         if !audiences.isDisjoint(with: leftSilently) { sighting.losses.append([.unknown]) }
@@ -50,8 +53,7 @@
             sighting.links += cards.map(\.link)
             let loss = losses[holder.screen.index]?[match.number]
             guard cards.isEmpty, loss != nil || !own.isEmpty else { continue }
-            var causes = loss?.causes ?? []
-            if !holder.person.isEnabled, sighting.isOpen { causes.insert(.switchedOff) }
+            let causes = loss?.causes ?? []
             sighting.losses.append(causes.isEmpty || isInDoubt(holder, match) ? [.unknown] : causes)
         }
         return sighting
@@ -81,8 +83,8 @@
         guard case .phone(holder.screen.index, let step) = action else { return [] }
         return switch step {
         case .swipe(match.name) where !holder.screen.runningCards(of: match).isEmpty: [.swipe]
-        case .unfollow(let topic, endingCards: true) where match.starts.contains { $0.audience == .topic(topic) }:
-            [.removal]
+        case .unfollow(let topic, let endsCards) where match.starts.contains { $0.audience == .topic(topic) }:
+            endsCards || holder.screen.runningCards(of: match).isEmpty ? [.removal] : []
         case .signOut where !user.isEmpty, .signOutByBackend where !user.isEmpty: [.signOut]
         case .signIn(let next) where !user.isEmpty && next != user: [.signOut]
         case .signInByBackend: [.unknown]

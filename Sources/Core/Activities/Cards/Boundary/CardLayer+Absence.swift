@@ -60,7 +60,7 @@ extension CardLayer {
     package func absence(of keyState: KeyState, isDetailed: Bool = true) -> CardAbsence? {
         guard keyState.wholeTokenCount(of: keyState.instance) == 0, let plan = records.current(of: keyState),
             keyState.share?.others.funnel.isInProgress != true,
-            !hasScheduledStart(keyState), !isCancelled(keyState)
+            scheduledTime(of: keyState) == nil, !isCancelled(keyState)
         else { return nil }
         let others: [AudienceTotals.Starts] = keyState.share?.others.starts ?? []
         let totals = (startTotals(of: keyState) + others.map { ($0.state, $0.reason, $0.count) }).filter { $0.2 > 0 }

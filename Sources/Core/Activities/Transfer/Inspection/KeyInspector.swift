@@ -85,7 +85,8 @@ package final class KeyInspector {
     package func unreachedKeys(atMost count: Int, now: Moment) -> (count: Int, rows: [KeyRow]) {
         let tokenless = events.monitor.misses.tokenless.keyStates.suffix(Self.lookMax).reversed().enumerated()
         let unsplit: [KeyState] = tokenless.filter { index, keyState in
-            cards.absence(of: keyState, isDetailed: index < Self.detailedMax)?.isChosen != true
+            !wasStartedLate(keyState)
+                && cards.absence(of: keyState, isDetailed: index < Self.detailedMax)?.isChosen != true
         }.map(\.element)
         let found: [KeyState] = events.keys.splits.activities.filter(isSplitWithoutAudience) + unsplit
         return (found.count, found.prefix(count).map { keyRow($0, now) })
@@ -97,7 +98,16 @@ package final class KeyInspector {
     }
 
     private func isTokenless(_ keyState: KeyState) -> Bool {
-        events.monitor.misses.tokenless.contains(keyState) || isSplitWithoutAudience(keyState)
+        events.monitor.misses.tokenless.contains(keyState)
+            ? !wasStartedLate(keyState) : isSplitWithoutAudience(keyState)
+    }
+
+    /// Whether the newest state has found no device at first, but a later start has since carried it to a card.
+    private func wasStartedLate(_ keyState: KeyState) -> Bool {
+        guard events.monitor.misses.tokenless.contains(keyState),
+            keyState.newest?.isStart == true || keyState.recent.last?.outcome.foundNoDevice == true
+        else { return false }
+        return cards.census(of: keyState).cards > 0 && cards.queries.funnel(of: keyState)?.accepted ?? 0 > 0
     }
 
     /// Rows for up to `count` activities whose calls have been refused for five minutes.
@@ -298,6 +308,7 @@ package final class KeyInspector {
         row.absence = cards.absence(of: keyState)
         row.endedBy = keyState.newest.flatMap { $0.isAdminEnd ? $0.record.producer : nil }
         if row.outcome == .accepted, keyState.startsHaveDeliveredNewest { row.outcome = .apnsAccepted }
+        if wasStartedLate(keyState) { row.outcome = .apnsAccepted }
         row.lostPlans = cards.lostPlans(of: keyState)
         row.refusedCount = events.tokens.quarantine.destinations(of: keyState).count
         for (state, reason, count) in startTotals(of: keyState) {
