@@ -7,6 +7,7 @@
 
     private let timeline: Timeline
     private let backend: StoryBackend
+    private let mayBeSplit: Bool
     /// The audiences to which any phone has ever belonged.
     private var everJoined: Set<Audience> = []
     /// The audiences that a phone may have left without telling the cluster, as when its app was deleted.
@@ -14,7 +15,9 @@
     /// By phone and match. A match has an entry from when the phone should first have had its card.
     private var losses: [Int: [Int: Loss]] = [:]
 
-    init(_ timeline: Timeline, _ backend: StoryBackend) { (self.timeline, self.backend) = (timeline, backend) }
+    init(_ timeline: Timeline, _ backend: StoryBackend, mayBeSplit: Bool) {
+        (self.timeline, self.backend, self.mayBeSplit) = (timeline, backend, mayBeSplit)
+    }
 
     /// Call it before each step, and with `.wait` before `sighting`.
     func observe(before action: Action) {
@@ -81,12 +84,15 @@
         if action == .backend(match.name, .endCard(user: user)) { return [.removal] }
         if case .backend(match.name, .restartCard) = action, !match.isCalm(at: timeline.now) { return [.unknown] }
         guard case .phone(holder.screen.index, let step) = action else { return [] }
+        // A documented limit: a large or split audience counts a sign-out only if the card had an update token.
+        let isCounted = !mayBeSplit || holder.screen.runningCards(of: match).last?.link == .token
+        let signOut: Set<Sighting.Cause> = isCounted ? [.signOut] : [.unknown]
         return switch step {
         case .swipe(match.name) where !holder.screen.runningCards(of: match).isEmpty: [.swipe]
         case .unfollow(let topic, let endsCards) where match.starts.contains { $0.audience == .topic(topic) }:
-            endsCards || holder.screen.runningCards(of: match).isEmpty ? [.removal] : []
-        case .signOut where !user.isEmpty, .signOutByBackend where !user.isEmpty: [.signOut]
-        case .signIn(let next) where !user.isEmpty && next != user: [.signOut]
+            endsCards || !holder.inspector.starts.hasStarted(match) ? [.removal] : []
+        case .signOut where !user.isEmpty, .signOutByBackend where !user.isEmpty: signOut
+        case .signIn(let next) where !user.isEmpty && next != user: signOut
         case .signInByBackend: [.unknown]
         // The switch removes the cards.
         case .switchActivities(on: false, _): [.switchedOff, .removal]

@@ -66,7 +66,7 @@ extension CardLayer {
         let totals = (startTotals(of: keyState) + others.map { ($0.state, $0.reason, $0.count) }).filter { $0.2 > 0 }
         guard !totals.isEmpty else { return missingAudience(of: plan) }
         let isExamined: Bool =
-            isDetailed && keyState.share == nil && !keyState.hasEnded && plan.ledger.count <= Self.examinedMax
+            isDetailed && keyState.share == nil && plan.ledger.count <= Self.examinedMax
         var counts: [CardAbsence.Reason: Int] = [:]
         if isExamined {
             // A record that has passed to another user or device ID stands for the same phone as its heir.
@@ -98,10 +98,13 @@ extension CardLayer {
             plan.ledger.status(at: ordinal), plan.ledger.device(at: ordinal)
         )
         let recorded = CardAbsence.Reason(status.state, status.failureReason)
-        guard device.isNamed, let decided = queries.explain(device, in: plan.keyState)?.reason else { return recorded }
+        guard device.isNamed, recorded != .dismissed else { return recorded }
+        let facts: CardFacts = queries.collector.facts(of: device, in: plan)
+        if facts.wanted.audience == .signedOut { return .signedOut }
+        let decided: CardReason = queries.collector.decision(on: facts).reason
         return switch decided {
-        // A device that leaves a topic may keep its card.
-        case .unfollowed where recorded == nil: nil
+        // A device that leaves a topic may keep its card, and a sign-out leaves all topics.
+        case .unfollowed where [nil, .signedOut, .activitiesOff].contains(recorded): recorded
         case .notInAudience, .tooLate, .replaced, .activityEnded: recorded
         default: CardAbsence.Reason(rawValue: decided.rawValue)
         }
