@@ -84,8 +84,8 @@
         if action == .backend(match.name, .endCard(user: user)) { return [.removal] }
         if case .backend(match.name, .restartCard) = action, !match.isCalm(at: timeline.now) { return [.unknown] }
         guard case .phone(holder.screen.index, let step) = action else { return [] }
-        // A documented limit: a large or split audience counts a sign-out only if the card had an update token.
-        let isCounted = !mayBeSplit || holder.screen.runningCards(of: match).last?.link == .token
+        // A documented limit: a large or split audience misses the sign-out of a phone that has left its topic.
+        let isCounted = !mayBeSplit || !match.audiences(dueBy: timeline.now).isDisjoint(with: holder.person.audiences)
         let signOut: Set<Sighting.Cause> = isCounted ? [.signOut] : [.unknown]
         return switch step {
         case .swipe(match.name) where !holder.screen.runningCards(of: match).isEmpty: [.swipe]
