@@ -43,6 +43,9 @@ package struct AppReports {
         if end == .dismissed, context.settings.emitsFeedback { emitDismissal(of: keyState, input, known) }
         // An app may report a dismissal hours after the end, so an unknown token need not be of the newest instance.
         guard (known?.instance ?? input.instance ?? 1) == keyState.instance else { return }
+        if let known, records[keyState] == nil {
+            keyState.countClosedCard(of: known.instance, in: end == .dismissed ? \.dismissedCount : \.endedCount)
+        }
         var device = input.deviceName
         if let known, !known.device.isEmpty {
             device.device = known.device

@@ -58,8 +58,9 @@ extension CardLayer {
     /// Nil if a phone may have or be getting a card, or if nothing is known of its devices. Without `isDetailed`, it
     /// reads only counters.
     package func absence(of keyState: KeyState, isDetailed: Bool = true) -> CardAbsence? {
-        guard keyState.wholeTokenCount(of: keyState.instance) == 0, let plan = records.current(of: keyState),
-            keyState.share?.others.funnel.isInProgress != true,
+        guard keyState.wholeTokenCount(of: keyState.instance) == 0 else { return nil }
+        guard let plan = records.current(of: keyState) else { return keyState.closedCards.map { CardAbsence($0) } }
+        guard keyState.share?.others.funnel.isInProgress != true,
             scheduledTime(of: keyState) == nil, !isCancelled(keyState)
         else { return nil }
         let others: [AudienceTotals.Starts] = keyState.share?.others.starts ?? []
@@ -108,6 +109,15 @@ extension CardLayer {
         case .notInAudience, .tooLate, .replaced, .activityEnded: recorded
         default: CardAbsence.Reason(rawValue: decided.rawValue)
         }
+    }
+}
+
+extension CardAbsence {
+    fileprivate init(_ closed: ClosedCards) {
+        let counts: [Reason: Int32] = [
+            .dismissed: closed.dismissedCount, .endedByApp: closed.endedCount, .signedOut: closed.signedOutCount,
+        ]
+        self = .devices(counts.filter { $0.value > 0 }.mapValues { Int($0) })
     }
 }
 

@@ -155,6 +155,7 @@ package final class UpdateTokens {
     /// Adds a token with a new row, which the caller writes.
     package func addToken(_ destination: Destination, _ keyState: KeyState, _ row: TokenRow) -> TokenEntry {
         let token = active.add(destination.moved(into: row.stored(key: tokenKey(destination))), row, to: keyState)
+        keyState.closedCards = nil
         noteIfSignedOut(token, row)
         if row.awaitsRun { newlyWaiting.append(token) }
         return token

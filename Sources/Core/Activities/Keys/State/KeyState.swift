@@ -37,6 +37,7 @@ package final class KeyState {
         var silencedEventID: [UInt8]?
         var lateTokens: LateTokens?
         var lastCallAt: Int64?
+        var closedCards: ClosedCards?
     }
 
     /// The key's app, kind and name. Once there is a newest record, they share the bytes of its row.
@@ -217,6 +218,12 @@ package final class KeyState {
     package var lastCallAt: Int64? {
         get { rare?.lastCallAt }
         set { (newValue == nil ? rare : madeRare())?.lastCallAt = newValue }
+    }
+
+    /// Nil unless a card of the newest instance was closed.
+    package var closedCards: ClosedCards? {
+        get { rare?.closedCards?.instance == instance ? rare?.closedCards : nil }
+        set { (newValue == nil ? rare : madeRare())?.closedCards = newValue }
     }
 
     /// The `ChannelEntry.createdAt` of the channel that the key's events were published to; nil if it is not stored.

@@ -56,6 +56,9 @@ package final class SignOutEnforcer {
         guard context.shards.serves(token.keyState.shard) else {
             return parked[token.keyState.shard, default: []].append(token)
         }
+        if !token.row.isReplaced, !cards.queries.wasStarted(token.keyState) {
+            token.keyState.countClosedCard(of: token.owner.instance, in: \.signedOutCount)
+        }
         stop(token, ends: departure == .withEnd)
     }
 
