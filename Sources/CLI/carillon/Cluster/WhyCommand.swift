@@ -49,7 +49,12 @@ enum WhyCommand {
         } log: { query in
             connections.ask(log: query, except: silent.map(\.name))
         }
-        program.console.write(program.console.format == .json ? why.json.pretty + "\n" : why.text)
+        if program.console.format == .json {
+            program.console.write(json: why.json.pretty + "\n")
+        } else {
+            let lines: [Substring] = why.text.split(separator: "\n", omittingEmptySubsequences: false)
+            program.console.write(lines.map { Printable.text(String($0)) }.joined(separator: "\n"))
+        }
         return why.isWell ? .success : .failed
     }
 }

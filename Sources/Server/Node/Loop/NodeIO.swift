@@ -258,6 +258,8 @@ final class NodeIO: PipelineIO {
         case .refused(let subject, let nack, let user):
             audit.eventLog.add(nack, of: subject, by: user)
             refusals.report(nack, of: user, now: now)
+        case .refusalOrdered(let subject, let nack, let user, let isSettled):
+            audit.eventLog.order(nack, of: subject, by: user, isSettled: isSettled)
         case .overLimit(let user, let limit):
             producers.noteOverLimit(user, limit)
             refusals.report(limit, of: user, now: now)

@@ -19,8 +19,8 @@ struct PhoneStates {
         guard let newest = document.newest else { return "" }
         guard document.showsPayloads, let payload = newest.payload else {
             return """
-                <p class="none">Payloads are hidden for this token. To show them, set \
-                <code>payloads = true</code> in <code>[reader.NAME]</code>.</p>
+                <p class="none">Payloads are hidden for this token. They are shown to an admin of this app, and \
+                to a reader with <code>payloads = true</code> in <code>[reader.NAME]</code>.</p>
                 """
         }
         let cards = time.map { then($0, screen(payload)) } ?? now(screen(payload))
@@ -39,6 +39,7 @@ struct PhoneStates {
         if row.kind == "activity", row.phoneCount ?? document.tokenCount == 0, taken == nil {
             return newest.card("Latest state", row.startsAt == nil ? "\(published); no active token" : published)
         }
+        if row.absence != nil, row.event != "end" { return newest.card("Latest state", "\(published); no card") }
         let waits = row.isLate || row.delay == "not-before"
         if row.isPartial, !waits { return newest.card("Latest state", "\(published); failed for some devices") }
         let title = waits ? "Pending" : row.miss == nil ? "Not confirmed" : "Not delivered"
