@@ -315,7 +315,7 @@ extension Code {
 
     /// All codes of area T, in the order in which they are reported: causes before their consequences.
     public static let troubles: [Code] = [
-        secretWeak, addressWrong, volumeForeign, clockUnset,
+        secretWeak, addressWrong, volumeForeign, volumeReplaced, clockUnset,
         secretsDiffer,
         nodeDoubled, namesUnknown, nodeSilent, nodeStopping, nodeRemoved, nodeForgotten, nodeFlapping, nodeUnlisted,
         linkMissing, nodeUnheard, nodeUnasked, nodeAbsent, linkSick, linkSlow, nodeStranded, registryBehind,
@@ -331,8 +331,9 @@ extension Code {
         clockWrong, descriptorsRunOut, descriptorsShort, keysUnreadable, diskFilling,
         tokenEnds, diskSlow, rowsSpoilt, clusterRefounded, dataGivenUp, restoredStart, fileRefused,
         memoryFull, memoryShort, memoryPressure, cpuShort, phonesRefused,
+        connectionsLimited, routingIDShared,
         limitReached, limitNear, appPaused, clockUnlikeAPNs, stampsAhead, memoryFlooded, tlsUnusable,
-        certificateExpired, certificateEnds, credentialsDiffer,
+        certificateExpired, certificateEnds, credentialsDiffer, providerKeysDiffer,
         restartNeeded, configurationsDiffer, configurationsChange, troubleUnknown, warningUnknown,
     ]
 }
