@@ -76,7 +76,7 @@ class HistoryTests(unittest.TestCase):
         steps = self.show("order", "token")["history"]
         kinds = [step.get("event", step["kind"]) for step in steps]
         self.assertEqual(kinds, ["update", "start", "start", "token", "update"])
-        self.assertEqual((steps[0]["id"], steps[0]["has_alert"]), (opening, True))
+        self.assertEqual((steps[0]["id"], steps[0]["has_alert"], steps[1]["has_alert"]), (opening, True, True))
 
         bench.control("use-phone", phone=anna, action="swipe", activity="order")
         self.show("order", "swipe")
@@ -98,6 +98,10 @@ class HistoryTests(unittest.TestCase):
         hidden = self.page(path, "wall", "card swiped away")
         self.assertIn("<dt>Revision</dt><dd>20</dd>", hidden)
         self.assertNotRegex(hidden, "Trattoria|Ordered")
+
+    def test_a_quiet_start_has_no_alert(self) -> None:
+        self.put("quiet", 1, users=["nobody"], attributes_type="Order")
+        self.assertEqual([step["has_alert"] for step in self.show("quiet", "call")["history"]], [False, False])
 
     def test_a_producer_gets_no_history_and_causes_no_refusal(self) -> None:
         self.put("plain", 1)

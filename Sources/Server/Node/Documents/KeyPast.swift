@@ -52,6 +52,8 @@ struct KeyPast {
             !view.events.contains { $0.mark == record.eventMark && $0.instance == record.instance }
         }.map { record, outcome in
             var report: RecentEventReport = self.report(record, mark: record.eventMark, outcome: outcome)
+            // iOS needs an alert in every start, so a `put` without one sends an empty alert.
+            if CardLayer.silenced(start: record.payloadCopy) == record.payloadCopy { report.record.hasAlert = false }
             (report.instance, report.sequence) = (Int64(record.instance), Int64(clamping: record.originalSequence))
             return report
         }
