@@ -21,7 +21,7 @@ class HistoryTests(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.bench = cls.enterClassContext(PhoneBench(BINARY, "--phones --environment simulator"))
+        cls.bench = cls.enterClassContext(PhoneBench(BINARY))
         with (cls.bench.directory / "cluster.toml").open("a") as file:
             file.write("[reader.support]\npayloads = true\n")
         cls.tokens = {
