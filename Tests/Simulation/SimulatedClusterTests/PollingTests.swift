@@ -27,7 +27,7 @@ import Wire
 
     @Test func tokensFollowTheRunsThatTheyName() throws {
         var options = SimulationOptions()
-        (options.nodes, options.plan, options.splitThreshold, options.chaosMilliseconds) = (3, .polling, 4, 25_000)
+        (options.nodes, options.plan, options.splitThreshold, options.chaosMilliseconds) = (3, .polling, 4, 45_000)
         var world = World(seed: 3, options: options)
         let report = world.live()
         try #require(report.violations.map(\.text) == [])

@@ -36,7 +36,7 @@ final class PolledActivity {
     /// The data changes only while `isChanging`, but the replicas go on polling it.
     func step(isChanging: Bool, _ dice: inout Dice, apple: inout AppleSide) {
         for phone in iPhones where dice.chance(perMille: 200) {
-            phone.step(run: feed.openOrNextRun, isChanging: isChanging, apple: &apple)
+            phone.step(run: feed.openOrNextRun, openedRun: ledger.run, isChanging: isChanging, apple: &apple)
         }
         for android in androids { android.step() }
         guard iPhones.allSatisfy(\.isReady), androids.allSatisfy(\.isReady) else { return }

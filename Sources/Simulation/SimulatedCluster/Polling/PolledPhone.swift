@@ -12,16 +12,13 @@ final class PolledPhone: PolledScreen {
         /// The run that its token is registered for, instead of the label.
         var namedRun: Int?
         var needsRegistration: Bool = true
-        /// Until when the backend holds its token back, while the data changes.
-        var heldUntil: Int64 = 0
+        /// Whether its token comes only after the next run has opened, or once the data is at rest.
+        var isLate: Bool = false
         /// Nil until a card that the app has started gets a push.
         var number: Int?
         var timestamp: Int64 = 0
         var hasEnded: Bool = false
     }
-
-    /// For how long the token of each second run is held back, so that it often comes after that run.
-    private static let holdMilliseconds: Int64 = 12_000
 
     let place: Int
     let user: String
@@ -78,7 +75,7 @@ final class PolledPhone: PolledScreen {
                     address: push.channel ?? apple.issueUpdateToken(now: SimulatedClock.start + client.now),
                     origin: (instance, push.generation, reading.run), namedRun: namesRuns ? reading.run : nil,
                     needsRegistration: push.channel == nil,
-                    heldUntil: namesRuns && reading.run % 2 == place / 2 % 2 ? client.now + Self.holdMilliseconds : 0,
+                    isLate: namesRuns && reading.run % 2 == place / 2 % 2,
                     number: reading.number, timestamp: push.timestamp))
             return sound(push)
         }
@@ -114,12 +111,12 @@ final class PolledPhone: PolledScreen {
 
     // MARK: The app
 
-    /// A card that the app starts is for `run`.
-    func step(run: Int, isChanging: Bool, apple: inout AppleSide) {
+    /// A card that the app starts is for `run`. The cluster has acknowledged `openedRun`.
+    func step(run: Int, openedRun: Int, isChanging: Bool, apple: inout AppleSide) {
         guard !isBusy else { return }
         if source == .startedByApp, cards.allSatisfy(\.hasEnded) { startOwnCard(of: run, apple: &apple) }
         let due: Int? = cards.firstIndex {
-            $0.needsRegistration && !$0.hasEnded && (!isChanging || $0.heldUntil <= client.now)
+            $0.needsRegistration && !$0.hasEnded && !($0.isLate && isChanging && $0.namedRun ?? 0 >= openedRun)
         }
         guard let index = due else { return isReady = true }
         registerToken(of: index)
