@@ -41,8 +41,9 @@ enum ActivityReportSamples {
 
     private static let card: String = """
         \(recipient), "reason":"s2", "generation":3, "is_on_channel":true, "is_muted":true, "frozen_by":"s10",
+        "started_at_ms":11,
         "next_at_ms":4, "reported_at_ms":5, "stale_at_ms":6, "cancelled_at_ms":7, "type_mismatch":{\(typeMismatch)},
-        "ended_topic":"s8", "topic_ended_at_ms":9, "started_at_ms":11
+        "ended_topic":"s8", "topic_ended_at_ms":9
         """
     private static let start: String = """
         \(recipient), "instance":2, "state":"s3", "since_ms":4, "reason":"s5"
@@ -153,8 +154,8 @@ enum ActivityReportSamples {
         """
     private static let token: String = """
         "kind":"s2", "token":"s3", "attributes_type":"s4", \(recipient), "registered_at_ms":5, "is_behind":true,
-        "is_subscriber":true, "awaits_next_run":true, "is_late":true, "is_on_channel":true, "quarantine":"s6",
-        "is_simulated":true, "awaits_run_until_ms":7
+        "is_subscriber":true, "awaits_next_run":true, "awaits_run_until_ms":7, "is_late":true, "is_on_channel":true,
+        "quarantine":"s6", "is_simulated":true
         """
     private static let topicList: String = """
         "node":"s2", "list":"s3", "topics":[{\(topic)}], "next":4, "known":5, "topics_in_use":[{\(topic)}],
