@@ -218,7 +218,7 @@ class Advice(Case):
         self.assertEqual(lines, [])
         wait_for("the state", lambda: nodes.card(new).get("state") == {"step": 2})
         wait_for("the end", lambda: nodes.card(old)["status"] == "dismissed")
-        self.assertNotEqual(nodes.card(old).get("state"), {"step": 2})
+        self.assertEqual(nodes.card(old)["state"], {"step": 1})
 
     @each(HTTP[:1])
     def test_why_knows_cards_that_the_app_starts(self, variant):

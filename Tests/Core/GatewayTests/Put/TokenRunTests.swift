@@ -47,7 +47,7 @@ import Wire
         try poller.put(2, Self.a, Self.audience)
         _ = pushes()
         #expect(try forward(52, Self.a, #""instance":1"#) == "2" && pushes() == ["52 update 2"])
-        #expect(try forward(51, Self.a) == "ended" && pushes() == ["51 end"])
+        #expect(try forward(51, Self.a) == "ended" && pushes() == ["51 end 1"])
         try poller.end(Self.a)
         #expect(pushes() == ["52 end 2"])
     }
@@ -71,7 +71,7 @@ import Wire
         try poller.reset(removes: true)
         try poller.put(2, Self.a, Self.audience)
         _ = pushes()
-        #expect(try forward(51, Self.a, #""instance":1,"generation":1"#) == "ended" && pushes() == ["51 end"])
+        #expect(try forward(51, Self.a, #""instance":1,"generation":1"#) == "ended" && pushes() == ["51 end 1"])
     }
 
     @Test(arguments: [false, true], [false, true])
@@ -102,7 +102,10 @@ import Wire
         _ = pushes()
         #expect(try forward(52, Self.b) == "2" && forward(51, Self.a) == "ended")
         try poller.put(3, Self.b, Self.audience)
-        #expect(pushes() == ["51 end", "52 update 2", "52 update 3"])
+        #expect(pushes() == ["51 end 1", "52 update 2", "52 update 3"])
+        try poller.put(4, Self.c, Self.audience)
+        _ = pushes()
+        #expect(try forward(54, Self.a) == "ended" && pushes() == ["54 end"])
     }
 
     @Test func aCardThatTheNextRunHasKeptStays() throws {
@@ -207,7 +210,7 @@ import Wire
         try open(isSplit: isSplit)
         try poller.end(Self.a)
         try poller.put(2, Self.b)
-        #expect(try forwardBatch().contains(#""accepted":3"#) && pushes() == ["51 end", "52 update 2"])
+        #expect(try forwardBatch().contains(#""accepted":3"#) && pushes() == ["51 end 1", "52 update 2"])
         try poller.end(Self.b)
         try poller.put(3, #""run":3"#)
         #expect(pushes() == ["52 end 2", "53 update 3"])

@@ -9,6 +9,13 @@ package struct KnownRuns: Hashable, Sendable {
         case named(UInt64)
         /// The automatic end or a reset has ended the run's cards, and a `put` may resume it in the next instance.
         case suspended(UInt64)
+
+        package var run: UInt64? {
+            switch self {
+            case .unnamed: nil
+            case .named(let run), .suspended(let run): run
+            }
+        }
     }
 
     package private(set) var latest: Latest

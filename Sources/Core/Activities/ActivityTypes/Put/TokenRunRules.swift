@@ -2,7 +2,7 @@
 package enum TokenPlacement: Hashable, Sendable {
     /// It gets the state of this instance, or its end.
     case join(UInt32)
-    /// Its card is of an earlier run or instance. It gets an end without alert or state, and is dropped.
+    /// Its card is of an earlier run or instance. It gets a silent end, and is dropped.
     case end
     /// It gets nothing until its run opens.
     case wait(Wait)
@@ -56,7 +56,7 @@ package struct TokenRunRules {
         default: break
         }
         if runs.finished.contains(run) { return .end }
-        guard runs.latest == .named(run) || runs.latest == .suspended(run) else {
+        guard runs.latest.run == run else {
             return .wait(isOpen && runs.latest == .unnamed ? .openRunUnnamed : .runNotOpen)
         }
         switch origin {

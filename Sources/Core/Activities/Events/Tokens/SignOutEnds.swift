@@ -56,7 +56,10 @@ package final class SignOutEnds {
         let state = [keyState.newest, keyState.protected].compactMap { $0 }.first {
             $0.record.instance == token.instance && $0.isDue(now: now)
         }
-        let payload = DismissalPayload(state: state.map { Array($0.record.payload) }, nowSeconds: now.wallSeconds)
+        let last: [UInt8]? =
+            state.map { Array($0.record.payload) }
+            ?? token.row.run.flatMap { keyState.lastPayload(ofFormerRun: $0, now: now) }
+        let payload = DismissalPayload(state: last, nowSeconds: now.wallSeconds)
         let expiry = now.wallSeconds + context.settings.storedSeconds
         var item = PushItem(
             keyHandle: keyState.keyHandles.current, sequence: keyState.lastSequence,

@@ -17,6 +17,14 @@ final class RunState {
     init(row: [UInt8], startsCheckedAt: Int64? = nil) { (self.row, self.startsCheckedAt) = (row, startsCheckedAt) }
 }
 
+/// The run of the instance before the newest, and its last payload. It is not stored.
+final class FormerRun {
+    let run: UInt64
+    let payload: [UInt8]
+
+    init(run: UInt64, payload: [UInt8]) { (self.run, self.payload) = (run, payload) }
+}
+
 /// The runs of a key that `put` serves, and the cards that wait for the next one.
 extension KeyState {
     private static let failedStartsMilliseconds: Int64 = 300_000
@@ -150,6 +158,21 @@ extension KeyState {
         TokenRunRules(
             runs: knownRuns(now: now), instance: instance, isOpen: newest != nil && !hasEnded,
             endingInstance: protected.flatMap { $0.isEnd ? $0.record.instance : nil })
+    }
+
+    /// Keeps the run's last state for its late tokens, because an iPhone may ignore an end without one. Call it before
+    /// the next instance begins.
+    package func keepLastStateOfRun(now: Moment) {
+        formerRun = nil
+        guard hasRunMemory, let run = knownRuns(now: now).latest.run, let newest, newest.isDue(now: now) else { return }
+        formerRun = FormerRun(run: run, payload: Array(newest.record.payload))
+    }
+
+    /// The last payload of the previous instance, if that was certainly of this run. A partition may have missed a run.
+    package func lastPayload(ofFormerRun run: UInt64, now: Moment) -> [UInt8]? {
+        guard let formerRun, formerRun.run == run else { return nil }
+        let runs: KnownRuns = knownRuns(now: now)
+        return runs.finished.last == run || runs.latest.run == run ? formerRun.payload : nil
     }
 
     // MARK: Waiting cards

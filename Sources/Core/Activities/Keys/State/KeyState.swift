@@ -36,6 +36,7 @@ package final class KeyState {
         var channelOrigin: Int64?
         var silencedEventID: [UInt8]?
         var lateTokens: LateTokens?
+        var formerRun: FormerRun?
     }
 
     /// The key's app, kind and name. Once there is a newest record, they share the bytes of its row.
@@ -172,7 +173,7 @@ package final class KeyState {
         // Queues may refer to this key for hours, so stop sharing the row that holds its last payload.
         stem.unshare()
         (recent, timelineRow, openingsRow, runs) = (RecentEvents(), nil, nil, nil)
-        unsentSinceMilliseconds = nil
+        (unsentSinceMilliseconds, formerRun) = (nil, nil)
     }
 
     // MARK: What few keys have
@@ -204,6 +205,11 @@ package final class KeyState {
     var runs: RunState? {
         get { rare?.runs }
         set { (newValue == nil ? rare : madeRare())?.runs = newValue }
+    }
+
+    var formerRun: FormerRun? {
+        get { rare?.formerRun }
+        set { (newValue == nil ? rare : madeRare())?.formerRun = newValue }
     }
 
     /// Nil until a `put` or an `end` has been unusual. It is not stored.

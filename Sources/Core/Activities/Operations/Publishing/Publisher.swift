@@ -348,7 +348,10 @@ package final class Publisher {
     private func replaceState(with event: PublishInput, _ keyState: KeyState, instance: UInt32) -> StoredEvent {
         let isNext: Bool = instance != keyState.instance && keyState.newest != nil
         let earlier: Openings? = isNext ? deduplication.openings(of: keyState, before: event) : nil
-        if isNext { retention.forgetOldQuarantined(keyState) }
+        if isNext {
+            retention.forgetOldQuarantined(keyState)
+            keyState.keepLastStateOfRun(now: now)
+        }
         if isNext || keyState.newest == nil { retention.forgetStarts(keyState, before: instance) }
         if keyState.newest?.isPushToStart == true { cards.preserveStart(of: keyState) }
         cards.noteCreator(keyState, event.producer)
