@@ -12,8 +12,12 @@ enum ActivityReportSamples {
         ReportSample(KeyPageReport.StateField.self, keyPageStateField),
         ReportSample(KeyPageReport.SentState.self, keyPageSentState),
         ReportSample(KeyPageReport.Budget.self, keyPageBudget),
+        ReportSample(HistoryReport.self, history),
+        ReportSample(HistoryReport.Step.self, historyStep),
+        ReportSample(CallerReport.self, #""may_read_reports":true"#),
         ReportSample(KeyReport.self, key),
         ReportSample(LostPlansReport.self, lostPlans),
+        ReportSample(CardlessReport.self, cardless),
         ReportSample(ProfileReport.self, profile),
         ReportSample(ProfileReport.Topic.self, profileTopic),
         ReportSample(RecipientReport.self, recipient),
@@ -72,7 +76,14 @@ enum ActivityReportSamples {
         "starts":[{\(start)}], "funnel":{"targeted":9, "sent":8, "accepted":7, "on_channel":6, "token_reported":5,
         "dismissed":4, "unknown":3, "failed":{"a":2}, "in_progress":true, "topics":["t"], "channel_id":"c",
         "on_android":1, "no_channel":"n"}, "followers":[{\(token)}], "next":6, "channel_id":"s7",
-        "budget":{\(keyPageBudget)}
+        "budget":{\(keyPageBudget)}, "history":{\(history)}
+        """
+    private static let history: String = """
+        "other_events":[{\(recentEvent)}], "steps":[{\(historyStep)}], "has_more_devices":true, "revision":2,
+        "attributes_type":"s3", "attributes":{"a":4}
+        """
+    private static let historyStep: String = """
+        "at_ms":2, "kind":"s3", "user":"s4", "device":"s5", "reason":"s6"
         """
     private static let keyPageStateField: String = """
         "name":"s2", "is_date":true
@@ -89,9 +100,12 @@ enum ActivityReportSamples {
         "is_simulated":true, "tokens":13, "on_channel":14, "refused":15, "turned_off":16, "next_entry_at_ms":17,
         "late_token_instance":18, "late_token_at_ms":19, "waiting_cards_end_at_ms":20, "notifies_users":true,
         "is_app_paused":true, "not_applied":{"cause":"revision", "repair":"reset", "is_late":true, "count":2,
-        "last_at_ms":3}, "ended_by":"s25",
+        "last_at_ms":3}, "last_call_at_ms":26, "cardless":{\(cardless)}, "ended_by":"s25",
         "is_cancelled":true, \(lostPlans), "starts_at_ms":21, "ends_at_ms":22, "outcome":"s23",
         "reason":"s24", "is_partial":true, \(keyDetails)
+        """
+    private static let cardless: String = """
+        "cause":"no-follower", "is_chosen":true, "topics":["s2"], "counts":{"a":3}
         """
     private static let lostPlans: String = """
         "lost_count":2, "lost_kind":"s3", "lost_id":"s4", "lost_due_at_ms":5
@@ -108,11 +122,11 @@ enum ActivityReportSamples {
         "user":"s2", "device":"s3"
         """
     private static let recentEvent: String = """
-        "instance":2, "outcome":"s3", "reason":"s4", \(record), "first_ms":5, "settled_ms":6
+        "instance":2, "outcome":"s3", "reason":"s4", \(record), "first_ms":5, "settled_ms":6, "sequence":7
         """
     private static let record: String = """
         "id":"s2", "producer":"s3", "event":"s4", "has_alert":true, "stamp_s":5, "important":true, "priority":6,
-        "payload_bytes":7, "not_before_ms":8, "expires_at_ms":9, "payload":{"a":10}
+        "payload_bytes":7, "not_before_ms":8, "expires_at_ms":9, "payload":{"a":10}, "revision":11
         """
     private static let refusal: String = """
         "app":"s2", "user":"s3", "code":"s4", "device":"s5", "activity":"s6", "detail":"s7", "is_temporary":true,
