@@ -302,6 +302,7 @@ extension Code {
         cardsNotReached,
         ownChannelNotReached, idOfEarlierRun, alertBlank, fallbackUnreachable, fitsNoType, attributesChanged,
         notRenewed, noAttributesType, noAudience, pushesPaused, notApplied, tokenWithoutDevice, ignoredKeyNested,
-        openRunUnnamed, senderGone, connectionHeld,
+        openRunUnnamed,
+        senderGone, connectionHeld,
     ]
 }
