@@ -43,7 +43,6 @@ package final class CardLayer {
         (self.context, self.registry, self.events) = (context, registry, events)
         let tokens: UpdateTokens = events.tokens
         records = StartRecords(context: context)
-        events.monitor.failureOfStarts = { [records] in records.current(of: $0)?.failureOfAllStarts }
         audiences = Audiences(
             open: index, context: context, registry: registry, events: events, schedule: records.schedule)
         limits = StartLimits(context: context, records: records, index: index, registry: registry, audiences: audiences)

@@ -8,6 +8,11 @@ struct StartOutcomes {
     let events: EventLayer
     let records: StartRecords
 
+    init(events: EventLayer, records: StartRecords) {
+        (self.events, self.records) = (events, records)
+        events.monitor.failureOfStarts = { records.current(of: $0)?.failureOfAllStarts }
+    }
+
     /// Gives a start its final outcome and receipt, once it has gone through its audience and has no push in flight.
     func conclude(_ request: StartRequest) {
         let (event, keyState) = (request.storedEvent, request.keyState)

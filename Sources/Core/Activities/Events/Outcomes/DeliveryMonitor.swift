@@ -21,7 +21,7 @@ package final class DeliveryMonitor {
     /// Keys whose timestamps were far in the future when they were loaded.
     private var keysInFuture: Set<KeyState> = []
 
-    /// The failure of an activity's starts, if none has found a device. `CardLayer`, which has the starts, sets it.
+    /// The failure of an activity's starts, if none has found a device. The layer that has the starts sets it.
     package var failureOfStarts: (KeyState) -> EventOutcome? = { _ in nil }
 
     private let context: OwnerContext
