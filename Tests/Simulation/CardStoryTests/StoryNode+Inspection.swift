@@ -22,6 +22,11 @@ extension StoryNode {
         return reasons
     }
 
+    func isSplit(_ name: String) -> Bool {
+        Key(app: Self.app, kind: .activity, name: name).map { key in owners.contains { $0.split(of: key) != nil } }
+            ?? false
+    }
+
     /// The size of the rows of activities and devices.
     var storedBytes: Int {
         storedRows.filter { $0.kind.isInShardTable && isLive($0) }.reduce(0) {

@@ -75,7 +75,7 @@ import CarillonPrimitives
         let androids = holders.compactMap { $0 as? AndroidHolder }
         let apns = PushService(timeline, story, handsets)
         (self.timeline, self.node, self.backend, self.holders) = (timeline, node, backend, holders)
-        (self.handsets, witness) = (handsets, Witness(timeline, backend, mayBeSplit: story.splitThreshold != nil))
+        (self.handsets, witness) = (handsets, Witness(timeline, backend))
         backend.holders = holders
         node.send = { item, destination in
             guard destination.provider == .fcm else { return apns.respond(item, for: destination) }

@@ -5,6 +5,7 @@ internal import Wire
 extension DiagnosisFinding {
     /// One finding for each cause. Like other missing tokens, a few among many working cards do not decide the verdict.
     static func frozenCards(of key: KeyListRow) -> [DiagnosisFinding] {
+        guard !key.isDeclined else { return [] }
         let counted: [DiagnosisFinding] = key.details.frozen.map { cards in
             DiagnosisFinding(
                 isCause: cards.cause == .channelLost || !key.isFew(Int64(cards.count)),

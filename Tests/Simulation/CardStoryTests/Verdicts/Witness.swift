@@ -7,7 +7,6 @@
 
     private let timeline: Timeline
     private let backend: StoryBackend
-    private let mayBeSplit: Bool
     /// The audiences to which any phone has ever belonged.
     private var everJoined: Set<Audience> = []
     /// The audiences that a phone may have left without telling the cluster, as when its app was deleted.
@@ -15,9 +14,7 @@
     /// By phone and match. A match has an entry from when the phone should first have had its card.
     private var losses: [Int: [Int: Loss]] = [:]
 
-    init(_ timeline: Timeline, _ backend: StoryBackend, mayBeSplit: Bool) {
-        (self.timeline, self.backend, self.mayBeSplit) = (timeline, backend, mayBeSplit)
-    }
+    init(_ timeline: Timeline, _ backend: StoryBackend) { (self.timeline, self.backend) = (timeline, backend) }
 
     /// Call it before each step, and with `.wait` before `sighting`.
     func observe(before action: Action) {
@@ -36,7 +33,7 @@
                 if let card, card.startedAt > loss?.latestAt ?? .min { loss = Loss() }
                 var causes = causes(of: action, for: holder, match)
                 if !person.isEnabled { causes.insert(.switchedOff) }
-                if match.endedFor[person.user ?? ""] != nil { causes.insert(.removal) }
+                if match.endedFor[person.user ?? ""] != nil, loss == nil { causes.insert(.unknown) }
                 if !causes.isEmpty { loss = Loss(causes: causes.union(loss?.causes ?? []), latestAt: timeline.now) }
                 losses[index, default: [:]][match.number] = loss ?? Loss()
             }
@@ -48,6 +45,10 @@
         var sighting = Sighting(isOpen: match.isOpen(at: timeline.now))
         if audiences.isDisjoint(with: everJoined), Set(audiences.map(\.isTopic)).count == 1 {
             sighting.reach = audiences.allSatisfy(\.isTopic) ? .unfollowedTopic : .unregisteredUser
+        }
+        // A documented limit: of a split audience, `why` knows only whether anybody follows.
+        if backend.node.isSplit(match.name), sighting.reach != .unfollowedTopic {
+            (sighting.reach, sighting.losses) = (.somebody, [[.unknown]])
         }
         if !audiences.isDisjoint(with: leftSilently) { sighting.losses.append([.unknown]) }
         for holder in backend.holders {
@@ -84,15 +85,12 @@
         if action == .backend(match.name, .endCard(user: user)) { return [.removal] }
         if case .backend(match.name, .restartCard) = action, !match.isCalm(at: timeline.now) { return [.unknown] }
         guard case .phone(holder.screen.index, let step) = action else { return [] }
-        // A documented limit: a large or split audience misses the sign-out of a phone that has left its topic.
-        let isCounted = !mayBeSplit || !match.audiences(dueBy: timeline.now).isDisjoint(with: holder.person.audiences)
-        let signOut: Set<Sighting.Cause> = isCounted ? [.signOut] : [.unknown]
         return switch step {
         case .swipe(match.name) where !holder.screen.runningCards(of: match).isEmpty: [.swipe]
         case .unfollow(let topic, let endsCards) where match.starts.contains { $0.audience == .topic(topic) }:
             endsCards || !holder.inspector.starts.hasStarted(match) ? [.removal] : []
-        case .signOut where !user.isEmpty, .signOutByBackend where !user.isEmpty: signOut
-        case .signIn(let next) where !user.isEmpty && next != user: signOut
+        case .signOut where !user.isEmpty, .signOutByBackend where !user.isEmpty: [.signOut]
+        case .signIn(let next) where !user.isEmpty && next != user: [.signOut]
         case .signInByBackend: [.unknown]
         // The switch removes the cards.
         case .switchActivities(on: false, _): [.switchedOff, .removal]

@@ -42,11 +42,6 @@ package enum CardAbsence: Hashable, Sendable {
     package var isChosen: Bool {
         if case .devices(let counts) = self { counts.keys.allSatisfy(\.isChosen) } else { false }
     }
-
-    /// Whether the starts have found no device to go to.
-    package var lacksAudience: Bool {
-        if case .devices(let counts) = self { counts.keys.allSatisfy { $0 == .noStartToken } } else { true }
-    }
 }
 
 /// Explains an activity that has no card, for `why` and the console.
@@ -60,14 +55,14 @@ extension CardLayer {
     package func absence(of keyState: KeyState, isDetailed: Bool = true) -> CardAbsence? {
         guard keyState.wholeTokenCount(of: keyState.instance) == 0 else { return nil }
         guard let plan = records.current(of: keyState) else { return keyState.closedCards.map { CardAbsence($0) } }
-        guard keyState.share?.others.funnel.isInProgress != true,
-            scheduledTime(of: keyState) == nil, !isCancelled(keyState)
-        else { return nil }
-        let others: [AudienceTotals.Starts] = keyState.share?.others.starts ?? []
-        let totals = (startTotals(of: keyState) + others.map { ($0.state, $0.reason, $0.count) }).filter { $0.2 > 0 }
-        guard !totals.isEmpty else { return missingAudience(of: plan) }
-        let isExamined: Bool =
-            isDetailed && keyState.share == nil && plan.ledger.count <= Self.examinedMax
+        guard scheduledTime(of: keyState) == nil, !isCancelled(keyState) else { return nil }
+        let totals = startTotals(of: keyState).filter { $0.count > 0 }
+        if let others = keyState.share?.others {
+            // Partitions report most changes of their records only with the next event, so their counts prove nothing.
+            return totals.isEmpty && others.starts.allSatisfy { $0.count == 0 } ? missingFollowers(of: plan) : nil
+        }
+        guard !totals.isEmpty else { return missingFollowers(of: plan) ?? missingDevices(of: plan) }
+        let isExamined: Bool = isDetailed && plan.ledger.count <= Self.examinedMax
         var counts: [CardAbsence.Reason: Int] = [:]
         if isExamined {
             // A record that has passed to another user or device ID stands for the same phone as its heir.
@@ -83,9 +78,13 @@ extension CardLayer {
         return .devices(counts)
     }
 
-    private func missingAudience(of plan: StartPlan) -> CardAbsence? {
-        guard plan.hasAllRecords, plan.anchor?.options.startsNoCards == false else { return nil }
-        guard !plan.topics.isEmpty else { return plan.failureOfAllStarts == nil ? nil : .noDevice }
+    private func missingDevices(of plan: StartPlan) -> CardAbsence? {
+        let startsCards: Bool = plan.anchor?.options.startsNoCards == false
+        return startsCards && plan.topics.isEmpty && plan.failureOfAllStarts != nil ? .noDevice : nil
+    }
+
+    private func missingFollowers(of plan: StartPlan) -> CardAbsence? {
+        guard plan.hasAllRecords, !plan.topics.isEmpty else { return nil }
         guard plan.topics.allSatisfy({ registry.table.slots(following: $0, app: plan.ledger.app).count == 0 }) else {
             return nil
         }

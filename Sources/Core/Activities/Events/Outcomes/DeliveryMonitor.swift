@@ -204,10 +204,14 @@ package final class DeliveryMonitor {
         if outcome == .apnsAccepted { return misses.clear(keyState, upTo: sequence) }
         guard outcome.isMiss, sequence >= (misses[keyState]?.sequence ?? 0) else { return }
         if keyState.recent.hasAccepted(where: { $0 >= sequence }) { return }
+        // The channels of an earlier run do not get the newest state.
+        let hasChannels: Bool = keyState.subscribers.channels.contains {
+            $0.instance == keyState.instance || sequence != keyState.newest?.sequence
+        }
         // A channel that was created for a start which found no device does not count as a subscriber.
         let hasSubscribers =
             keyState.isChannel || keyState.tokenCount > 0
-            || !keyState.subscribers.channels.isEmpty && keyState.newest?.isStart == false && !outcome.foundNoDevice
+            || hasChannels && keyState.newest?.isStart == false && !outcome.foundNoDevice
         // A key whose tokens have simply died has no miss: that happens whenever users close their cards.
         guard isRefusal || outcome.blamesSettings || hasSubscribers
         else {

@@ -94,7 +94,7 @@ package final class KeyInspector {
 
     /// No single part of a split activity knows that it is tokenless.
     private func isSplitWithoutAudience(_ keyState: KeyState) -> Bool {
-        keyState.share != nil && !keyState.hasEnded && cards.absence(of: keyState)?.lacksAudience == true
+        keyState.share != nil && !keyState.hasEnded && cards.absence(of: keyState) != nil
     }
 
     private func isTokenless(_ keyState: KeyState) -> Bool {
