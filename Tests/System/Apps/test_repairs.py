@@ -35,7 +35,8 @@ class RepairTests(unittest.TestCase):
             self.assertIn("usual for a late call", self.put(3)["detail"])
             for text in ("order", "anna"):
                 self.assertNotIn("refused", json.loads(bench.run(f"why {text} -o json"))["verdict"])
-            for printed in (bench.run("why order"), dry_run := bench.run("app resume cricket --dry-run")):
+            dry_run = bench.attempt("app resume cricket --dry-run").stderr
+            for printed in (bench.run("why order"), dry_run):
                 self.assertNotIn("activity reset", printed)
             self.assertIn("Late calls were dropped for 1 activity", dry_run)
         refusal = self.put(3)
