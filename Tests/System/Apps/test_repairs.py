@@ -41,7 +41,7 @@ class RepairTests(unittest.TestCase):
             self.assertIn("Late calls were dropped for 1 activity", dry_run)
         refusal = self.put(3)
         why = json.loads(bench.run("why anna -o json"))
-        self.assertIn("was refused as superseded", why["verdict"])
+        self.assertIn("3 calls for order were refused as superseded", why["verdict"])
         for text in (refusal["detail"], why["advice"]):
             self.assertIn(why["not_applied"][0]["command"], text)
         listed = json.loads(bench.run("app resume cricket --dry-run -o json"))["not_applied"]

@@ -142,7 +142,7 @@ struct KeyListRow {
     /// Why the key's latest state was not delivered, as a phrase to follow a colon. Nil unless it failed, expired or
     /// had no token to go to, and nil if it had none because nobody wants the card.
     var miss: String? {
-        if isDeclined, report.isTokenless { return nil }
+        if isDeclined, report.isTokenless || Words.tokenFault(report.reason) == "dead" { return nil }
         if let absenceBehindMiss { return absenceBehindMiss.phrase }
         if isTurnedOff { return "Live Activities \(platform == .ios ? "" : "or notifications ")are turned off" }
         if report.outcome == "failed" { return Words.failure(report.reason) }

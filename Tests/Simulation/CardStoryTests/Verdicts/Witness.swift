@@ -3,6 +3,7 @@
     private struct Loss {
         var causes: Set<Sighting.Cause> = []
         var latestAt: Int64 = .min
+        var hadStart = false
     }
 
     private let timeline: Timeline
@@ -34,8 +35,10 @@
                 var causes = causes(of: action, for: holder, match)
                 if !person.isEnabled { causes.insert(.switchedOff) }
                 if match.endedFor[person.user ?? ""] != nil, loss == nil { causes.insert(.unknown) }
-                if !causes.isEmpty { loss = Loss(causes: causes.union(loss?.causes ?? []), latestAt: timeline.now) }
-                losses[index, default: [:]][match.number] = loss ?? Loss()
+                var next = loss ?? Loss()
+                if !causes.isEmpty { (next.causes, next.latestAt) = (next.causes.union(causes), timeline.now) }
+                if card != nil || holder.inspector.starts.hasStarted(match) { next.hadStart = true }
+                losses[index, default: [:]][match.number] = next
             }
         }
     }
@@ -57,7 +60,8 @@
             sighting.links += cards.map(\.link)
             let loss = losses[holder.screen.index]?[match.number]
             guard cards.isEmpty, loss != nil || !own.isEmpty else { continue }
-            let causes = loss?.causes ?? []
+            // The cluster may never have heard of a phone that joined and left without a start.
+            let causes = own.isEmpty && loss?.hadStart == false ? [] : loss?.causes ?? []
             sighting.losses.append(causes.isEmpty || isInDoubt(holder, match) ? [.unknown] : causes)
         }
         return sighting
