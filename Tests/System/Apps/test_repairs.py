@@ -35,12 +35,13 @@ class RepairTests(unittest.TestCase):
             self.assertIn("usual for a late call", self.put(3)["detail"])
             for text in ("order", "anna"):
                 self.assertNotIn("refused", json.loads(bench.run(f"why {text} -o json"))["verdict"])
-            for printed in (bench.run("why order"), dry_run := bench.run("app resume cricket --dry-run")):
+            dry_run = bench.attempt("app resume cricket --dry-run").stderr
+            for printed in (bench.run("why order"), dry_run):
                 self.assertNotIn("activity reset", printed)
             self.assertIn("Late calls were dropped for 1 activity", dry_run)
         refusal = self.put(3)
         why = json.loads(bench.run("why anna -o json"))
-        self.assertIn("was refused as superseded", why["verdict"])
+        self.assertIn("3 calls for order were refused as superseded", why["verdict"])
         for text in (refusal["detail"], why["advice"]):
             self.assertIn(why["not_applied"][0]["command"], text)
         listed = json.loads(bench.run("app resume cricket --dry-run -o json"))["not_applied"]
