@@ -22,6 +22,8 @@ struct PutReview {
         (self.publish, self.call) = (publish, call)
         var plain: Publish = publish
         (plain.put, plain.audience, plain.fallback) = (nil, nil, false)
+        // The timeline's entries inherit the call's `stale_after_s`, but must not lose the app's to a fixed date.
+        if publish.isPutWithStaleDate { plain.lifecycle.staleAfterSeconds = nil }
         event = EventReview(plain, app: app, linters, nowMilliseconds: nowMilliseconds)
         (plain.event, plain.payload, plain.audience, plain.timeline) = (.start, call.start, publish.audience, nil)
         start = call.start.isEmpty ? nil : EventReview(plain, app: app, linters, nowMilliseconds: nowMilliseconds)
@@ -44,6 +46,7 @@ struct PutReview {
         if level.supports(.shownAlerts) { digest.switchSpelling() }
         var routed: Publish = event.routed
         (routed.audience, routed.fallback) = (publish.audience, publish.fallback)
+        routed.lifecycle = publish.lifecycle
         routed.put = PutCall(
             digest: digest, start: start?.routed.payload ?? [], attributesType: call.attributesType)
         return routed

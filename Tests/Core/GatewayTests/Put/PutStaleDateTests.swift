@@ -53,6 +53,13 @@ import Wire
         #expect(fault?.field == "stale_at_ms")
     }
 
+    @Test func anEntryGetsTheAppsStaleDate() throws {
+        try poller.startCard()
+        try poller.put(1, staleAt(300), #""timeline":[\#(poller.entry(20, from: origin * 1_000, #""state":{}"#))]"#)
+        poller.wait(seconds: 30)
+        #expect(dates.count == 2 && dates[0] == 300 && (110...112).contains(dates.last.flatMap(\.self) ?? 0))
+    }
+
     @Test func itWaitsForTheUpgrade() throws {
         poller.node.core.owner.featureLevel = .release09
         #expect(try poller.put(1, staleAt(300)) == "refused: upgrade-incomplete")

@@ -29,7 +29,7 @@ import Wire
         #expect(found.text.hasSuffix("n1 has 902 more in 2 other activities"))
         #expect(found.advice.contains("run carillon activity reset --remove --yes --app shop 'match 7', and"))
         #expect(try condition(["a": 1, "b": 1], isWhole: false).text.hasSuffix("at least 1 more in 1 other activity"))
-        #expect(try condition(["a`b": 1]).advice.contains("--app shop 'a`b'"))
+        #expect(try condition(["a`b": 1]).advice.contains(#"--app shop "$(printf 'a\140b')""#))
     }
 
     @Test func anEndedActivityGetsNoCommand() throws {
