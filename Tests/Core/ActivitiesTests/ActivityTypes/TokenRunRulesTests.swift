@@ -26,7 +26,7 @@ import Wire
         (.labeled(2), "                       end end end  end wait wait unnamed wait"),
         (.registered(in: 1, isOfRun: true), " end end end  end end  end  end     end"),
         (.registered(in: 2, isOfRun: true), " 2   2   2    2   2    2    2       2"),
-        (.registered(in: 3, isOfRun: true), " 3   3   3    3   3    3    3       3"),
+        (.registered(in: 3, isOfRun: true), " 3   3   3    end 3    3    3       3"),
         (.registered(in: 3, isOfRun: false), "3   3   3    end wait wait unnamed wait"),
         (.registered(in: 4, isOfRun: false), "3   3   wait end wait wait unnamed wait"),
     ]

@@ -108,12 +108,15 @@ import Wire
         #expect(try forward(54, Self.a) == "ended" && pushes() == ["54 end"])
     }
 
-    @Test func aCardThatTheNextRunHasKeptStays() throws {
-        try open(isSplit: false)
+    @Test(arguments: [false, true]) func theNextRunKeepsOnlyTheCardsThatNameNoRun(isSplit: Bool) throws {
+        try open(isSplit: isSplit)
         try forward(51, Self.a)
-        try poller.put(2, Self.b)
+        try forward(52, Self.b)
+        try forward(61, user: 61)
         _ = pushes()
-        #expect(try forward(51, Self.a) == "1" && forward(52, Self.a) == "ended" && pushes() == ["52 end"])
+        try poller.put(2, Self.b, Poller.alert("Go"))
+        #expect(pushes() == ["51 end 1", "52 update 2 Go", "61 update 2 Go"])
+        #expect(try forward(53, Self.a) == "ended" && pushes() == ["53 end 1"])
     }
 
     // MARK: An unknown run
