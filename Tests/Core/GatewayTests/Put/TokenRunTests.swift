@@ -66,6 +66,29 @@ import Wire
         #expect(pushes() == ["51 end 3", "52 end 3"])
     }
 
+    @Test func aRestartEndsEachOfADevicesTokens() throws {
+        try open(isSplit: false, Self.audience)
+        try forward(53, Self.a)
+        try poller.reset(removes: true)
+        try poller.put(2, Self.a, Self.audience)
+        for token in [51, 52] { try forward(token, Self.a) }
+        _ = pushes()
+        try poller.cluster.ask(#""cards","action":"restart","activity":"match","user":"u50""#)
+        poller.wait(seconds: 5)
+        try forward(54, Self.a)
+        #expect(pushes().filter { $0.contains(" end") } == ["51 end 2", "52 end 2"])
+    }
+
+    @Test func aTokenOfTheOpenRunForestallsAHeldStart() throws {
+        try open(isSplit: false)
+        try poller.end(Self.a)
+        try poller.pause()
+        try poller.put(2, Self.b, Self.audience)
+        #expect(try forward(51, Self.b) == "2")
+        try poller.resume()
+        #expect(Set(pushes()) == ["51 update 2"])
+    }
+
     @Test func aLabelShowsThatACardWasRemoved() throws {
         try open(isSplit: false, Self.audience)
         try poller.reset(removes: true)
@@ -178,6 +201,25 @@ import Wire
         try poller.cluster.ask(request)
         try poller.put(1, Self.a)
         #expect(pushes() == expected)
+    }
+
+    @Test func aRemovalFindsAWaitingTokenBesideThatOfAnEndedRun() throws {
+        try open(isSplit: false)
+        try forward(51, Self.a)
+        try poller.end(Self.a)
+        #expect(try forward(52, Self.b) == "waits")
+        _ = pushes()
+        try poller.cluster.ask(#""unregister","activity":"match","user":"u50","device":"d""#)
+        try poller.put(2, Self.b)
+        #expect(pushes() == [])
+    }
+
+    @Test func theEndOfACardThatWaitsForASuspendedRunHasItsState() throws {
+        try open(isSplit: false)
+        try poller.reset(removes: true)
+        #expect(try forward(51, Self.a) == "waits" && pushes() == [])
+        try poller.cluster.ask(#""devices","action":"remove","user":"u50","end":true"#)
+        #expect(pushes() == ["51 end 1"])
     }
 
     @Test func waitingTokensAreLimited() throws {

@@ -51,8 +51,8 @@ package struct TokenRunRules {
         switch origin {
         // An earlier instance's card stays ended, even if its run goes on.
         case .registered(let own, _) where own < instance: return own == endingInstance ? .join(own) : .end
-        // The next run may have kept the cards of this one.
-        case .registered(instance, isOfRun: true): return .join(instance)
+        // A token that has joined its run stays until that run is known to be over.
+        case .registered(instance, isOfRun: true) where !runs.finished.contains(run): return .join(instance)
         default: break
         }
         if runs.finished.contains(run) { return .end }

@@ -20,8 +20,9 @@ package struct AppReports {
     /// this instance, a start that is still in its lane is recalled, because it would create a second card.
     package func noteToken(_ token: TokenEntry, of instance: UInt32, _ input: RegisterInput) {
         guard input.deviceName.isNamed else { return }
-        let (plan, isCertain) = (records[token.keyState], input.instance != nil || instance == 1)
-        if input.instance != nil, instance > 1 { token.markForestallingStart() }
+        let isPlaced: Bool = input.instance != nil || input.run != nil
+        let (plan, isCertain) = (records[token.keyState], isPlaced || instance == 1)
+        if isPlaced, instance > 1 { token.markForestallingStart() }
         guard let plan, plan.instance == instance, let ordinal = plan.holders.record(namedBy: input.deviceName) else {
             return
         }

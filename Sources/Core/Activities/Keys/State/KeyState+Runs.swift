@@ -17,7 +17,7 @@ final class RunState {
     init(row: [UInt8], startsCheckedAt: Int64? = nil) { (self.row, self.startsCheckedAt) = (row, startsCheckedAt) }
 }
 
-/// The run of the instance before the newest, and its last payload. It is not stored.
+/// The run before the latest, and its last payload. It is not stored.
 final class FormerRun {
     let run: UInt64
     let payload: [UInt8]
@@ -161,17 +161,19 @@ extension KeyState {
     }
 
     /// Keeps the run's last state for its late tokens, because an iPhone may ignore an end without one. Call it before
-    /// the next instance begins.
+    /// the next instance or run begins.
     package func keepLastStateOfRun(now: Moment) {
         formerRun = nil
         guard hasRunMemory, let run = knownRuns(now: now).latest.run, let newest, newest.isDue(now: now) else { return }
         formerRun = FormerRun(run: run, payload: Array(newest.record.payload))
     }
 
-    /// The last payload of the previous instance, if that was certainly of this run. A partition may have missed a run.
+    /// The last payload of the suspended or the previous run, if that certainly is `run`. A partition may have missed
+    /// a run.
     package func lastPayload(ofFormerRun run: UInt64, now: Moment) -> [UInt8]? {
-        guard let formerRun, formerRun.run == run else { return nil }
         let runs: KnownRuns = knownRuns(now: now)
+        if runs.latest == .suspended(run), let newest, newest.isDue(now: now) { return Array(newest.record.payload) }
+        guard let formerRun, formerRun.run == run else { return nil }
         return runs.finished.last == run || runs.latest.run == run ? formerRun.payload : nil
     }
 

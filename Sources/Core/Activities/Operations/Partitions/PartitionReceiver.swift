@@ -137,6 +137,9 @@ final class PartitionReceiver {
     /// is still being sent. Returns the position that the partition has reached.
     private func apply(_ feed: PartitionMessage.Feed, to keyState: KeyState, after start: Version) -> Version {
         assert(zip(feed.changes, feed.changes.dropFirst()).allSatisfy { $0.position < $1.position }, "not in order")
+        if feed.lastPosition > start, opensNextRunInPlace(feed, of: keyState) {
+            inspector.events.endTokensOfOpenRun(of: keyState, context: context)
+        }
         var position: Version = start
         for (index, change) in feed.changes.enumerated() where change.position > position {
             let isReplaced: Bool = feed.changes[(index + 1)...].contains { $0.record?.hasAudience == false }
@@ -149,6 +152,14 @@ final class PartitionReceiver {
             remember(runs: position == feed.lastPosition ? feed.runs : nil, usesPut: feed.usesPut, in: keyState)
         }
         return position
+    }
+
+    /// Whether another run has taken the place of the partition's, in the same instance.
+    private func opensNextRunInPlace(_ feed: PartitionMessage.Feed, of keyState: KeyState) -> Bool {
+        guard feed.instance == keyState.instance, !keyState.hasEnded, let next = feed.runs?.latest.run,
+            let run = keyState.knownRuns(now: context.now).latest.run
+        else { return false }
+        return next != run && feed.runs?.finished.contains(run) == true
     }
 
     /// Stores all that a partition needs of a `RunMemory`: which runs its tokens may name, and whether cards started

@@ -144,6 +144,7 @@ package final class Putter {
                 throw fault
             }
             if plan.keepsCards {
+                events.endTokensOfOpenRun(of: keyState, context: context)
                 keyState.changeCalls { $0.runBeganAt = keyState.lastSequence + 1 }
                 keyState.clearRevision()
                 events.timelines.clear(keyState)

@@ -289,12 +289,7 @@ package final class Registrar {
             cards.reports.noteSignOutEnd(of: former)
         }
         let owner = TokenOwner(keyState: keyState, instance: instance, user: input.user, device: input.device)
-        if role == .successor, let old = cards.succession.confirm(input, in: keyState) {
-            old.markReplaced()
-            context.buffer.recall(from: old, of: keyState)
-            events.tokens.remove(old.destination)
-            events.signOutEnds.begin(for: old)
-        }
+        if role == .successor, let old = cards.succession.confirm(input, in: keyState) { endRenewedCard(old) }
         if !new.mayBeLate, role != .outdated { replaceToken(of: owner) }
         if input.run != nil, role != .outdated { limitTokens(of: owner) }
         keyState.noteToken(of: instance)
@@ -313,6 +308,20 @@ package final class Registrar {
         context.buffer.write(keyState.shard, token.stored)
         events.settler.welcome(token)
         events.settler.settleWhatIsOver(keyState)
+    }
+
+    /// Ends the card that a renewal has replaced, by each token that its device has for that run.
+    private func endRenewedCard(_ old: TokenEntry) {
+        let (row, keyState): (TokenRow, KeyState) = (old.row, old.keyState)
+        old.markReplaced()
+        context.buffer.recall(from: old, of: keyState)
+        events.tokens.remove(old.destination)
+        events.signOutEnds.begin(for: old)
+        let device: DeviceName = row.deviceName(app: old.destination.app)
+        guard row.run != nil, let next = events.tokens.tokenToEnd(of: device, instance: row.instance, keyState) else {
+            return
+        }
+        endRenewedCard(next)
     }
 
     /// Explains the mistake if the supposed update token is a known token of another kind. APNs accepts updates for a

@@ -57,7 +57,9 @@ package final class TokenRemover {
         let instance = input.instance ?? (isWaiting ? keyState.instance + 1 : keyState.instance)
         var found: [Destination] = tokens.filter { $0.instance == instance }.map(\.destination)
         // A card that waits for its run has no instance to be named by.
-        if found.isEmpty, input.instance == nil { found = tokens.filter(\.row.awaitsRun).map(\.destination) }
+        if found.isEmpty || keyState.hasEnded, input.instance == nil {
+            found += tokens.filter(\.row.awaitsRun).map(\.destination)
+        }
         // An app may register its token without naming the user.
         let withoutUser = TokenOwner(keyState: keyState, instance: instance, user: [], device: input.device)
         if found.isEmpty, let token = events.tokens.active[withoutUser] { found = [token.destination] }

@@ -11,12 +11,15 @@ package import CarillonRows
 /// need no special case. Each has a timer from when it is added or loaded until it stops waiting.
 package final class WaitingTokens {
     private static let stepsAtOnce: Int = 1_000
+    private static let checksPerTurn: Int = 2_000
     private static let retryMilliseconds: Int64 = 1_000
 
     /// When each token is checked next, in milliseconds since 1970.
     private var timers = TimeLine<TokenEntry>()
     /// The tokens that are still to be checked, of a key whose runs have changed.
     private var unchecked: ArraySlice<Subscriber> = []
+    /// How many more steps `followNewRuns` may take in this turn, however many calls the turn has.
+    private var checksLeft: Int = WaitingTokens.checksPerTurn
 
     private let context: OwnerContext
     private let events: EventLayer
@@ -40,6 +43,7 @@ package final class WaitingTokens {
     /// Call it before the turn releases events and starts, so that a card that joins gets the alert and no second card.
     package func takeTurn() {
         followNewRuns()
+        checksLeft = Self.checksPerTurn
         for _ in 0..<Self.stepsAtOnce {
             guard let token = events.tokens.takeNewlyWaiting() ?? timers.takeDue(now.wallMilliseconds) else { break }
             place(token)
@@ -51,7 +55,7 @@ package final class WaitingTokens {
 
     /// Checks the tokens of the keys whose runs have changed.
     func followNewRuns() {
-        for _ in 0..<Self.stepsAtOnce {
+        while checksLeft > 0 {
             if let token = unchecked.popFirst() as? TokenEntry {
                 if isWaiting(token), !mayChange(token) { checkAgain(token, at: nil) } else { place(token) }
             } else if let keyState = events.writer.takeKeyWithNewRuns() {
@@ -59,6 +63,7 @@ package final class WaitingTokens {
             } else {
                 return unchecked = []
             }
+            checksLeft -= 1
         }
     }
 

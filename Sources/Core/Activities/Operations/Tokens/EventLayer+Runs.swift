@@ -1,0 +1,22 @@
+import CarillonDelivery
+import CarillonEvents
+import CarillonKeys
+import CarillonRows
+
+/// What happens to the update tokens that name a run when the next run takes over its instance.
+extension EventLayer {
+    /// Silently ends the newest instance's tokens that name a run. Call it before the next run's first update is
+    /// accepted, so that the ends carry the state of their own run.
+    func endTokensOfOpenRun(of keyState: KeyState, context: OwnerContext) {
+        keyState.keepLastStateOfRun(now: context.now)
+        let own: [Subscriber] = keyState.subscribers.tokens(of: keyState.instance)
+        let named: [TokenEntry] = own.compactMap { $0 as? TokenEntry }.filter { $0.row.run != nil }
+        for token in named {
+            token.markReplaced()
+            context.buffer.recall(from: token, of: keyState)
+            tokens.remove(token.destination)
+            signOutEnds.begin(for: token)
+        }
+        if !named.isEmpty { settler.review(keyState) }
+    }
+}
