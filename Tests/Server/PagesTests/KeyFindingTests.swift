@@ -51,6 +51,21 @@ import Testing
         #expect(try firstFact(#"\#(Self.tokenless),"stale_at_ms":1,\#(cardless)"#).hasPrefix(expected))
     }
 
+    @Test(arguments: [("token-lost", false), ("time-limit", false), ("dismissed", true)])
+    func aCardLostAfterTheLastEventIsACauseOnceStale(reason: String, isChosen: Bool) throws {
+        let cardless = #""cardless":{"cause":"devices","is_chosen":\#(isChosen),"counts":{"\#(reason)":1}}"#
+        let fields = #""kind":"activity","name":"ride","event":"update","stale_at_ms":1,\#(cardless)"#
+        let key = KeyListRow(KeyReport(json: try parse(fields)), node: "n1")
+        let first = DiagnosisFinding.all(of: key, events: [], now: 9_000)[0]
+        #expect(first.isCause == !isChosen && first.fact.text.contains("has no card"))
+    }
+
+    @Test func aTokenOfAnotherRunIsNotCalledMissing() throws {
+        let fields = #"\#(Self.tokenless),"tokens_awaiting_run":2"#
+        #expect(try firstFact(fields) == "\(Self.missedUpdate): 2 update tokens wait for another run.")
+        #expect(KeyListRow(KeyReport(json: try parse(fields)), node: "n1").remedy.contains("`run`"))
+    }
+
     @Test func eachProblemOfAnUpdateIsNamed() throws {
         let cases: [(fields: String, expected: String)] = [
             (#""start_counts":{"known":2,"no-start-token":2}"#, "2 devices: "),

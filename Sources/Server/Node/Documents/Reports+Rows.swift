@@ -25,6 +25,7 @@ extension KeyReport {
         (isAppPaused, isCancelled) = (row.isAppPaused, row.isCancelled)
         (dispute, endedBy) = (row.dispute, row.endedBy.map { String(decoding: $0, as: UTF8.self) })
         (lastCallAt, cardless) = (row.lastCallAt, row.absence.map { CardlessReport($0) })
+        awaitingRunCount = Int64(row.awaitingRunCount)
         (startsAt, nextEntryAt, endsAt) = (row.startsAt, row.nextEntryAt, row.endsAt)
         if let first = row.lostPlans.first(where: { $0.kind == .end }) ?? row.lostPlans.first {
             lost.count = Int64(row.lostPlans.count)

@@ -32,6 +32,17 @@ struct LatestRefusals {
         if young.count >= Self.generationSize { old = exchange(&young, with: [:]) }
     }
 
+    /// Gives the order of `revision` to the refusal that it is about. Returns false if that is not here.
+    @discardableResult mutating func revise(_ revision: LoggedEvent) -> Bool {
+        let name = Name(app: revision.cause.app, name: revision.name)
+        guard var known = young[name] ?? old[name], known.cause == revision.cause else { return false }
+        known.order = revision.order
+        // An event that was sent earlier may be accepted just after the refusal, and must not seem to overtake it.
+        if revision.order == .afterAccepted { known.time = max(known.time, revision.time) }
+        if young[name] == nil { old[name] = known } else { young[name] = known }
+        return true
+    }
+
     mutating func removeAll(where isRemoved: (LoggedEvent) -> Bool) {
         (young, old) = (young.filter { !isRemoved($0.value) }, old.filter { !isRemoved($0.value) })
     }

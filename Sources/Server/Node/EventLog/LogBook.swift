@@ -93,6 +93,7 @@ struct LogBook {
             unwritten.entries.append(entry)
             unwritten.counts.append(row)
         }
+        for revision in batch.revisions.all { refusals.revise(revision) }
         for refusal in batch.refusals.all { refusals.add(refusal) }
         makeRoom()
     }

@@ -9,6 +9,8 @@ struct LogSampler {
     struct Batch {
         var entries: [LoggedEvent] = []
         var refusals = LatestRefusals()
+        /// The new order of refusals that earlier batches had.
+        var revisions = LatestRefusals()
     }
 
     static let samplesPerMinute: Int = 20
@@ -49,8 +51,10 @@ struct LogSampler {
         batch.entries.append(event)
     }
 
-    /// Replaces a name's latest refusal without adding an entry.
-    mutating func revise(_ refusal: LoggedEvent) { if apps.contains(refusal.cause.app) { batch.refusals.add(refusal) } }
+    /// Sets the order of a name's latest refusal, if that is still known.
+    mutating func revise(_ refusal: LoggedEvent) {
+        if apps.contains(refusal.cause.app), !batch.refusals.revise(refusal) { batch.revisions.add(refusal) }
+    }
 
     /// Removes and returns what has been added. `now` is in milliseconds since 1970.
     mutating func takeBatch(now: Int64) -> Batch {

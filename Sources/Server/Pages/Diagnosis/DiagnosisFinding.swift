@@ -45,7 +45,7 @@ extension DiagnosisFinding {
             lateToken(of: key, now: now),
             failedStart(of: key, events: events) ?? (cardless == nil ? problem(of: key) : stall(of: key)),
             channelProblem(of: key),
-            key.cardless == nil ? staleness(of: key, at: key.details.staleAt, now: now) : nil,
+            staleOrLostCard(of: key, now: now),
         ]
         var facts: Set<HTML> = []
         let all: [DiagnosisFinding] = explainingTypes(
@@ -73,6 +73,18 @@ extension DiagnosisFinding {
         return [mismatch.affecting(tokenless, of: key)] + found.filter { $0.advice != advice }
     }
 
+    /// Once the stale date has passed, a card that is gone is the cause in place of staleness, unless it was given up.
+    private static func staleOrLostCard(of key: KeyListRow, now: Int64) -> DiagnosisFinding? {
+        guard !key.isDeclined, let stale = staleness(of: key, at: key.details.staleAt, now: now) else { return nil }
+        return missingCard(of: key, isCause: true) ?? stale
+    }
+
+    private static func missingCard(of key: KeyListRow, isCause: Bool) -> DiagnosisFinding? {
+        guard key.event != "end", let absence = key.absence else { return nil }
+        return DiagnosisFinding(
+            isCause: isCause, fact: "\(key.link) has no card: \(absence.phrase).", advice: absence.advice)
+    }
+
     private static func status(of key: KeyListRow, now: Int64) -> DiagnosisFinding {
         if let time = key.startsAt {
             return DiagnosisFinding(isCause: false, fact: "\(key.link) is scheduled for \(Format.due(time, now: now)).")
@@ -88,10 +100,7 @@ extension DiagnosisFinding {
                 advice: "To use the name again, `put` with a new `run`. If you publish events, send a start with "
                     + "`replace=true` or an update with `begin=true`.\(afterReset)")
         }
-        if key.event != "end", let absence = key.absence {
-            return DiagnosisFinding(
-                isCause: false, fact: "\(key.link) has no card: \(absence.phrase).", advice: absence.advice)
-        }
+        if let missing = missingCard(of: key, isCause: false) { return missing }
         // A card without its update token gets no update, even if APNs has accepted that for a channel.
         let hasOnlyStarts: Bool = key.event == "start" || key.event == "update" && key.phoneCount == 0
         if hasOnlyStarts, key.unsent == nil, let pending = starts(of: key, in: "pending"), pending.isCause {

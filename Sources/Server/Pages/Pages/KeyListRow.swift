@@ -139,12 +139,20 @@ struct KeyListRow {
         return report.isTokenless && !hasRefusal ? absence : nil
     }
 
+    private var hasOnlyTokensOfOtherRuns: Bool {
+        report.isTokenless && report.outcome != "failed" && report.awaitingRunCount > 0
+    }
+
     /// Why the key's latest state was not delivered, as a phrase to follow a colon. Nil unless it failed, expired or
     /// had no token to go to, and nil if it had none because nobody wants the card.
     var miss: String? {
         if isDeclined, report.isTokenless || Words.tokenFault(report.reason) == "dead" { return nil }
         if let absenceBehindMiss { return absenceBehindMiss.phrase }
         if isTurnedOff { return "Live Activities \(platform == .ios ? "" : "or notifications ")are turned off" }
+        if hasOnlyTokensOfOtherRuns {
+            let count: Int64 = report.awaitingRunCount
+            return "\(Format.count(count, "update token")) \(count == 1 ? "waits" : "wait") for another run"
+        }
         if report.outcome == "failed" { return Words.failure(report.reason) }
         if report.isTokenless { return Words.delay("no-token", on: platform) }
         return report.outcome == "expired" ? "it expired before \(platform.service) accepted it" : nil
@@ -159,6 +167,7 @@ struct KeyListRow {
     var remedy: String {
         if let absenceBehindMiss { return absenceBehindMiss.advice }
         if isTurnedOff { return Words.start("activities-off", on: platform).advice }
+        if hasOnlyTokensOfOtherRuns { return "Register the token with exactly the `run` that the `put` has." }
         if report.reason == "refused" { return "Run `carillon why \(ShellWord.argument(report.name))` for the reason." }
         if report.outcome == "failed" {
             if report.isSimulated, Words.tokenFault(report.reason) == "wrong-environment" {

@@ -36,6 +36,7 @@ struct CardlessWords {
         case "ended-by-app": "the app removed the card"
         case "ended-by-producer": "a producer removed the card"
         case "removed": "the card was removed"
+        case "removed-or-time-limit": "the card was removed, or ended by iOS after 8 hours,"
         case "activities-off": "Live Activities \(platform == .ios ? "" : "or notifications ")are turned off"
         case "time-limit": "iOS ended the card after 8 hours"
         case "token-lost": "the card's update token is no longer valid"
@@ -50,6 +51,7 @@ struct CardlessWords {
     private func remedy(_ reason: String) -> String? {
         switch reason {
         case "time-limit": "Set `renew_after_ms` to renew cards in time."
+        case "removed-or-time-limit": "An activity that lasts longer needs a new card before then."
         case "token-lost": "A token is retired when its card or the app is removed. `carillon why USER` has more."
         case "no-start-token", "limited": Words.start(reason, on: platform).advice
         case "phone-full": "The start is sent when one of them ends or is dismissed."

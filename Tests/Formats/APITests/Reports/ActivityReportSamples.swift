@@ -100,7 +100,7 @@ enum ActivityReportSamples {
         "is_simulated":true, "tokens":13, "on_channel":14, "refused":15, "turned_off":16, "next_entry_at_ms":17,
         "late_token_instance":18, "late_token_at_ms":19, "waiting_cards_end_at_ms":20, "notifies_users":true,
         "is_app_paused":true, "not_applied":{"cause":"revision", "repair":"reset", "is_late":true, "count":2,
-        "last_at_ms":3}, "last_call_at_ms":26, "cardless":{\(cardless)}, "ended_by":"s25",
+        "last_at_ms":3}, "last_call_at_ms":26, "cardless":{\(cardless)}, "tokens_awaiting_run":27, "ended_by":"s25",
         "is_cancelled":true, \(lostPlans), "starts_at_ms":21, "ends_at_ms":22, "outcome":"s23",
         "reason":"s24", "is_partial":true, \(keyDetails)
         """

@@ -42,6 +42,19 @@ import Wire
         return LogReport(json: book.document(for: query, node: "n1", isOnDisk: false, now: Self.start))
     }
 
+    @Test func aLaterAcceptanceNeitherRedatesNorRevivesARefusal() {
+        var revision = refusal("ride")
+        (revision.time, revision.count, revision.order) = (Self.start + 60_000, 0, .beforeAccepted)
+        var (knowing, erased, later) = (book([refusal("ride")]), book([]), sampler([]))
+        later.revise(revision)
+        let batch = later.takeBatch(now: revision.time)
+        knowing.add(batch)
+        erased.add(batch)
+        #expect(knowing.refusals.all.map(\.time) == [Self.start])
+        #expect(knowing.refusals.all.map(\.order) == [.beforeAccepted])
+        #expect(erased.refusals.all.isEmpty)
+    }
+
     @Test func aFloodBecomesSamplesWhoseCountsAddUp() {
         let book: LogBook = book((0..<3_000).map { refusal("order/\($0 % 1_000)") } + [refusal("rare", .notAllowed)])
         #expect(book.entries.count == LogSampler.samplesPerMinute + 1 && book.entries.last?.name == "rare")

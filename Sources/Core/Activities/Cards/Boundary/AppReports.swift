@@ -44,7 +44,7 @@ package struct AppReports {
         // An app may report a dismissal hours after the end, so an unknown token need not be of the newest instance.
         guard (known?.instance ?? input.instance ?? 1) == keyState.instance else { return }
         if let known, records[keyState] == nil {
-            keyState.countClosedCard(of: known.instance, in: end == .dismissed ? \.dismissedCount : \.endedCount)
+            keyState.countClosedCard(of: known.instance, in: counter(for: end, of: keyState))
         }
         var device = input.deviceName
         if let known, !known.device.isEmpty {
@@ -75,6 +75,12 @@ package struct AppReports {
                 of: DeviceName(app: plan.ledger.app, user: owner.user, device: owner.device))
         else { return }
         editor.apply(.tokenSignedOut, at: ordinal, in: plan)
+    }
+
+    private func counter(for end: ActivityEnd, of keyState: KeyState) -> WritableKeyPath<ClosedCards, Int32> {
+        if end == .dismissed { return \.dismissedCount }
+        let grownAt: Int64 = keyState.hasRunMemory ? keyState.runMemory.grownAt : 0
+        return mayHaveRunOut(since: grownAt > 0 ? grownAt : nil, at: context.now) ? \.lateEndedCount : \.endedCount
     }
 
     /// Emits `dismissed` feedback, unless the dismissal is already recorded or the activity's end has been sent.

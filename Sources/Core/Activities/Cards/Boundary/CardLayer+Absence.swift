@@ -3,6 +3,7 @@ import CarillonDelivery
 import CarillonDevices
 package import CarillonKeys
 import CarillonPrimitives
+import CarillonRows
 import Wire
 
 /// Why no phone has a card of an activity's newest instance.
@@ -22,6 +23,8 @@ package enum CardAbsence: Hashable, Sendable {
         case endedByProducer = "ended-by-producer"
         /// One of the last two or `unfollowed`, for an audience whose devices are only counted.
         case removed
+        /// Ended in a run so old that iOS may have done it. Apps report that like an end of their own.
+        case removedOrTimeLimit = "removed-or-time-limit"
         case activitiesOff = "activities-off"
         case timeLimit = "time-limit"
         case tokenLost = "token-lost"
@@ -33,7 +36,7 @@ package enum CardAbsence: Hashable, Sendable {
         fileprivate var isChosen: Bool {
             switch self {
             case .dismissed, .unfollowed, .signedOut, .endedByApp, .endedByProducer, .removed, .activitiesOff: true
-            case .timeLimit, .tokenLost, .noStartToken, .phoneFull, .limited, .refused: false
+            case .removedOrTimeLimit, .timeLimit, .tokenLost, .noStartToken, .phoneFull, .limited, .refused: false
             }
         }
     }
@@ -42,6 +45,11 @@ package enum CardAbsence: Hashable, Sendable {
     package var isChosen: Bool {
         if case .devices(let counts) = self { counts.keys.allSatisfy(\.isChosen) } else { false }
     }
+}
+
+/// Whether iOS may have ended a card of a run that began at `start`. An app's card can be a little older than its run.
+func mayHaveRunOut(since start: Int64?, at now: Moment) -> Bool {
+    start.map { now.wallMilliseconds >= $0 + Tolerance.lifetime - Tolerance.lifetimeMargin } ?? false
 }
 
 /// Explains an activity that has no card, for `why` and the console.
@@ -73,7 +81,8 @@ extension CardLayer {
         }
         for (state, text, count) in counts.isEmpty ? totals : [] {
             guard let reason = CardAbsence.Reason(state, text) else { return nil }
-            counts[reason, default: 0] += count
+            let isInDoubt: Bool = reason == .removed && mayHaveRunOut(since: plan.anchor?.dueAt, at: context.now)
+            counts[isInDoubt ? .removedOrTimeLimit : reason, default: 0] += count
         }
         return .devices(counts)
     }
@@ -115,6 +124,7 @@ extension CardAbsence {
     fileprivate init(_ closed: ClosedCards) {
         let counts: [Reason: Int32] = [
             .dismissed: closed.dismissedCount, .endedByApp: closed.endedCount, .signedOut: closed.signedOutCount,
+            .removedOrTimeLimit: closed.lateEndedCount,
         ]
         self = .devices(counts.filter { $0.value > 0 }.mapValues { Int($0) })
     }

@@ -4,6 +4,8 @@ package struct ClosedCards: Sendable {
     package let instance: UInt32
     package var dismissedCount: Int32 = 0
     package var endedCount: Int32 = 0
+    /// Ended so late in the run that iOS may have done it. These are not in `endedCount`.
+    package var lateEndedCount: Int32 = 0
     package var signedOutCount: Int32 = 0
 }
 

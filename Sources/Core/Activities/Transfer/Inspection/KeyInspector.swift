@@ -305,7 +305,7 @@ package final class KeyInspector {
         row.notifiesUsers = keyState.hasRunMemory && keyState.runMemory.notifiesUsers
         row.isAppPaused = context.holdsEvents(of: keyState)
         (row.dispute, row.lastCallAt) = (keyState.dispute, keyState.lastCallAt)
-        row.absence = cards.absence(of: keyState)
+        (row.absence, row.awaitingRunCount) = (cards.absence(of: keyState), keyState.subscribers.awaitingRuns.count)
         row.endedBy = keyState.newest.flatMap { $0.isAdminEnd ? $0.record.producer : nil }
         if row.outcome == .accepted, keyState.startsHaveDeliveredNewest { row.outcome = .apnsAccepted }
         if wasStartedLate(keyState) { row.outcome = .apnsAccepted }

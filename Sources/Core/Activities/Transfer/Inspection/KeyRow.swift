@@ -54,6 +54,8 @@ package struct KeyRow: Hashable, Sendable {
     package var lastCallAt: Int64?
     /// Nil unless it is known why no phone has a card.
     package var absence: CardAbsence?
+    /// The update tokens that name a `run` that is not open.
+    package var awaitingRunCount: Int = 0
     /// The admin who has ended the newest instance; nil if none has.
     package var endedBy: [UInt8]?
     /// Whether its scheduled starts were all cancelled.

@@ -34,6 +34,8 @@ package struct KeyReport: TypedReport {
     package var lastCallAt: Int64?
     /// Nil if a phone may have a card, or if the owner cannot say why none has.
     package var cardless: CardlessReport?
+    /// The update tokens that name a `run` that is not open.
+    package var awaitingRunCount: Int64 = 0
     /// The admin who has ended the latest run; nil if none has.
     package var endedBy: String?
     package var isCancelled: Bool = false
@@ -78,6 +80,7 @@ package struct KeyReport: TypedReport {
         fields.field(kind == "channel" ? "refused_events" : "not_applied", &dispute)
         fields.field("last_call_at_ms", &lastCallAt)
         fields.field("cardless", &cardless)
+        fields.field("tokens_awaiting_run", &awaitingRunCount, omitting: 0)
         fields.field("ended_by", &endedBy)
         fields.field("is_cancelled", &isCancelled, omitting: false)
         lost.code(&fields)
