@@ -33,13 +33,14 @@ public struct NodeResponse: Sendable {
 
 extension JSONValue {
     /// This value with its numbers clamped, so that another node's metrics cannot overflow and crash this process.
-    /// Times in milliseconds since 1970 still fit.
+    /// Times in milliseconds since 1970 still fit. A revision is never computed with, and may be any number.
     fileprivate var bounded: JSONValue {
         switch self {
         case .integer(let number): .integer(min(max(number, -1 << 43), 1 << 43))
         case .decimal(let number): .decimal(number.isFinite ? min(max(number, -1e12), 1e12) : 0)
         case .array(let elements): .array(elements.map(\.bounded))
-        case .object(let members): .object(members.map { Member($0.name, $0.value.bounded) })
+        case .object(let members):
+            .object(members.map { Member($0.name, $0.name == "revision" ? $0.value : $0.value.bounded) })
         case .null, .bool, .string: self
         }
     }

@@ -1,4 +1,5 @@
 import CarillonAPI
+import CarillonOverview
 import LiveActivity
 import Testing
 
@@ -40,6 +41,18 @@ import Testing
             "put-1", "start-2", "start", "token", "put-3", "swipe", "1 call refused as superseded", "end-4",
         ]
         #expect(names(document) == expected)
+    }
+
+    @Test func theAppsReportOfAnEndThatItWasSentIsLeftOut() {
+        let end: JSONValue = ["sequence": 2, "id": "end-2", "event": "end", "first_ms": 20]
+        let steps: JSONValue = [step("ended-on-phone", at: 15), step("ended-on-phone", at: 25)]
+        #expect(
+            names(["name": Self.order, "events": [end], "history": ["steps": steps]]) == ["ended-on-phone", "end-2"])
+    }
+
+    @Test func aRevisionInMicrosecondsIsNotClamped() throws {
+        let document = try NodeResponse.read(Array(#"{"history":{"revision":1800000000000001}}"#.utf8)).get()
+        #expect(KeyPageReport(json: document).history?.revision == 1_800_000_000_000_001)
     }
 
     @Test func callsWhoseTimesARestartHasLostKeepTheirOrder() {

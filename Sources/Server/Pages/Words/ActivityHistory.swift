@@ -25,7 +25,10 @@ package struct ActivityHistory {
     package let omission: String?
 
     package init(_ document: KeyPageReport) {
-        let steps: [Entry] = (document.history?.steps ?? []).map(Entry.step)
+        // An app also reports the ends that it was sent, and that is no step of its own.
+        let endedAt: Int64? = document.events.last.flatMap { $0.record.event == "end" ? $0.publishedAt : nil }
+        let steps: [Entry] = (document.history?.steps ?? [])
+            .filter { $0.kind != "ended-on-phone" || $0.time < endedAt ?? .max }.map(Entry.step)
         let refusal: Entry? = document.key?.dispute.flatMap { $0.cause.refusal == nil ? nil : .refusal($0) }
         let others: [(Entry, Int64)] = (steps + [refusal].compactMap(\.self)).map { ($0, $0.time ?? 0) }
         // The sort is stable, so within a millisecond a call stays before what it has caused.

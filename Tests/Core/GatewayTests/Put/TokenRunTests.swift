@@ -79,6 +79,16 @@ import Wire
         #expect(pushes().filter { $0.contains(" end") } == ["51 end 2", "52 end 2"])
     }
 
+    @Test func aLateTokenOfARestartedCardDoesNotDisplaceItsSuccessor() throws {
+        try open(isSplit: false, Self.audience)
+        try poller.cluster.ask(#""cards","action":"restart","activity":"match","user":"u50""#)
+        poller.wait(seconds: 5)
+        for token in [52, 51] { try forward(token, Self.a) }
+        _ = pushes()
+        try poller.end(Self.a)
+        #expect(pushes() == ["51 end 1", "52 end 1"])
+    }
+
     @Test func aTokenOfTheOpenRunForestallsAHeldStart() throws {
         try open(isSplit: false)
         try poller.end(Self.a)

@@ -68,9 +68,10 @@ package struct TokenRunRules {
     }
 
     /// Whether a new token may take the place of the one that its device has in that instance. After the first
-    /// instance, the run may have had an earlier one, and an unlabeled token may be of that instance's card.
-    package static func mayReplace(in placement: TokenPlacement, _ origin: Origin) -> Bool {
+    /// instance, the run may have had an earlier one, and an unlabeled token may be of that instance's card. The same
+    /// holds if the device's card has been started again (`isRestarted`).
+    package static func mayReplace(in placement: TokenPlacement, _ origin: Origin, isRestarted: Bool = false) -> Bool {
         guard case .join(let instance) = placement else { return false }
-        return instance == 1 || origin == .labeled(instance)
+        return instance == 1 && !isRestarted || origin == .labeled(instance)
     }
 }

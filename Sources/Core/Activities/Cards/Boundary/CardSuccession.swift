@@ -33,6 +33,12 @@ package struct CardSuccession {
         return CardRules.decideRole(ofToken: input.generation, sent, isForeign: isForeign)
     }
 
+    /// Whether the newest instance has sent the device more than one start, so that it may have several cards.
+    package func hasStartedAgain(on device: DeviceName, in keyState: KeyState) -> Bool {
+        guard let plan = records[keyState], let ordinal = ordinal(of: device, in: plan) else { return false }
+        return plan.ledger.card(at: ordinal)?.generation ?? 0 > 1
+    }
+
     /// Records that the update token of a card which replaces another has arrived. Call it in the batch that stores the
     /// token. Returns the old card's token, which is to be ended; nil if there is none.
     package func confirm(_ input: RegisterInput, in keyState: KeyState) -> TokenEntry? {

@@ -35,7 +35,8 @@ struct TokenPlacer {
     /// Whether the token may be older than the device's current one, and so must not replace that.
     func mayBeLate(in placement: TokenPlacement) -> Bool {
         guard input.run != nil else { return tokens.mayBeLate(input, keyState, placement.instance) }
-        return !TokenRunRules.mayReplace(in: placement, origin)
+        let isRestarted: Bool = keyState.map { cards.succession.hasStartedAgain(on: input.deviceName, in: $0) } ?? false
+        return !TokenRunRules.mayReplace(in: placement, origin, isRestarted: isRestarted)
     }
 
     /// The token's row, if this activity has it.
