@@ -35,6 +35,10 @@
                 var causes = causes(of: action, for: holder, match)
                 if !person.isEnabled { causes.insert(.switchedOff) }
                 if match.endedFor[person.user ?? ""] != nil, loss == nil { causes.insert(.unknown) }
+                // The backend's end also covers a phone that its user has left.
+                if loss?.causes.isEmpty == false, person.sessions.contains(where: { match.endedFor[$0] != nil }) {
+                    causes.insert(.removal)
+                }
                 var next = loss ?? Loss()
                 if !causes.isEmpty { (next.causes, next.latestAt) = (next.causes.union(causes), timeline.now) }
                 if card != nil || holder.inspector.starts.hasStarted(match) { next.hadStart = true }
