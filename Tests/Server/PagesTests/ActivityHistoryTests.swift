@@ -51,7 +51,8 @@ import Testing
     }
 
     @Test func aRevisionInMicrosecondsIsNotClamped() throws {
-        let document = try NodeResponse.read(Array(#"{"history":{"revision":1800000000000001}}"#.utf8)).get()
+        let text = #"{"name":{},"history":{"revision":1800000000000001}}"#
+        let document = try NodeResponse.read(Array(text.utf8)).get()
         #expect(KeyPageReport(json: document).history?.revision == 1_800_000_000_000_001)
     }
 
