@@ -126,7 +126,7 @@ final class Lane {
     var current: Current?
     private var waiting: SharedItem?
 
-    // Links of the `LaneList` that the lane is in, if any: the table's `idle` list or an `OutletLanes.failing` list.
+    // Links of the `LaneList` that the lane is in, if any: the store's idle lanes or an outlet's failing lanes.
     unowned var previous: Lane?
     unowned var next: Lane?
     var idleSince: Int64 = 0

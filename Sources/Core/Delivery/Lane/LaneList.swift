@@ -20,15 +20,3 @@ struct LaneList {
         (lane.previous, lane.next) = (nil, nil)
     }
 }
-
-/// The state that a lane table keeps for one `Outlet`, a group of lanes that share connections.
-struct OutletLanes {
-    var ready = ReadyLanes()
-    /// Lanes whose backoff another lane's success can end (`Lane.Rest.isShared`), longest waiting first.
-    var failing = LaneList()
-    /// When the first lane in `failing` retries early to test for a recovery, in milliseconds since boot.
-    var tryAt = Int64.max
-    /// When the current run of failures began, in milliseconds since boot; nil after a success.
-    var failingSince: Int64?
-    var refusals = RefusalRecord()
-}

@@ -1,5 +1,4 @@
 public import CarillonPrimitives
-internal import CarillonRandomness
 internal import LiveActivity
 
 /// Holds the lanes of one sending loop, and decides when each of them sends, retries or backs off.
@@ -19,9 +18,9 @@ internal import LiveActivity
 ///
 /// ### Invariants
 /// - Every offered item gets exactly one final report, unless it is withdrawn. A recall gets none.
-/// - A ready lane is in the `ready` queues of its outlet, and a resting lane is in the `resting` heap. If its rest
-///   `isShared`, it is also in its outlet's `failing` list. `failingOutlets` has those whose list is not empty.
-/// - An idle lane stays in the table only if it `remembersProblem`. It is then in `idle`, ordered by `idleSince`.
+/// - A ready lane is in the ready queues of its outlet, and a resting lane is in the store's heap. If its rest
+///   `isShared`, it is also among its outlet's failing lanes.
+/// - An idle lane stays in the store only if it `remembersProblem`.
 /// - The table has at most `lanesMax` lanes, and evicts only idle ones.
 /// - A `SendID` holds the lane's slot and a serial that is never reused, so a late result cannot affect another
 ///   request.
@@ -37,54 +36,38 @@ public final class LaneTable {
     /// The limits and backoffs.
     public let settings: LaneSettings
     /// Counts since the table was created.
-    public internal(set) var counters = LaneCounters()
+    public private(set) var counters = LaneCounters()
     /// These apps' items are given back to the core when their turn comes.
     package var pausedApps: Set<UInt16> = []
 
-    /// The lanes by `Lane.slot`.
-    var slots: [Lane?] = []
-    var free: [Int32] = []
-    var index = HashIndex()
-    /// How many lanes each app has, by its index.
-    var countByApp: [Int] = []
-    /// How many apps share the table.
-    var appCount = 1
-    var outlets: [OutletLanes] = []
-    /// The outlets that have `OutletLanes.failing` lanes, whose backoff another lane's success can end.
-    var failingOutlets = SortedIndices()
-    var resting = SlotHeap()
-    var positions: [Int32] = []
-    /// Lanes without work that remember a problem, longest idle first.
-    var idle = LaneList()
     /// The total number of offers whose item `isHuge`. `BatchSizer` uses it to detect a flood of offers.
     private(set) var hugeOffers: Int = 0
-    var serial: UInt64 = 0
-    var random: SplitMix64
-    private var sends: [LaneSend] = []
-    var reports: [LaneReport] = []
-    /// How many of `reports` are included in `counters`.
-    var countedReports: Int = 0
-    /// The final reports taken so far, and the calls to skip before the next scan. Only `passesAudit` uses them.
-    var audit: (finalReports: Int, callsToSkip: Int) = (0, 0)
-    var latest = Int64.min
-    let trust: TokenTrust
-    var otherEnvironments: [UInt16: Destination.Environment] = [:]
-
-    /// Is told of each outlet that gets a ready lane.
-    let agenda = RouteAgenda()
-
     /// Enforces FCM's rate limits for each device; nil for APNs.
     let pacer: DevicePacer?
 
-    static let slotBits: UInt64 = 24
-    static let slotsKept = 16_384
+    private var store: LaneStore
+    private var outlets: OutletQueues
+    private var delays: RetryDelays
+    private let trust: TokenTrust
+    /// Numbers the requests and the backoffs.
+    private var serial: UInt64 = 0
+    private var sends: [LaneSend] = []
+    private var reports: [LaneReport] = []
+    /// How many of `reports` are included in `counters`.
+    private var countedReports: Int = 0
+    /// The final reports taken so far, and the calls to skip before the next scan. Only `passesAudit` uses them.
+    private var audit: (finalReports: Int, callsToSkip: Int) = (0, 0)
+
+    private static let slotBits: UInt64 = 24
 
     /// Makes an empty table; `seed` decides the jitter of its back-off.
     public init(settings: LaneSettings = LaneSettings(), seed: UInt64) {
         var settings = settings
         settings.lanesMax = min(max(settings.lanesMax, 1), 1 << Int(Self.slotBits) - 1)
         self.settings = settings
-        random = SplitMix64(seed: seed)
+        store = LaneStore(settings: settings)
+        outlets = OutletQueues(settings: settings)
+        delays = RetryDelays(settings: settings, seed: seed)
         trust = TokenTrust(isUsed: settings.provesTokens)
         pacer = settings.provider == .fcm ? DevicePacer() : nil
     }
@@ -100,40 +83,37 @@ public final class LaneTable {
     }
 
     /// The number of lanes in memory: those with work, and those that had a problem recently.
-    public var count: Int { index.count }
+    public var count: Int { store.count }
+
+    /// Is told of each outlet that gets a ready lane.
+    var agenda: RouteAgenda { outlets.agenda }
 
     /// How many lanes of an `Outlet` (group of lanes) are ready to send, and wait only for a connection or for budget.
-    public func readyCount(_ outlet: Outlet) -> Int {
-        guard outlet.index < outlets.count else { return 0 }
-        return outlets[outlet.index].ready.count
-    }
+    public func readyCount(_ outlet: Outlet) -> Int { outlets.readyCount(outlet.index) }
 
     /// How many ready lanes of the `Outlet` (group of lanes) have an item for a small audience (not `PushItem.isBulk`).
-    func smallReadyCount(_ outlet: Outlet) -> Int {
-        outlet.index < outlets.count ? outlets[outlet.index].ready.smallCount : 0
-    }
+    func smallReadyCount(_ outlet: Outlet) -> Int { outlets.smallReadyCount(outlet.index) }
 
     /// How many ready lanes of the `Outlet` (group of lanes) wait with this priority.
-    func readyCount(_ outlet: Outlet, of rank: ReadyLanes.Rank) -> Int {
-        outlet.index < outlets.count ? outlets[outlet.index].ready.count(of: rank) : 0
-    }
+    func readyCount(_ outlet: Outlet, of rank: ReadyLanes.Rank) -> Int { outlets.readyCount(outlet.index, of: rank) }
+
+    /// The recent successes and refusals of an `Outlet` (group of lanes); nil or empty before its first request.
+    public func record(of outlet: Outlet) -> RefusalRecord? { outlets.record(of: outlet.index) }
 
     /// When to call `tick` next, in milliseconds since boot; nil if nothing is scheduled.
     public var nextDeadline: Int64? {
-        var next = resting.first?.key ?? .max
-        if let lane = idle.first { next = min(next, lane.idleSince + settings.lingerMilliseconds) }
-        for outlet in failingOutlets.all { next = min(next, outlets[outlet].tryAt) }
+        let next: Int64 = min(store.nextDeadline, outlets.nextTrial)
         return next == .max ? nil : next
     }
 
     // MARK: Inputs
 
-    /// Counts an app among those that share `lanesMax` (see `makeRoom`). Apps are numbered from 0 without gaps.
-    func addApp(_ app: UInt16) { appCount = max(appCount, Int(app) + 1) }
+    /// Counts an app among those that share `lanesMax`. Apps are numbered from 0 without gaps.
+    func addApp(_ app: UInt16) { store.addApp(app) }
 
     /// Gives the app's tokens of this environment an `Outlet` (group of lanes) and so connections of their own.
     func addOtherEnvironment(_ environment: Destination.Environment, app: UInt16) {
-        otherEnvironments[app] = environment
+        store.addOtherEnvironment(environment, app: app)
     }
 
     /// Drops the items of all ready lanes of the `Outlet` (group of lanes), and reports them as
@@ -157,9 +137,8 @@ public final class LaneTable {
         counters.offered += 1
         if shared.item.isHuge { hugeOffers += 1 }
         guard !shared.item.isExpired(now) else { return reject(shared.item, destination, .expired) }
-        guard let lane = lane(for: destination, keyHandle: shared.item.keyHandle) else {
-            return reject(shared.item, destination, .overloaded)
-        }
+        guard let lane = store.lane(for: destination, keyHandle: shared.item.keyHandle, evicted: &counters.evicted)
+        else { return reject(shared.item, destination, .overloaded) }
         trust.advance(now)
         lane.registrant = shared.item.registrant
         lane.place(shared, into: &reports)
@@ -186,14 +165,14 @@ public final class LaneTable {
                 if let keyHandle = lane.keyHandle {
                     pacer?.recordHold(of: keyHandle, until: now.bootMilliseconds + wait)
                 }
-                sleep(lane, milliseconds: wait, .paced, now)
+                sleep(lane, for: (wait, .paced), now: now)
                 continue
             }
             let shared = lane.choose(
                 now: now, timestampAgeMaxMilliseconds: settings.timestampAgeMaxMilliseconds, into: &reports)
             countReports()
             guard let shared else {
-                retire(lane, now)
+                store.retire(lane, now: now)
                 continue
             }
             left -= 1
@@ -214,8 +193,10 @@ public final class LaneTable {
         case _ where lane.isWithdrawn: endWithdrawn(lane, verdict, now)
         case .accepted:
             conclude(lane, .accepted)
-            if !lane.key.isInOtherEnvironment { outlets[Outlet(lane.destination).index].refusals.accept(now) }
-            if !failingOutlets.all.isEmpty { noteSuccess(outlet, now) }
+            outlets.noteAccepted(lane, now: now)
+            if outlets.endFailures(outlet, now: now) {
+                while let failing = outlets.firstFailing(outlet) { goOnAfterRest(failing, now) }
+            }
         case .dropToken, .channelGone: dropDeadDestination(lane, verdict.response)
         case .fix, .channelLimit: refuse(lane, verdict.response, now)
         case .unclear: handleUnclearRefusal(lane, verdict, now)
@@ -227,10 +208,7 @@ public final class LaneTable {
     /// Handles a request that ended without a response: its lane retries, backs off or reports the item.
     public func failed(_ id: SendID, _ failure: SendFailure, now: Moment) {
         guard let lane = flying(id) else { return counters.ignored += 1 }
-        if failure == .silenced {
-            let servedAt = outlets[Outlet(lane.destination).index].refusals.acceptedAt
-            lane.noteSilence(now, servedAt: servedAt)
-        }
+        if failure == .silenced { lane.noteSilence(now, servedAt: outlets.acceptedAt(beside: lane)) }
         switch failure {
         case _ where lane.isWithdrawn: goOnWithout(lane)
         case .unprocessed: sendAgain(lane, now)
@@ -245,7 +223,7 @@ public final class LaneTable {
         let keyHandles = Set(keyHandles)
         guard !keyHandles.isEmpty else { return }
         counters.scans += 1
-        for case let lane? in slots {
+        for case let lane? in store.slots {
             let count = lane.withdraw(keyHandles)
             guard count > 0 else { continue }
             counters.withdrawn += count
@@ -260,8 +238,19 @@ public final class LaneTable {
         counters.withdrawn += 1
     }
 
+    /// Wakes lanes whose back-off is over and forgets lanes that were idle long enough. Call when `nextDeadline`
+    /// passes.
+    public func tick(now: Moment) {
+        while let lane = store.firstRested(now: now) { goOnAfterRest(lane, now) }
+        for outlet in outlets.failing {
+            if let lane = outlets.beginTrial(outlet, now: now) { goOnAfterRest(lane, now) }
+        }
+        store.forgetIdle(now: now)
+        countReports()
+    }
+
     private func recall(_ item: PushItem, from destination: Destination, _ now: Moment) {
-        guard let lane = lane(key(of: destination, keyHandle: item.keyHandle)) else { return }
+        guard let lane = store.find(destination, keyHandle: item.keyHandle) else { return }
         lane.recall(item, &reports)
         giveBackRecalled(lane, now)
         countReports()
@@ -269,7 +258,7 @@ public final class LaneTable {
 
     private func finishRequest(_ lane: Lane, _ now: Moment) {
         if lane.isIdle {
-            retire(lane, now)
+            store.retire(lane, now: now)
         } else if lane.current?.isRecalled == true {
             // A shard handoff may be waiting for the recalled item's report, so report it now, not after the backoff.
             giveBackRecalled(lane, now)
@@ -291,18 +280,213 @@ public final class LaneTable {
         guard case .resting = lane.phase, !lane.hasWork else { return }
         endRest(lane)
         lane.failures = 0
-        retire(lane, now)
+        store.retire(lane, now: now)
     }
 
-    /// Wakes lanes whose back-off is over and forgets lanes that were idle long enough. Call when `nextDeadline`
-    /// passes.
-    public func tick(now: Moment) {
-        while let node = resting.first, node.key <= now.bootMilliseconds, let lane = slots[Int(node.slot)] {
-            goOnAfterRest(lane, now)
+    // MARK: Responses and failures
+
+    private func conclude(_ lane: Lane, _ outcome: LaneReport.Outcome) {
+        lane.failures = 0
+        lane.finish(outcome, &reports)
+        goOn(lane, again: false)
+    }
+
+    /// Handles the response to a request whose key this node no longer owns. The item gets no report, but a dead
+    /// destination or a backoff still applies to the lane's waiting item.
+    private func endWithdrawn(_ lane: Lane, _ verdict: Verdict, _ now: Moment) {
+        switch verdict.reaction {
+        case .dropToken, .channelGone: dropDeadDestination(lane, verdict.response)
+        case .later, .configuration:
+            lane.current = nil
+            guard lane.hasWaiting, let pace = delays.backOff(verdict.pace) else { return goOnWithout(lane) }
+            sleep(lane, after: verdict, pace, now)
+        case .accepted, .fix, .unclear, .channelLimit, .signAgain, .reconnect: goOnWithout(lane)
         }
-        tryFailing(now)
-        let idleUntil = now.bootMilliseconds - settings.lingerMilliseconds
-        while let lane = idle.first, lane.idleSince <= idleUntil { forget(lane) }
+    }
+
+    private func goOnWithout(_ lane: Lane) {
+        lane.current = nil
+        goOn(lane, again: false)
+    }
+
+    /// Reports both items of the lane as `gone`, because APNs says that the destination no longer exists.
+    private func dropDeadDestination(_ lane: Lane, _ response: ProviderResponse) {
+        let outcome = LaneReport.Outcome.gone(
+            status: response.status, reason: response.text, sinceMilliseconds: response.sinceMilliseconds)
+        lane.finish(outcome, &reports)
+        // A waiting item would get the same response. The core knows whether the destination was registered again
+        // since.
+        lane.finishWaiting(outcome, &reports)
+        conclude(lane, outcome)
+    }
+
+    private func abandon(_ lane: Lane) {
+        lane.finish(.environmentUnavailable, &reports)
+        lane.finishWaiting(.environmentUnavailable, &reports)
+        goOn(lane, again: false)
+    }
+
+    private func refuse(_ lane: Lane, _ response: ProviderResponse, _ now: Moment) {
+        outlets.noteRefused(lane, with: response, now: now)
+        conclude(lane, .failed(status: response.status, reason: response.text))
+    }
+
+    /// Handles a refusal with an unknown reason. The item may be at fault, so a newer item replaces it. A proxy may be
+    /// at fault instead, so the item is retried if it is the newest.
+    private func handleUnclearRefusal(_ lane: Lane, _ verdict: Verdict, _ now: Moment) {
+        guard !lane.isSentOnce, !lane.hasWaiting else { return refuse(lane, verdict.response, now) }
+        outlets.noteRefused(lane, with: verdict.response, now: now)
+        lane.current?.refusal = .failed(status: verdict.response.status, reason: verdict.response.text)
+        deferCurrent(lane, verdict.response.text(now: now))
+        sleep(lane, after: verdict, settings.serverError, now)
+    }
+
+    private func postpone(_ lane: Lane, _ verdict: Verdict, _ now: Moment) {
+        guard verdict.retryable else { return refuse(lane, verdict.response, now) }
+        guard let pace = delays.backOff(verdict.pace) else { return sendAgain(lane, now) }
+        // Record a 429 here so that status shows it: the pool ignores it, and expired events never count as late.
+        if verdict.response.status == 429 { outlets.noteRefused(lane, with: verdict.response, now: now) }
+        deferCurrent(lane, verdict.response.text(now: now))
+        sleep(lane, after: verdict, pace, now)
+    }
+
+    private func sleep(_ lane: Lane, after verdict: Verdict, _ pace: BackOff, _ now: Moment) {
+        lane.failures = min(lane.failures + 1, 64)
+        sleep(lane, for: delays.afterRefusal(of: lane, verdict: verdict, pace: pace), now: now)
+    }
+
+    private func sendAgain(_ lane: Lane, _ now: Moment) {
+        let attempts = (lane.current?.unprocessed ?? 0) + 1
+        lane.current?.unprocessed = attempts
+        guard attempts > settings.immediateRetriesMax else { return goOn(lane, again: true) }
+        guard !lane.key.isInOtherEnvironment else { return abandon(lane) }
+        deferCurrent(lane, "unprocessed")
+        sleep(lane, for: delays.afterUnprocessed(attempts: attempts), now: now)
+    }
+
+    private func replay(_ lane: Lane, _ now: Moment) {
+        lane.current?.mayHaveArrived = true
+        guard !lane.isSentOnce else { return conclude(lane, .unknown) }
+        guard !lane.key.isInOtherEnvironment else { return abandon(lane) }
+        lane.failures = min(lane.failures + 1, 64)
+        if lane.hasWaiting {
+            let isEnd = lane.current?.item.event == .end
+            // A superseded item needs no replay; `choose` reports it.
+            if !isEnd, !lane.isSilencer { return goOn(lane, again: false) }
+            // The waiting item belongs to another key. An unconfirmed `end` may delay it only for `replaysMax` replays.
+            if isEnd, lane.failures > settings.replaysMax { return conclude(lane, .unknown) }
+        }
+        deferCurrent(lane, "answer lost")
+        sleep(lane, for: delays.afterLoss(of: lane), now: now)
+    }
+
+    private func deferCurrent(_ lane: Lane, _ reason: String) {
+        lane.deferCurrent(reason, replaysMax: settings.replaysMax, &reports)
+    }
+
+    // MARK: Phases
+
+    private func flying(_ id: SendID) -> Lane? {
+        let slot = Int(id.rawValue & (1 << Self.slotBits - 1))
+        guard slot < store.slots.count, let lane = store.slots[slot], lane.isFlying(id.rawValue) else { return nil }
+        return lane
+    }
+
+    private func depart(_ lane: Lane) -> SendID {
+        serial += 1
+        let id = serial << Self.slotBits | UInt64(lane.slot)
+        assert(id > lane.flight, "a send ID is used twice")
+        counters.sent += 1
+        switch lane.fly(id) {
+        case true?: counters.replayed += 1
+        case false?: counters.retried += 1
+        case nil: break
+        }
+        return SendID(rawValue: id)
+    }
+
+    /// Queues the lane for its next request, or leaves it idle if it has no work.
+    private func goOn(_ lane: Lane, again: Bool) {
+        if lane.pause() { enqueue(lane, again: again) }
+    }
+
+    private func sleep(_ lane: Lane, for delay: RetryDelays.Delay, now: Moment) {
+        serial += 1
+        lane.phase = .resting(delay.rest)
+        store.beginRest(lane, until: now.bootMilliseconds + delay.milliseconds, order: serial)
+        if delay.rest.isShared { outlets.addFailing(lane, now: now) }
+    }
+
+    /// Handles a new item in the lane, which may end or shorten its backoff, or move it to an urgent queue.
+    private func wake(_ lane: Lane, _ now: Moment) {
+        switch lane.phase {
+        case .idle:
+            store.revive(lane)
+            enqueue(lane, again: lane.hasWaitedItsTurn)
+        case .resting(let rest) where rest.yieldsToNews || rest == .paced && lane.nextMessage == .urgent:
+            endRest(lane)
+            enqueue(lane, again: false)
+        case .resting(.serverError):
+            let latest = now.bootMilliseconds + settings.newsWaitMilliseconds
+            guard let due = store.endOfRest(lane), due > latest else { return }
+            store.endRest(lane)
+            serial += 1
+            store.beginRest(lane, until: latest, order: serial)
+        case .ready where lane.readyPosition.rank == .plain && lane.rank == .urgent:
+            outlets.removeReady(lane)
+            enqueue(lane, again: false)
+        case .ready, .flying, .resting: break
+        }
+    }
+
+    private func enqueue(_ lane: Lane, again: Bool) { outlets.enqueue(lane, at: trust.outlet(of: lane), again: again) }
+
+    private func nextReady(_ outlet: Int) -> Lane? { outlets.dequeue(outlet).flatMap { store.slots[Int($0)] } }
+
+    /// Removes a resting lane from the heap and its outlet's failing lanes. The caller sets its next phase.
+    private func endRest(_ lane: Lane) {
+        store.endRest(lane)
+        if lane.rest?.isShared == true { outlets.removeFailing(lane) }
+    }
+
+    private func goOnAfterRest(_ lane: Lane, _ now: Moment) {
+        // A device's cards take turns, so one that has waited goes before one that was just offered something.
+        let hasWaited: Bool = lane.rest == .paced
+        endRest(lane)
+        if lane.pause() { enqueue(lane, again: hasWaited) } else { store.retire(lane, now: now) }
+    }
+
+    // MARK: Reports
+
+    private func countReports() {
+        for index in countedReports..<reports.count {
+            switch reports[index].outcome {
+            case .superseded: counters.superseded += 1
+            case .expired: counters.expired += 1
+            case .stale: counters.stale += 1
+            case .overloaded: counters.overloaded += 1
+            case .accepted, .failed, .gone, .environmentUnavailable, .unknown, .deferred: break
+            }
+        }
+        countedReports = reports.count
+    }
+
+    private func reject(_ item: PushItem, _ destination: Destination, _ outcome: LaneReport.Outcome) {
+        reports.append(LaneReport(item, to: destination, outcome))
         countReports()
+    }
+
+    /// Asserts that each lane is where its phase says, and returns whether every offered item is reported, withdrawn or
+    /// still held. Call it once for each batch of reports. It scans so rarely that a call costs one lane on average.
+    private func passesAudit() -> Bool {
+        audit.finalReports += reports.count { if case .deferred = $0.outcome { false } else { true } }
+        audit.callsToSkip -= 1
+        guard audit.callsToSkip < 0 else { return true }
+        audit.callsToSkip = store.slots.count + outlets.count
+        let lanes: [Lane] = store.slots.compactMap(\.self)
+        store.assertPlaces(of: lanes)
+        outlets.assertPlaces(of: lanes)
+        let held: Int = lanes.reduce(0) { $0 + $1.unreportedCount }
+        return counters.offered == audit.finalReports + counters.withdrawn + held
     }
 }
