@@ -19,12 +19,12 @@ internal import CarillonRandomness
 /// - A connection's phase only advances, in the order connecting, open, draining, closing. It stays in `connections`
 ///   until `closed` is called for it, and its ID is never reused.
 /// - At most `connectionsMax` connections are connecting or open. Draining and closing ones do not count.
-/// - Every `connect` effect counts against the rate limit `churn`, and none is emitted after `shutDown`.
+/// - Every `connect` effect counts against `ConnectPacer`'s rate limit, and none is emitted after `shutDown`.
 /// - `choose` returns only an open connection with room, and a degraded one only if no healthy one is open.
 /// - While the `Circuit` breaker has stopped sending, no connection is opened or chosen. During a trial, one is chosen
 ///   only if no open connection has a request in flight.
 ///
-/// `PooledConnection.phase`, `connect` and `choose` assert them.
+/// `PooledConnection.phase`, `ConnectionSet`, `ConnectPacer` and `grow` assert them.
 ///
 /// ### Use
 /// Call `need` with the number of waiting requests, then `choose` and `requestStarted` for each request. A request ends
@@ -34,43 +34,21 @@ public final class ConnectionPool {
     /// The settings, clamped to their valid ranges.
     public let settings: PoolSettings
     /// Counts since the pool was created.
-    public internal(set) var counters = PoolCounters()
-
-    var connections: [PooledConnection] = []
-    var waiting = 0
-    /// The most requests that were waiting or in flight at once, in the period that ends at `shrinkAt`.
-    var peakDemand: Int = 0
-    var shrinkAt: Int64 = .min
-    var isStarted = false
-    var isShuttingDown = false
-    var lastID: UInt64 = 0
-    /// How many connections in a row opened but ended before their first response, or with ENHANCE_YOUR_CALM.
-    var failures = 0
-    /// Consecutive attempts that failed to connect at all.
-    var misses = 0
-    var connectNotBefore = Int64.min
-    /// Since when there is no connection that is open, in milliseconds since boot; nil while there is one.
-    var lostAt: Int64?
-    /// Since when connecting has failed while requests waited or after an earlier connection had opened, in
-    /// milliseconds since boot. Nil once a connection opens.
-    var missedAt: Int64?
-    var hasBeenOpen = false
-    var churn: TokenBucket
-    var nextRefundAt = Int64.min
-    var isChurnReported = false
-    var circuit = Circuit()
-    var spare = SpareConnection()
-    /// The number of replacements since a connection last proved healthy, which sets the backoff between them.
-    var replacementsSinceHealthy = 0
-    var replaceNotBefore = Int64.min
-    /// When a request was served last, in milliseconds since boot.
-    var servedAt = Int64.min
-    /// Since when and why all attempts have failed; nil while the pool is healthy.
-    public internal(set) var problem: PoolProblem?
-    static let unreachable = "no connection can be made"
-    var random: SplitMix64
+    public private(set) var counters = PoolCounters()
     /// The actions for the caller to perform, which `takeEffects` has not returned yet.
-    public internal(set) var effects: [PoolEffect] = []
+    public private(set) var effects: [PoolEffect] = []
+
+    private var connections: ConnectionSet
+    private var pacer: ConnectPacer
+    private var circuit = Circuit()
+    private var outage = OutageRecord()
+    private var waiting: Int = 0
+    /// The most requests that were waiting or in flight at once, in the period that ends at `shrinkAt`.
+    private var peakDemand: Int = 0
+    private var shrinkAt: Int64 = .min
+    private var isStarted: Bool = false
+    private var isShuttingDown: Bool = false
+    private var random: SplitMix64
     /// Where the pool's route is parked. Every input that can change its effects, deadline or reach calls `unpark`.
     private var parking: (agenda: RouteAgenda, route: Int)?
 
@@ -78,7 +56,8 @@ public final class ConnectionPool {
     public init(settings: PoolSettings = PoolSettings(), seed: UInt64, now: Moment) {
         self.settings = settings.bounded()
         random = SplitMix64(seed: seed)
-        churn = TokenBucket(settings.churn, bootMilliseconds: now.bootMilliseconds)
+        connections = ConnectionSet(settings: self.settings)
+        pacer = ConnectPacer(settings: settings, now: now)
     }
 
     /// Returns the pending actions in order, and clears them.
@@ -101,80 +80,55 @@ public final class ConnectionPool {
 
     // MARK: State
 
+    /// Since when and why all attempts have failed; nil while the pool is healthy.
+    public var problem: PoolProblem? { outage.problem }
+
     /// How many more requests may start now.
     public var room: Int {
         if circuit.isOpen { return 0 }
-        let hasHealthy = hasHealthy
-        let sum = connections.reduce(0) { $0 + (hasHealthy && $1.degradation != nil ? 0 : $1.room(settings)) }
-        return circuit.isTrying ? min(sum, max(0, 1 - openInUse)) : sum
+        return circuit.isTrying ? min(connections.room, max(0, 1 - connections.openInUse)) : connections.room
     }
 
     /// How many more requests for large audiences may start now: `room`, without that of the `SpareConnection`.
-    var bulkRoom: Int {
-        max(0, room - (spareIndex.map { connections[$0].room(settings) } ?? 0))
-    }
+    var bulkRoom: Int { max(0, room - (spareIndex.map { connections[$0].room(settings) } ?? 0)) }
 
     /// The index of the connection that is kept free of large audiences; nil if there is none. There is none while
     /// refused credentials are being tested, because any request may be the test.
-    private var spareIndex: Int? { circuit.isTrying ? nil : spare.index(in: connections, settings) }
-
-    /// Whether an open connection is healthy. Degraded ones get requests only if none is.
-    private var hasHealthy: Bool {
-        for connection in connections where connection.isOpen && connection.degradation == nil { return true }
-        return false
-    }
-
-    /// Requests in flight on open connections, excluding draining ones.
-    private var openInUse: Int { connections.reduce(0) { $0 + ($1.isOpen ? $1.inUse : 0) } }
+    private var spareIndex: Int? { circuit.isTrying ? nil : connections.spareIndex }
 
     /// Requests under way on all connections.
-    public var inUse: Int { connections.reduce(0) { $0 + $1.inUse } }
+    public var inUse: Int { connections.inUse }
 
     /// Connections that take requests or are being opened.
-    public var liveCount: Int { connections.reduce(0) { $0 + ($1.isLive ? 1 : 0) } }
+    public var liveCount: Int { connections.liveCount }
 
     /// The number of connections, including draining and closing ones. The shutdown is complete when it reaches 0.
-    public var count: Int { connections.count }
+    public var count: Int { connections.indices.count }
 
     /// Whether nothing is sent because APNs refuses the credentials.
     public var isRefused: Bool { circuit.isOpen || circuit.isTrying }
 
     /// Whether APNs is reachable from this pool, judged by whether a connection is open and still responds.
     public var reach: Reach {
-        guard let lostAt else { return isStarted ? .reached : .idle }
+        guard let loss = outage.loss else { return isStarted ? .reached : .idle }
         guard isStarted, !isShuttingDown, !isRefused, liveCount > 0 || wantsConnection else { return .idle }
-        return .lost(since: lostAt, missedSince: missedAt)
+        return loss
     }
 
     /// The most concurrent requests that a connection may carry now; nil if the pool does not know the connection.
-    public func allowed(_ id: ConnectionID) -> Int? {
-        connections.first { $0.id == id }?.allowed(settings)
-    }
+    public func allowed(_ id: ConnectionID) -> Int? { connections.find(id).map { connections[$0].allowed(settings) } }
 
     /// Whether a connection that `choose` named can take another request.
-    func hasRoom(_ id: ConnectionID) -> Bool { find(id).map { connections[$0].room(settings) > 0 } ?? false }
+    func hasRoom(_ id: ConnectionID) -> Bool {
+        connections.find(id).map { connections[$0].room(settings) > 0 } ?? false
+    }
 
     /// The connection for the next request: the least loaded one with room; nil when there is none. Among equals
     /// one that still has to prove itself goes first, because only a response opens it to more than one stream.
     /// A request that `isBulk` gets the spare connection only if no other has room.
     public func choose(isBulk: Bool = false) -> ConnectionID? {
-        guard !circuit.isOpen, !circuit.isTrying || openInUse == 0 else { return nil }
-        let hasHealthy = hasHealthy
-        let avoided: Int? = isBulk ? spareIndex : nil
-        var best: (load: Int, at: Int)?
-        for (at, connection) in connections.enumerated() where connection.room(settings) > 0 {
-            if hasHealthy, connection.degradation != nil { continue }
-            let load = at == avoided ? .max : connection.inUse * 2 + (connection.isProven ? 1 : 0)
-            if best == nil || load < best!.load { best = (load, at) }
-        }
-        assert(best.map { mayBeChosen(connections[$0.at]) } != false, "the chosen connection may take no request")
-        return best.map { connections[$0.at].id }
-    }
-
-    private func mayBeChosen(_ connection: PooledConnection) -> Bool {
-        guard connection.isOpen, connection.inUse < connection.allowed(settings), !circuit.isOpen else { return false }
-        if circuit.isTrying, openInUse > 0 { return false }
-        return connection.degradation == nil || !hasHealthy
+        guard !circuit.isOpen, !circuit.isTrying || connections.openInUse == 0 else { return nil }
+        return connections.leastLoaded(avoiding: isBulk ? spareIndex : nil)
     }
 
     /// When to call `tick` next, in milliseconds since boot; nil if nothing is scheduled.
@@ -183,19 +137,15 @@ public final class ConnectionPool {
         func consider(_ time: Int64?) {
             if let time { next = next.map { min($0, time) } ?? time }
         }
-        for connection in connections {
-            switch connection.phase {
-            case .connecting(let deadline): consider(deadline)
-            case .draining(let deadline): consider(min(deadline, takeBackDeadline(connection) ?? .max))
-            case .open:
-                consider(starvedDeadline(connection))
-                consider(healthDeadline(connection))
-            case .closing: break
-            }
-            consider(connection.lifeDeadline(settings))
+        for at in connections.indices {
+            consider(connections.deadline(at, hasWaiting: waiting > 0))
+            consider(connections[at].lifeDeadline(settings))
+            guard connections[at].isOpen, !circuit.isOpen, !isShuttingDown else { continue }
+            let isHealthy: Bool = connections[at].degradation == nil
+            consider(isHealthy ? connections[at].health.deadline(settings) : pacer.mayReplaceAt)
         }
         if liveCount > settings.connectionsKept { consider(shrinkAt) }
-        if wantsConnection { consider(max(connectNotBefore, churn.nextTokenAt)) }
+        if wantsConnection { consider(pacer.mayConnectAt) }
         return next
     }
 
@@ -207,7 +157,7 @@ public final class ConnectionPool {
         self.waiting = max(0, waiting)
         if waiting > 0 { isStarted = true }
         peakDemand = max(peakDemand, self.waiting + inUse)
-        if waiting > 0, waiting > room { pingQuiet(now) }
+        if waiting > 0, waiting > room { connections.pingQuiet(now: now, effects: &effects) }
         noteMissed(now)
         grow(now)
     }
@@ -217,15 +167,10 @@ public final class ConnectionPool {
     /// spare.
     public func wake(now: Moment) {
         unpark()
-        spare.expire(now: now.bootMilliseconds)
-        for at in connections.indices { connections[at].noteSilence(now, settings) }
-        if room == 0 { pingQuiet(now) }
-        if let at = spareIndex, inUse > 0, connections[at].wake(now) { ping(at, now) }
-    }
-
-    private func pingQuiet(_ now: Moment) {
-        for at in connections.indices {
-            if connections[at].wake(now) { ping(at, now) }
+        connections.noteSilence(now: now)
+        if room == 0 { connections.pingQuiet(now: now, effects: &effects) }
+        if let at = spareIndex, inUse > 0, connections[at].wake(now) {
+            connections.ping(at, now: now, effects: &effects)
         }
     }
 
@@ -237,17 +182,17 @@ public final class ConnectionPool {
     }
 
     /// Notes a push to a small audience, which makes the pool keep a `SpareConnection` for the next minute.
-    func noteSmallPush(now: Moment) { spare.noteSmallPush(now: now.bootMilliseconds) }
+    func noteSmallPush(now: Moment) { connections.noteSmallPush(now: now) }
 
     /// Notes that a request was started on a connection that `choose` returned.
     public func requestStarted(_ id: ConnectionID, now: Moment) {
         unpark()
-        guard let at = find(id) else { return counters.ignored += 1 }
+        guard let at = connections.find(id) else { return counters.ignored += 1 }
         if connections[at].room(settings) == 0 { counters.overcommitted += 1 }
         counters.started += 1
         connections[at].startRequest(now, settings)
         if connections[at].isWornOut(settings) {
-            drain(at, now)
+            connections.drain(at, now: now, effects: &effects)
             grow(now)
         }
     }
@@ -255,7 +200,7 @@ public final class ConnectionPool {
     /// Notes how a request ended, updates the health of its connection, and frees its stream.
     public func requestFinished(_ id: ConnectionID, _ end: RequestEnd, now: Moment) {
         unpark()
-        guard let at = find(id), connections[at].inUse > 0 else { return counters.ignored += 1 }
+        guard let at = connections.find(id), connections[at].inUse > 0 else { return counters.ignored += 1 }
         connections[at].inUse -= 1
         switch end {
         case .answered(let verdict):
@@ -267,7 +212,7 @@ public final class ConnectionPool {
         case .timedOut: blame(at, .late, nil, now)
         case .cutOff: connections[at].health.end(now, settings)
         }
-        closeIfDrained(id)
+        connections.closeIfDrained(at, effects: &effects)
         grow(now)
     }
 
@@ -276,15 +221,11 @@ public final class ConnectionPool {
     /// A connection is ready. `limit` is MAX_CONCURRENT_STREAMS, nil when the peer's SETTINGS name none.
     public func opened(_ id: ConnectionID, limit: Int?, now: Moment) {
         unpark()
-        guard let at = find(id), connections[at].isConnecting else { return counters.ignored += 1 }
+        guard let at = connections.find(id), connections[at].isConnecting else { return counters.ignored += 1 }
         connections[at].heard(now)
         connections[at].phase = .open
-        lostAt = nil
-        missedAt = nil
-        hasBeenOpen = true
-        misses = 0
-        forgiveConnections()
-        if problem?.reason == Self.unreachable { problem = nil }
+        pacer.noteOpened()
+        outage.noteOpened()
         connections[at].setLimit(limit, now)
         grow(now)
     }
@@ -292,7 +233,7 @@ public final class ConnectionPool {
     /// Notes that a SETTINGS frame changed the connection's MAX_CONCURRENT_STREAMS to `limit`.
     public func peerLimit(_ id: ConnectionID, _ limit: Int, now: Moment) {
         unpark()
-        guard let at = find(id) else { return counters.ignored += 1 }
+        guard let at = connections.find(id) else { return counters.ignored += 1 }
         connections[at].heard(now)
         connections[at].setLimit(limit, now)
         grow(now)
@@ -301,19 +242,14 @@ public final class ConnectionPool {
     /// Notes that bytes arrived on the connection, which shows that it is alive.
     public func heard(_ id: ConnectionID, now: Moment) {
         unpark()
-        guard let at = find(id) else { return counters.ignored += 1 }
+        guard let at = connections.find(id) else { return counters.ignored += 1 }
         connections[at].heard(now)
     }
 
     /// The response to a PING came in.
     public func pong(_ id: ConnectionID, now: Moment) {
         heard(id, now: now)
-        forgiveConnections()
-    }
-
-    /// Clears `problem` if it affected no request. An idle pool might otherwise wait hours for a success to clear it.
-    private func forgiveConnections() {
-        if problem?.metRequests == false { problem = nil }
+        outage.noteAlive()
     }
 
     /// Handles a GOAWAY frame: the connection takes no more requests, and is replaced if needed.
@@ -322,33 +258,47 @@ public final class ConnectionPool {
     ///   - calm: whether the error code was ENHANCE_YOUR_CALM, which asks us to reduce the load.
     public func goAway(_ id: ConnectionID, reason: Reason?, calm: Bool = false, now: Moment) {
         unpark()
-        guard let at = find(id), connections[at].phase != .closing else { return counters.ignored += 1 }
+        guard let at = connections.find(id), connections[at].phase != .closing else { return counters.ignored += 1 }
         connections[at].heard(now)
         guard connections[at].isLive else { return counters.ignored += 1 }
         counters.goAways += 1
         if calm || !connections[at].isProven { noteFailure(now, isReached: true) } else { refundOpening(at, now) }
         connections[at].drain(now, settings)
         if let reason { considerGoAway(reason, now) }
-        closeIfDrained(id)
+        connections.closeIfDrained(at, effects: &effects)
         grow(now)
     }
 
     /// Removes a connection that has closed or could not be opened. All requests on it count as ended.
     public func closed(_ id: ConnectionID, _ cause: CloseCause, now: Moment) {
         unpark()
-        guard let at = find(id) else { return counters.ignored += 1 }
+        guard let at = connections.find(id) else { return counters.ignored += 1 }
         if connections[at].isOpen { refundOpening(at, now) }
         let connection = connections.remove(at: at)
         noteLoss(now.bootMilliseconds)
         // Only a connection that ends before its first response indicates a problem at the peer.
         if connection.isLive, !connection.isProven {
             noteFailure(now, isReached: connection.isOpen)
-            let reason = connection.isConnecting ? Self.unreachable : "connections close before any request succeeds"
+            let reason =
+                connection.isConnecting ? OutageRecord.unreachable : "connections close before any request succeeds"
             // Use `started`, not `inUse`: the requests may already have been reported as finished.
-            noteProblem(reason, now, metRequests: connection.started > 0)
+            outage.noteProblem(reason, now: now, metRequests: connection.started > 0)
         }
         if cause == .credentialsRefused { refuse("certificate refused", now, atOnce: true) }
         grow(now)
+    }
+
+    /// Whether the connection rate limit allows trying a second address in parallel. The connection that loses the race
+    /// counts against the limit too.
+    public func mayTryBeside(now: Moment) -> Bool {
+        unpark()
+        return pacer.isWithinRate(now: now)
+    }
+
+    /// Counts a connection that was opened but not used, because another address won the race.
+    public func spared(now: Moment) {
+        counters.connects += 1
+        if mayTryBeside(now: now) { pacer.charge() }
     }
 
     // MARK: Inputs from time and operator
@@ -358,7 +308,10 @@ public final class ConnectionPool {
         unpark()
         circuit.tick(now)
         for at in connections.indices { check(at, now) }
-        if shrinkAt <= now.bootMilliseconds { shrink(now) }
+        if shrinkAt <= now.bootMilliseconds {
+            connections.shrink(to: peakDemand, now: now, effects: &effects)
+            beginDemandPeriod(now)
+        }
         grow(now)
     }
 
@@ -367,10 +320,8 @@ public final class ConnectionPool {
     public func credentialsChanged(now: Moment) {
         unpark()
         circuit.renew()
-        failures = 0
-        misses = 0
-        connectNotBefore = .min
-        drainAll(now)
+        pacer.forgetFailures()
+        connections.drainAll(now: now, effects: &effects)
         grow(now)
     }
 
@@ -378,6 +329,169 @@ public final class ConnectionPool {
     public func shutDown(now: Moment) {
         unpark()
         isShuttingDown = true
-        drainAll(now)
+        connections.drainAll(now: now, effects: &effects)
+    }
+
+    // MARK: Opening connections
+
+    private var wantsConnection: Bool {
+        guard isStarted, !isShuttingDown, !circuit.isOpen else { return false }
+        let live = liveCount
+        if circuit.isTrying { return live == 0 && (waiting > 0 || settings.connectionsMin > 0) }
+        if live < settings.connectionsMin { return true }
+        guard live < settings.connectionsMax, waiting > room else { return false }
+        // More connections do not cure degradation. `examine` replaces the degraded one when its backoff allows.
+        if connections.hasDegraded { return false }
+        let coming: Int = connections.comingCount
+        guard coming > 0 else { return true }
+        // Open several at once only while APNs is serving the others.
+        guard !pacer.hasFailed, problem == nil else { return false }
+        return coming < 3 * (live - coming) && waiting > room + coming * settings.streamsMax
+    }
+
+    private func grow(_ now: Moment) {
+        while wantsConnection, pacer.admit(now: now, effects: &effects) {
+            assert(!isShuttingDown && !circuit.isOpen, "a stopped pool opens a connection")
+            counters.connects += 1
+            connections.connect(timeoutMilliseconds: pacer.connectTimeout(settings), now: now, effects: &effects)
+            noteLoss(now.bootMilliseconds)
+            beginDemandPeriod(now)
+        }
+    }
+
+    private func beginDemandPeriod(_ now: Moment) {
+        peakDemand = waiting + inUse
+        shrinkAt = now.bootMilliseconds + settings.shrinkAfterMilliseconds
+    }
+
+    private func noteLoss(_ time: Int64) {
+        if !connections.isConnected { outage.noteLoss(since: time) }
+    }
+
+    private func noteMissed(_ now: Moment) {
+        if pacer.hasMissed { outage.noteMissed(hasWaiting: waiting > 0, now: now) }
+    }
+
+    private func noteFailure(_ now: Moment, isReached: Bool) {
+        counters.failedConnects += 1
+        pacer.noteFailure(isReached: isReached, now: now, settings: settings, random: &random)
+        noteMissed(now)
+    }
+
+    // MARK: Responses
+
+    private func consider(_ verdict: Verdict, _ at: Int, _ now: Moment) {
+        let id = connections[at].id
+        if let trusted = connections[at].weigh(verdict, penaltyMax: settings.penaltyMax) {
+            effects.append(.report(trusted ? .trusted(id) : .distrusted(id)))
+        }
+        if verdict.provesCredentials {
+            connections[at].isProven = true
+            pacer.noteProven()
+            if circuit.noteAccepted() { effects.append(.report(.credentialsAccepted)) }
+        }
+        if verdict.isServed {
+            noteServed(at, now)
+        } else if verdict.pace == .serverError {
+            blame(at, .serverErrors, verdict.response, now)
+        } else {
+            connections[at].health.end(now, settings)
+        }
+        if verdict.reaction == .signAgain {
+            outage.noteProblem("APNs refuses the provider token: \(verdict.response.text)", now: now)
+        }
+        if verdict.closesConnection, connections[at].isOpen { connections.drain(at, now: now, effects: &effects) }
+        if case .configuration(let reach) = verdict.reaction {
+            outage.noteProblem("APNs refuses: \(verdict.response.text)", now: now)
+            if reach == .credentials { refuse(verdict.response.text, now, atOnce: false) }
+        }
+    }
+
+    /// Stops sending if the reason in a GOAWAY blames the credentials. APNs may report a bad certificate only there
+    /// (Docs/APNs.md 1.4).
+    private func considerGoAway(_ reason: Reason, _ now: Moment) {
+        let verdict = ResponseClassifier.classify(.device, ProviderResponse(status: 400, reason: reason))
+        guard case .configuration(.credentials) = verdict.reaction else { return }
+        refuse(reason.text, now, atOnce: true)
+    }
+
+    private func refuse(_ reason: String, _ now: Moment, atOnce: Bool) {
+        guard let wait = circuit.refused(now, at: atOnce, settings: settings, random: &random) else { return }
+        counters.refusals += 1
+        effects.append(.report(.credentialsRefused(reason: reason, retryInMilliseconds: wait)))
+        outage.noteProblem("APNs refuses the credentials: \(reason)", now: now)
+        // Test the credentials on a new connection, but back off so as not to reconnect every few seconds for days.
+        guard !pacer.isReplacementPaused(now: now) else { return }
+        pacer.pauseReplacement(now: now, settings: settings, random: &random)
+        connections.drainAll(now: now, effects: &effects)
+    }
+
+    // MARK: Degraded connections
+
+    private func noteServed(_ at: Int, _ now: Moment) {
+        guard connections.serve(at, now: now) else { return }
+        if connections[at].health.servedInARow >= settings.proofOfHealth { pacer.noteHealthy() }
+        outage.noteServed()
+    }
+
+    /// Refunds a connection to the rate limit on new ones if it has served `proofOfHealth` requests, because
+    /// only unused connections look like an attack to APNs.
+    private func refundOpening(_ at: Int, _ now: Moment) {
+        if connections[at].claimRefund(settings) { pacer.refund(now: now, settings: settings) }
+    }
+
+    /// Counts a failed request against the connection at index `at`, and replaces the connection if it is degraded.
+    private func blame(_ at: Int, _ degradation: Degradation, _ response: ProviderResponse?, _ now: Moment) {
+        // A draining or closing connection needs no diagnosis.
+        guard connections[at].isOpen else { return connections[at].health.end(now, settings) }
+        connections[at].health.fail(degradation, now, settings)
+        outage.noteProblem(response.map { "APNs answers \($0.named(now: now))" } ?? degradation.problem, now: now)
+        examine(at, response?.text, now)
+    }
+
+    /// Checks whether an open connection is degraded, and replaces it if another may be opened now.
+    private func examine(_ at: Int, _ response: String?, _ now: Moment) {
+        guard connections[at].isOpen, !circuit.isOpen, !isShuttingDown else { return }
+        guard let degradation = connections[at].diagnose(now, settings) else { return }
+        outage.noteProblem(problem?.reason ?? degradation.problem, now: now)
+        refundOpening(at, now)
+        guard pacer.mayReplace(now: now) else { return }
+        pacer.pauseReplacement(now: now, settings: settings, random: &random)
+        counters.replaced[Int(degradation.rawValue)] += 1
+        effects.append(.report(.replaced(connections[at].id, degradation, response: response)))
+        connections[at].givenUpAt = now.bootMilliseconds
+        connections.drain(at, now: now, effects: &effects)
+        connections.closeIfDrained(at, effects: &effects)
+    }
+
+    // MARK: Timeouts
+
+    private func check(_ at: Int, _ now: Moment) {
+        switch connections[at].phase {
+        case .connecting(let deadline) where deadline <= now.bootMilliseconds:
+            noteFailure(now, isReached: false)
+            outage.noteProblem(OutageRecord.unreachable, now: now, metRequests: false)
+            connections.close(at, reason: .connectTimeout, effects: &effects)
+        case .draining(let deadline) where deadline <= now.bootMilliseconds:
+            connections.close(at, reason: .drainTimeout, effects: &effects)
+        case .draining where connections.takeBackDeadline(at).map { $0 <= now.bootMilliseconds } ?? false:
+            connections.close(at, reason: .sick, effects: &effects)
+        case .open, .draining: checkLife(at, now)
+        case .connecting, .closing: break
+        }
+        if waiting > 0, let starved = connections.starvedDeadline(at), starved <= now.bootMilliseconds {
+            connections[at].degradation = .noStreams
+        }
+        examine(at, nil, now)
+    }
+
+    private func checkLife(_ at: Int, _ now: Moment) {
+        guard let deadline = connections[at].lifeDeadline(settings), deadline <= now.bootMilliseconds else { return }
+        if let askedAt = connections[at].pingedAt {
+            connections.close(at, reason: .silent, effects: &effects)
+            outage.noteProblem("connections stop responding", now: now, metRequests: connections[at].inUse > 0)
+            return noteLoss(askedAt)
+        }
+        connections.ping(at, now: now, effects: &effects)
     }
 }
