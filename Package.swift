@@ -163,10 +163,11 @@ let testLayers: [[Target]] = [
         tests("EndToEnd", ["LocalCluster"])),
 ]
 var suites: [Target] = testLayers.flatMap { $0 } + [tests("Tidy", [])]
+// The suites that use `LoneNode` link to its files, so that ActivitiesTests need not build the cluster and the gateway.
 var tools: [Target] = [
     .target(
         name: "CarillonCoreFixtures", dependencies: uses(["Owner"]), path: "Tests/Core/CoreFixtures",
-        swiftSettings: strict)
+        exclude: ["LoneNode"], swiftSettings: strict)
 ]
 
 // MARK: Switches for development (Docs/Contributing.md)

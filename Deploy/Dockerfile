@@ -20,7 +20,7 @@ RUN apt-get update -qq \
 WORKDIR /build
 # Tests stay out, so that changing one compiles nothing. Without its suites, the package names only this folder of them.
 ENV CARILLON_TESTS=none
-RUN mkdir -p Tests/Core/CoreFixtures && touch Tests/Core/CoreFixtures/Empty.swift
+RUN mkdir -p Tests/Core/CoreFixtures/LoneNode && touch Tests/Core/CoreFixtures/Empty.swift
 COPY Package.swift Deploy/release-flags.txt ./
 COPY Sources Sources
 # The compiler runs faster with jemalloc.

@@ -13,9 +13,7 @@ from pathlib import Path
 
 # Checks that the package's dependency graph does not show. `{}` stands for the changed file.
 RULES: dict[str, tuple[str, ...]] = {
-    "suite Activities": ("Sources/Core/Activities/Cards/*",),
     "suite CardStory": ("Sources/Core/Activities/Cards/*", "Sources/Clients/CarillonKit/*.swift"),
-    "suite Gateway": ("Sources/Core/Activities/*/Put/*", "Sources/Core/Activities/Operations/Incidents/*"),
     "suite Tidy": ("*.swift", "*.md"),
     "python {}": ("Tests/System/Apps/test_*.py", "Tests/System/Network/test_*.py", "Tests/Scripts/test_*.py"),
     "python Tests/System/Compatibility/test_releases.py": ("Tests/System/Compatibility/*", "Tests/Fixtures/releases/*"),
@@ -43,29 +41,39 @@ RULES: dict[str, tuple[str, ...]] = {
         "Package.swift", "Sources/Clients/CarillonKit/*", "Tests/Mobile/Kit/dependent.py", "Deploy/package.sh",
     ),
 }
-# The modules that ClusterTests covers besides its own.
-CLUSTER_PARTS = {"Membership", "Consensus", "Replication", "Coordination", "Channels", "CoreTypes"}
 
 
-def nearest_suite(target: dict, targets: list[dict]) -> str | None:
-    """The target itself, the suite that bears its name, or else the suite that builds the least besides it."""
-    suites = {suite["name"]: suite for suite in targets if suite["type"] == "test"}
-    module = Path(target["path"]).name
-    for name in (target["name"], "ClusterTests" if module in CLUSTER_PARTS else module + "Tests"):
-        if name in suites:
-            return name
-    # CardsTests has tables of pure rules, and runs none of the modules below them.
-    users = [suite for name, suite in suites.items() if target["name"] in suite["uses"] and name != "CardsTests"]
-    return min(users, key=lambda suite: len(suite["uses"]))["name"] if users else None
+def holds(suite: dict, file: Path) -> bool:
+    """Whether the suite has this file of the tests, or a link to it."""
+    folder = Path(suite["path"])
+    return file.is_relative_to(folder) or any(link.resolve() == file.resolve() for link in folder.rglob(file.name))
+
+
+def has_tests_of(suite: dict, module: Path, file: Path) -> bool:
+    """Tests in a suite's `Operations` cover that whole module, and those in `Operations/Put` only that folder of it."""
+    folders = file.relative_to(module.parent).parents[:-1]
+    return suite["name"] == module.name + "Tests" or any(any((suite["path"] / it).glob("*.swift")) for it in folders)
+
+
+def nearest_suites(file: Path, target: dict, suites: list[dict]) -> list[dict]:
+    if file.is_relative_to("Tests"):
+        near = [suite for suite in suites if holds(suite, file)]
+    else:
+        near = [suite for suite in suites if has_tests_of(suite, Path(target["path"]), file)]
+    # Code without tests of its own gets the suite that builds the least besides it.
+    users = [suite for suite in suites if target["name"] in suite["uses"]]
+    return near or sorted(users, key=lambda suite: len(suite["uses"]))[:1]
 
 
 def checks(file: str, targets: list[dict]) -> Iterator[str]:
     for check, patterns in RULES.items():
         if any(fnmatch(file, pattern) for pattern in patterns) and ("{}" not in check or Path(file).exists()):
             yield check.replace("{}", file)
+    suites = [target for target in targets if target["type"] == "test"]
     for target in targets:
-        if file.startswith(target["path"] + "/") and (suite := nearest_suite(target, targets)):
-            yield "suite " + suite.removesuffix("Tests")
+        if file.startswith(target["path"] + "/"):
+            for suite in nearest_suites(Path(file), target, suites):
+                yield "suite " + suite["name"].removesuffix("Tests")
 
 
 def package_targets() -> list[dict]:

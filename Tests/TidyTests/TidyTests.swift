@@ -96,6 +96,19 @@ import Testing
         }
         for target in table.layers.keys.sorted() { #expect(folders.contains(target), "\(target) has no sources") }
     }
+
+    /// Tests/Scripts/affected.py finds a module's tests by these names.
+    @Test func everyModuleHasASuiteOrAFolderInOne() throws {
+        var tested: Set<String> = []
+        for file in Repository.files where file.isTest && file.code.contains(where: { $0.contains("@Test") }) {
+            let folders = file.path.split(separator: "/").dropLast().dropFirst(2).map(String.init)
+            guard let suite = folders.first else { continue }
+            tested.formUnion([String(suite.dropLast("Tests".count))] + folders.dropFirst().prefix(1))
+        }
+        // These run only in the tests of the modules that use them. Do not add any.
+        let withoutOwnTests: Set = ["HTTP2Server", "HTTPClient", "LocalCluster", "Migration"]
+        #expect(Set(try table().layers.keys).subtracting(tested) == withoutOwnTests)
+    }
 }
 
 @Suite struct SwiftTextTests {

@@ -9,7 +9,7 @@ import Testing
     @Test func theCommandReferenceIsWhatTheGrammarSays() throws {
         let root = URL(fileURLWithPath: #filePath)
             .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-            .deletingLastPathComponent()
+            .deletingLastPathComponent().deletingLastPathComponent()
         let page = root.appendingPathComponent("Docs/Reference/CommandLine.md")
         let reference = Grammar.carillon.reference(
             connectionOptions: Program.askingOptions, appOption: Program.appOption)

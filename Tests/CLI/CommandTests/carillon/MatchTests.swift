@@ -45,7 +45,7 @@ import Testing
     /// Simulators that are started without the demo need the file.
     @Test func theSchemasAreThoseOfTheFile() throws {
         let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .deletingLastPathComponent().deletingLastPathComponent()
+            .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
         let file = try String(contentsOf: root.appending(path: "Deploy/match.json"), encoding: .utf8)
         #expect(file == MatchPayload.schemas + "\n")
     }

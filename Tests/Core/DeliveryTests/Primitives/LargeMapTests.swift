@@ -1,8 +1,6 @@
-import CarillonCoreFixtures
 import CarillonPrimitives
+import CarillonRandomness
 import Testing
-
-@testable import CarillonActivityTypes
 
 @Suite struct LargeMapTests {
     private final class CountedKey: Hashable {
@@ -32,11 +30,11 @@ import Testing
     }
 
     @Test func holdsWhatADictionaryHoldsOverSeveralPages() {
-        var dice = Dice(seed: 1)
+        var random = SplitMix64(seed: 1)
         var map = LargeMap<UInt64, Int>()
         var model: [UInt64: Int] = [:]
         for step in 0..<40_000 {
-            let key = dice.next() % 14_000
+            let key = random.next() % 14_000
             let isAlike =
                 step % 4 == 0
                 ? map.removeValue(forKey: key) == model.removeValue(forKey: key)

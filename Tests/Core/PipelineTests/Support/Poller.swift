@@ -1,0 +1,1 @@
+../../CoreFixtures/LoneNode/Poller.swift
