@@ -56,12 +56,12 @@ def has_tests_of(suite: dict, module: Path, file: Path) -> bool:
 
 
 def nearest_suites(file: Path, target: dict, suites: list[dict]) -> list[dict]:
+    users = [suite for suite in suites if target["name"] in suite["uses"]]
     if file.is_relative_to("Tests"):
         near = [suite for suite in suites if holds(suite, file)]
     else:
-        near = [suite for suite in suites if has_tests_of(suite, Path(target["path"]), file)]
+        near = [suite for suite in users if has_tests_of(suite, Path(target["path"]), file)]
     # Code without tests of its own gets the suite that builds the least besides it.
-    users = [suite for suite in suites if target["name"] in suite["uses"]]
     return near or sorted(users, key=lambda suite: len(suite["uses"]))[:1]
 
 

@@ -24,6 +24,8 @@ class AffectedTests(unittest.TestCase):
             "Sources/Core/Activities/Operations/Put/Any.swift": {"suite Activities", "suite Pipeline", "suite Tidy"},
             "Sources/Core/Activities/Operations/Room/Any.swift": {"suite Activities", "suite Tidy"},
             "Sources/Core/Activities/Channels/Any.swift": {"suite Cluster", "suite Tidy"},
+            # SimulatedAPNsTests has a folder of this name too, and does not use the module.
+            "Sources/Core/Activities/Devices/Any.swift": {"suite Activities", "suite Tidy"},
             "Sources/Core/Replication/Transfers/Any.swift": {"suite Cluster", "suite Tidy"},
             "Sources/Simulation/HTTP2Server/Any.swift": {"suite HTTP2", "suite Tidy"},
             "Tests/Core/CoreFixtures/Dice.swift": {"suite Activities", "suite Tidy"},

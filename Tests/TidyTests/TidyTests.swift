@@ -99,15 +99,19 @@ import Testing
 
     /// Tests/Scripts/affected.py finds a module's tests by these names.
     @Test func everyModuleHasASuiteOrAFolderInOne() throws {
+        let table = try table()
         var tested: Set<String> = []
         for file in Repository.files where file.isTest && file.code.contains(where: { $0.contains("@Test") }) {
             let folders = file.path.split(separator: "/").dropLast().dropFirst(2).map(String.init)
             guard let suite = folders.first else { continue }
-            tested.formUnion([String(suite.dropLast("Tests".count))] + folders.dropFirst().prefix(1))
+            tested.insert(String(suite.dropLast("Tests".count)))
+            // A folder may share its name with a module by chance.
+            let imported = file.code.compactMap(Check.imported).map(table.folder)
+            tested.formUnion(folders.dropFirst().prefix(1).filter(imported.contains))
         }
         // These run only in the tests of the modules that use them. Do not add any.
         let withoutOwnTests: Set = ["HTTP2Server", "HTTPClient", "LocalCluster", "Migration"]
-        #expect(Set(try table().layers.keys).subtracting(tested) == withoutOwnTests)
+        #expect(Set(table.layers.keys).subtracting(tested) == withoutOwnTests)
     }
 }
 
