@@ -4,6 +4,7 @@
 
 Each fault is behind a switch, so one build serves all. A first run without faults notes which suites reach each switch.
 Only those then run with its fault, the quickest first. Run Deploy/test.sh once before, for the packages.
+It builds only the nearest test targets, or those that CARILLON_TESTS names.
 """
 
 import argparse
@@ -23,6 +24,8 @@ from pathlib import Path
 from affected import checks, package_targets
 from faulty_lines import Fault, faults_in
 
+# These start the program, as in quick.sh.
+SUITES_WITH_NODES = {"CarillonKit", "Command", "EndToEnd"}
 # It imports nothing, because Glibc conflicts with the package's own bindings.
 SWITCH = """@_silgen_name("secure_getenv") private func variable(_ name: UnsafePointer<CChar>) -> UnsafePointer<CChar>?
 @_silgen_name("mkdirat") private func makeFolder(_ base: Int32, _ path: UnsafePointer<CChar>, _ mode: UInt32) -> Int32
@@ -61,10 +64,11 @@ def git(*arguments: str) -> list[str]:
     return subprocess.check_output(["git", "-c", "core.quotePath=false", *arguments], text=True).splitlines()
 
 
-def candidates(*paths: str) -> list[Fault]:
+def candidates(path: str) -> list[Fault]:
     """The simulation is itself a test, and code under `#if` may not be compiled here."""
-    files = [file for file in git("ls-files", *paths, ":!Sources/Simulation") if file.endswith(".swift")]
-    sources = {file: Path(file).read_text() for file in files}
+    # With an excluding pathspec, git 2.39 lists nothing for some long paths.
+    files = [file for file in git("ls-files", path) if not file.startswith("Sources/Simulation/")]
+    sources = {file: Path(file).read_text() for file in files if file.endswith(".swift")}
     return [fault for file, text in sources.items() if "#if " not in text for fault in faults_in(file, text)]
 
 
@@ -127,7 +131,11 @@ class Copy:
 
     def build(self, faults: list[Fault]) -> set[Fault]:
         """Returns the faults that do not compile."""
-        command = ["bash", "-c", "source Deploy/install.sh; build_debug --build-tests"]
+        nearest = {target.removesuffix("Tests.") for fault in faults for target in self.nearest_targets(fault)}
+        script = f"source Deploy/install.sh; export CARILLON_TESTS=${{CARILLON_TESTS:-{','.join(sorted(nearest))}}}"
+        if nearest & SUITES_WITH_NODES:
+            script += "; build_debug --product carillon"
+        command = ["bash", "-c", script + "; build_debug --product carillonPackageTests"]
         result = subprocess.run(command, cwd=self._folder, stdout=subprocess.PIPE, text=True, check=False)
         errors = re.findall(r"^/.*?/(Sources/[^:]+):(\d+):\d+: error", result.stdout, re.MULTILINE)
         broken = {one for one in faults for file, line in errors if file == one.file and abs(int(line) - one.line) < 30}
@@ -159,9 +167,9 @@ class Copy:
 
 
 def prepare(copy: Copy, saved: Path, options: argparse.Namespace) -> dict[int, Fault]:
-    """Draws from the paths and from the changed lines in turn, and replaces what does not compile."""
+    """Draws from each path and from the changed lines in turn, and replaces what does not compile."""
     dice = random.Random(options.seed)
-    pools = [candidates(*options.paths)] if options.paths else []
+    pools = [candidates(path) for path in options.paths]
     pools += [changed_since(options.since)] if options.since else []
     faults = [Fault(*fields) for fields in json.loads(saved.read_text())]
     rejected: list[Fault] = []
@@ -204,7 +212,7 @@ def judge(copy: Copy, faults: dict[int, Fault]) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("paths", nargs="*", help="files and folders to draw from")
+    parser.add_argument("paths", nargs="*", help="files, folders or git patterns, which get equal shares")
     parser.add_argument("--since", metavar="COMMIT", help="also draw from the lines that have changed since")
     parser.add_argument("--count", type=int, default=20, help="how many faults (default: 20)")
     parser.add_argument("--seed", type=int, default=int(time.time()), help="repeats a draw")
@@ -223,7 +231,7 @@ def main() -> None:
         if not saved.exists():
             folder.mkdir(parents=True, exist_ok=True)
             saved.write_text("[]")
-        print(f"Building in {folder}, with seed {options.seed}. A first build takes as long as the tests'.", flush=True)
+        print(f"Building in {folder}, with seed {options.seed}. A first build takes many minutes.", flush=True)
         copy = Copy(folder)
         faults = prepare(copy, saved, options)
         judge(copy, {number: fault for number, fault in faults.items() if number in (options.only or faults)})
