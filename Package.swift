@@ -123,15 +123,15 @@ let testLayers: [[Target]] = [
         tests("Wire", ["Wire"], copies: ["Golden", "Regressions"])),
     testFolder(
         "Core",
-        tests("Activities", ["CoreFixtures"]),
-        tests("Cards", ["Cards"]),
-        tests("Cluster", ["Cluster", "CoreFixtures"], copies: ["Golden"]),
-        tests("Delivery", ["Delivery"]),
-        tests("Gateway", ["Gateway"]),
-        tests("Pipeline", ["Pipeline"])),
+        tests("Activities", ["CoreFixtures", "ClockLiterals"]),
+        tests("Cards", ["Cards", "ClockLiterals"]),
+        tests("Cluster", ["Cluster", "CoreFixtures", "ClockLiterals"], copies: ["Golden"]),
+        tests("Delivery", ["Delivery", "ClockLiterals"]),
+        tests("Gateway", ["Gateway", "ClockLiterals"]),
+        tests("Pipeline", ["Pipeline", "ClockLiterals"])),
     testFolder(
         "IO",
-        tests("APNs", ["APNs", "HTTP2Server"], copies: ["Golden"]),
+        tests("APNs", ["APNs", "HTTP2Server", "ClockLiterals"], copies: ["Golden"]),
         tests("HTTP2", ["HTTP2Server"]),
         tests("Loops", ["Loops"]),
         tests("Messaging", ["Messaging"]),
@@ -140,7 +140,7 @@ let testLayers: [[Target]] = [
     testFolder(
         "Server",
         tests("Configuration", ["Configuration"]),
-        tests("Node", ["Node", "APNsSimulator", "CarillonClient"]),
+        tests("Node", ["Node", "APNsSimulator", "CarillonClient", "ClockLiterals"]),
         tests("Pages", ["Pages"]),
         tests("Telemetry", ["Telemetry"])),
     testFolder(
@@ -150,7 +150,7 @@ let testLayers: [[Target]] = [
     testFolder(
         "Simulation",
         tests("APNsSimulator", ["APNsSimulator", "CarillonKit"]),
-        tests("CardStory", ["CarillonKit", "Node", "SimulatedFCM"]),
+        tests("CardStory", ["CarillonKit", "Node", "SimulatedFCM", "ClockLiterals"]),
         tests("SimulatedAPNs", ["SimulatedAPNs"]),
         tests("SimulatedCluster", ["SimulatedCluster"]),
         tests("SimulatedFCM", ["SimulatedFCM"])),
@@ -167,7 +167,10 @@ var suites: [Target] = testLayers.flatMap { $0 } + [tests("Tidy", [])]
 var tools: [Target] = [
     .target(
         name: "CarillonCoreFixtures", dependencies: uses(["Owner"]), path: "Tests/Core/CoreFixtures",
-        exclude: ["LoneNode"], swiftSettings: strict)
+        exclude: ["LoneNode"], swiftSettings: strict),
+    .target(
+        name: "CarillonClockLiterals", dependencies: uses(["Primitives"]), path: "Tests/Core/ClockLiterals",
+        swiftSettings: strict),
 ]
 
 // MARK: Switches for development (Docs/Contributing.md)

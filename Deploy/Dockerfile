@@ -18,9 +18,10 @@ RUN apt-get update -qq \
         libmicrohttpd-dev zlib1g-dev libcurl4-openssl-dev \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /build
-# Tests stay out, so that changing one compiles nothing. Without its suites, the package names only this folder of them.
+# Tests stay out, so that changing one compiles nothing. Without its suites, the package names only two folders of them.
 ENV CARILLON_TESTS=none
-RUN mkdir -p Tests/Core/CoreFixtures/LoneNode && touch Tests/Core/CoreFixtures/Empty.swift
+RUN mkdir -p Tests/Core/CoreFixtures/LoneNode Tests/Core/ClockLiterals \
+    && touch Tests/Core/CoreFixtures/Empty.swift Tests/Core/ClockLiterals/Empty.swift
 COPY Package.swift Deploy/release-flags.txt ./
 COPY Sources Sources
 # The compiler runs faster with jemalloc.

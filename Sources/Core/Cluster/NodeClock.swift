@@ -1,5 +1,5 @@
 import CarillonDelivery
-import CarillonPrimitives
+package import CarillonPrimitives
 
 /// Keeps the node's time steady when the machine's wall clock jumps.
 ///
@@ -45,7 +45,7 @@ struct NodeClock: Sendable {
         let move = shown &- (step == nil ? right : before)
         if move.magnitude > SendingLease.stepMilliseconds.magnitude {
             isProven = false
-            step = ClockStep(milliseconds: shown &- right, noticedAtBootMilliseconds: now.bootMilliseconds)
+            step = ClockStep(milliseconds: shown &- right, noticedAtBootMilliseconds: now.boot)
             return .stepped(move)
         }
         guard step == nil, move.magnitude > Self.jitterMilliseconds.magnitude else { return .none }
@@ -68,14 +68,12 @@ struct NodeClock: Sendable {
 
     /// `now` with the trusted time in place of the machine's wall clock.
     func corrected(_ now: Moment) -> Moment {
-        Moment(
-            wallMilliseconds: now.bootMilliseconds &+ (right ?? now.clockMilliseconds),
-            bootMilliseconds: now.bootMilliseconds)
+        Moment(wall: now.boot.wallTime(offset: right ?? now.clockMilliseconds), boot: now.boot)
     }
 
     /// `now` with the machine's own wall clock, for peers that check this node's clock.
     func uncorrected(_ now: Moment) -> Moment {
-        Moment(wallMilliseconds: now.bootMilliseconds &+ shown, bootMilliseconds: now.bootMilliseconds)
+        Moment(wall: now.boot.wallTime(offset: shown), boot: now.boot)
     }
 }
 
@@ -83,6 +81,6 @@ struct NodeClock: Sendable {
 package struct ClockStep: Hashable, Sendable {
     /// The size of the jump, in milliseconds; negative if the clock went back.
     package var milliseconds: Int64
-    /// When the jump was noticed, in milliseconds since boot.
-    package var noticedAtBootMilliseconds: Int64
+    /// When the jump was noticed.
+    package var noticedAtBootMilliseconds: BootTime
 }

@@ -11,6 +11,6 @@ extension NodeCore {
     /// Reads from `budget` how many requests per second this node wants to send, if a lease request is due that will
     /// carry the result. Call it before `endTurn`.
     package func measureDemand(in budget: some SendBudgetAccess, now: Moment) {
-        run?.lease.measureDemand(in: budget, now: now.bootMilliseconds)
+        run?.lease.measureDemand(in: budget, now: now.boot)
     }
 }

@@ -37,9 +37,9 @@ extension NodeCore {
     /// Whether the coordinator's log conflicts with entries that this node holds as committed. The node then stays out.
     package var isContradicted: Bool { log.isContradicted }
 
-    /// When another node's log replaced this node's because `cluster recover` was run on both, in milliseconds since
-    /// boot; nil if that has not happened.
-    package var gaveWayAt: Int64? { log.gaveWayAt }
+    /// When another node's log replaced this node's because `cluster recover` was run on both; nil if that has not
+    /// happened.
+    package var gaveWayAt: BootTime? { log.gaveWayAt }
 
     /// Whether the cluster removed this node while it was not draining.
     package var isRemoved: Bool { run?.removal.isRemoved ?? false }
@@ -72,7 +72,7 @@ extension NodeCore {
     /// Whether this node could send, but its copy of the device registry has been behind for longer than a failover.
     package func isRegistryBehind(now: Moment) -> Bool {
         guard let since = run?.links.registryWaitsSince, hasLease(now: now) else { return false }
-        return now.bootMilliseconds - since > 15_000
+        return now.boot - since > 15_000
     }
 
     /// Extra processes that use the name of a running member.
@@ -125,9 +125,8 @@ extension NodeCore {
         owner.status.channelProblems(now: now)
     }
 
-    /// The disk state reported to peers and when the problem began, in milliseconds since boot; nil while the disk
-    /// counts as healthy.
-    package var diskProblem: (state: DiskState, since: Int64)? { run?.health.diskProblem }
+    /// The disk state reported to peers and when the problem began; nil while the disk counts as healthy.
+    package var diskProblem: (state: DiskState, since: BootTime)? { run?.health.diskProblem }
 
     /// The fault on the link to a member's data port; nil while messages get through.
     package func linkProblem(with node: NodeID) -> LinkProblem? { run?.links.linkProblem(with: node) }
@@ -198,9 +197,9 @@ extension NodeCore {
     /// The index of the last Raft log entry that is applied on this node.
     package var stateIndex: UInt64 { log.stateIndex }
 
-    /// When this node's lease ends, in milliseconds since boot; a past time if it has none. The lease is void once
-    /// `isContradicted`, because a coordinator with a diverged history has given the shards to other nodes.
-    package var leaseUntil: Int64 { run?.lease.leaseUntil ?? .min }
+    /// When this node's lease ends; a past time if it has none. The lease is void once `isContradicted`, because a
+    /// coordinator with a diverged history has given the shards to other nodes.
+    package var leaseUntil: BootTime { run?.lease.leaseUntil ?? .distantPast }
 
     package var consensusCounters: ConsensusCounters { consensus?.counters ?? ConsensusCounters() }
 
@@ -208,7 +207,7 @@ extension NodeCore {
 
     /// Whether the shard is being handed off, or was moved between healthy nodes in the last 10 s.
     package func isMoving(_ shard: UInt16, now: Moment) -> Bool {
-        run?.handoff.isMoving(shard, now: now.bootMilliseconds) ?? false
+        run?.handoff.isMoving(shard, now: now.boot) ?? false
     }
 
     /// This node's role for a shard.
@@ -223,7 +222,7 @@ extension NodeCore {
     /// The count and hash of this node's rows of a shard; nil until `finishRestore`.
     package func digest(of shard: UInt16) -> ShardDigest? { shards?.digest(shard) }
 
-    package func registryRowsCopied(now: Moment) -> Int? { shards?.registryRowsCopied(now: now.bootMilliseconds) }
+    package func registryRowsCopied(now: Moment) -> Int? { shards?.registryRowsCopied(now: now.boot) }
 
     package var shardCounters: ShardCounters { shards?.counters ?? ShardCounters() }
 

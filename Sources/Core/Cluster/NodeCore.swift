@@ -135,13 +135,13 @@ package final class NodeCore {
     /// Records how much memory the process uses and may use, in bytes. Call it several times a second.
     package func noteMemory(used: Int, limit: Int, now: Moment) {
         let load = MemoryLoad(used: used, failoverReserve: failoverReserve, limit: limit)
-        memory.measure(load, now: now.bootMilliseconds)
+        memory.measure(load, now: now.boot)
         owner.memoryRoom = memory.room
     }
 
     private func hearRoom(in header: MeshHeader, now: Moment) {
         guard header.cluster == log.bootstrapConfig?.cluster, log.state.members[header.sender]?.isRemoved == false,
-            memory.hear(header.roomMebibytes, from: header.sender, now: now.bootMilliseconds)
+            memory.hear(header.roomMebibytes, from: header.sender, now: now.boot)
         else { return }
         owner.memoryRoom = memory.room
     }
@@ -161,22 +161,22 @@ package final class NodeCore {
         outbox.takeEffects(into: &taken)
     }
 
-    /// When a turn is due even if nothing happens, in milliseconds since boot.
-    package var nextDeadline: Int64? {
-        var next = Int64.max
-        forEachDeadline { _, deadline in next = min(next, deadline ?? .max) }
-        return next == .max ? nil : next
+    /// When a turn is due even if nothing happens.
+    package var nextDeadline: BootTime? {
+        var next = BootTime.distantFuture
+        forEachDeadline { _, deadline in next = min(next, deadline ?? .distantFuture) }
+        return next == .distantFuture ? nil : next
     }
 
     /// The names of the core's parts whose deadlines have passed. One that is listed turn after turn keeps the core
     /// thread spinning.
     package func overdueParts(now: Moment) -> [String] {
         var parts: [String] = []
-        forEachDeadline { part, deadline in if deadline ?? .max <= now.bootMilliseconds { parts.append("\(part)") } }
+        forEachDeadline { part, deadline in if deadline ?? .distantFuture <= now.boot { parts.append("\(part)") } }
         return parts
     }
 
-    private func forEachDeadline(_ consider: (StaticString, Int64?) -> Void) {
+    private func forEachDeadline(_ consider: (StaticString, BootTime?) -> Void) {
         if case .running(let run) = lifecycle { run.turns.forEachDeadline(consider) }
     }
 

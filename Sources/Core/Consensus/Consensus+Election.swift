@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// Leader election, with pre-votes (Ongaro, 9.6). The wire format calls a pre-vote a trial.
@@ -27,7 +28,7 @@ extension Consensus {
 
     /// Starts an election, or with `isPreVote` a pre-vote, which asks whether this node would win without raising the
     /// term. `isTransfer` means that the leader has asked this node to take over.
-    func campaign(isPreVote: Bool, isTransfer: Bool, _ now: Int64) {
+    func campaign(isPreVote: Bool, isTransfer: Bool, _ now: BootTime) {
         electionDeadline = now + randomElectionTimeout()
         // Start no new pre-vote while this node's vote is still being saved: that election has not failed yet.
         guard isEligible, !(isPreVote && isHardStateUnsaved && hardState.vote != nil) else { return }
@@ -57,13 +58,13 @@ extension Consensus {
 
     /// Extends the election time-out once this node's term and vote are durable, because the vote or vote request is
     /// only sent then.
-    func beginToWaitForVotes(_ now: Int64) {
+    func beginToWaitForVotes(_ now: BootTime) {
         let extraDelay = savePace.saved(now: now)
         guard leader == nil, hardState.vote != nil, configuration.voters != [me] else { return }
         electionDeadline = max(electionDeadline, now + settings.electionMilliseconds.lowerBound) + extraDelay
     }
 
-    func count(voteOf voter: NodeID, isPreVote: Bool, _ now: Int64) {
+    func count(voteOf voter: NodeID, isPreVote: Bool, _ now: BootTime) {
         if isPreVote { preVotes.insert(voter) } else { votes.insert(voter) }
         guard (isPreVote ? preVotes : votes).count(where: configuration.voters.contains) >= majority else { return }
         if isPreVote {
@@ -73,7 +74,7 @@ extension Consensus {
         }
     }
 
-    func handleVote(_ vote: Vote, _ from: NodeID, _ now: Int64) {
+    func handleVote(_ vote: Vote, from: NodeID, now: BootTime) {
         guard configuration.voters.contains(from) else {
             counters.fromStrangers += 1
             return
@@ -93,7 +94,7 @@ extension Consensus {
     }
 
     /// Starts an election at once, because the leader is transferring leadership to this node.
-    func handleTimeoutNow(term: UInt64, _ from: NodeID, _ now: Int64) {
+    func handleTimeoutNow(term: UInt64, from: NodeID, now: BootTime) {
         guard term == hardState.term, role == .follower, leader == from else { return outdated() }
         campaign(isPreVote: false, isTransfer: true, now)
     }
@@ -102,7 +103,7 @@ extension Consensus {
 
     /// Whether this node must refuse votes because it leads, or has heard from a leader (or started) within the
     /// shortest election time-out. A leader's `hasQuorum` relies on that refusal.
-    private func isInLeaderLease(_ now: Int64) -> Bool {
+    private func isInLeaderLease(_ now: BootTime) -> Bool {
         role == .leader || now - leaderHeardAt < settings.electionMilliseconds.lowerBound
     }
 
@@ -119,7 +120,7 @@ extension Consensus {
         return hardState.vote == candidate || (hardState.vote == nil && leader == nil)
     }
 
-    func respond(_ request: VoteRequest, _ from: NodeID, _ now: Int64) {
+    func respond(_ request: VoteRequest, from: NodeID, now: BootTime) {
         guard request.lastIndex <= Self.indexMax, request.lastTerm <= request.term else {
             counters.illegal += 1
             return
@@ -160,7 +161,7 @@ extension Consensus {
     // MARK: Following
 
     /// Becomes a follower in `term`. `leader` is nil when it is unknown.
-    func becomeFollower(term: UInt64, leader: NodeID?, _ now: Int64) {
+    func becomeFollower(term: UInt64, leader: NodeID?, _ now: BootTime) {
         if term > hardState.term { enter(term: term) }
         if role != .follower || leader != nil { electionDeadline = now + randomElectionTimeout() }
         role = .follower

@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// The follower's side of log replication.
@@ -12,12 +13,12 @@ extension Consensus {
         var round: UInt64
     }
 
-    func handleAppend(_ append: AppendEntries, _ from: NodeID, _ now: Int64) {
+    func handleAppend(_ append: AppendEntries, from: NodeID, now: BootTime) {
         guard Self.isLegal(append) else {
             counters.illegal += 1
             return
         }
-        guard acceptLeader(term: append.term, from, round: append.round, now) else { return }
+        guard acceptLeader(term: append.term, from: from, round: append.round, now: now) else { return }
         guard !contradicts(append) else {
             counters.illegal += 1
             isContradicted = true
@@ -39,7 +40,7 @@ extension Consensus {
 
     /// Accepts `from` as the leader of `term` if possible, and returns whether it did. A leader of an earlier term is
     /// told the current one.
-    func acceptLeader(term: UInt64, _ from: NodeID, round: UInt64, _ now: Int64) -> Bool {
+    func acceptLeader(term: UInt64, from: NodeID, round: UInt64, now: BootTime) -> Bool {
         guard term >= hardState.term else {
             counters.outdated += 1
             let response = ConsensusMessage.appended(

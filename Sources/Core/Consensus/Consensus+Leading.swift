@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+package import CarillonPrimitives
 package import Wire
 
 /// The leader's side: appends, replicates and commits entries.
@@ -13,7 +14,7 @@ extension Consensus {
 
     // MARK: Gaining and losing leadership
 
-    func becomeLeader(_ now: Int64) {
+    func becomeLeader(_ now: BootTime) {
         counters.electionsWon += 1
         role = .leader
         leader = me
@@ -32,9 +33,9 @@ extension Consensus {
         advanceCommit(now)
     }
 
-    private func stepDown(_ now: Int64) { becomeFollower(term: hardState.term, leader: nil, now) }
+    private func stepDown(_ now: BootTime) { becomeFollower(term: hardState.term, leader: nil, now) }
 
-    func tickLeader(_ now: Int64) {
+    func tickLeader(_ now: BootTime) {
         let oldest = now - settings.electionMilliseconds.upperBound
         // Check quorum: a leader that can only send would keep its followers from electing another (Ongaro, 6.2).
         if leaderSince < oldest, !hasHeardMajority(since: oldest, now) {
@@ -52,7 +53,7 @@ extension Consensus {
     }
 
     /// Whether a majority has responded to a heartbeat of this term that was sent at `time` or later.
-    func hasHeardMajority(since time: Int64, _ now: Int64) -> Bool {
+    func hasHeardMajority(since time: BootTime, _ now: BootTime) -> Bool {
         configuration.voters.count { ($0 == me ? now : peers[$0]?.heardAt).map { $0 >= time } ?? false } >= majority
     }
 
@@ -60,7 +61,7 @@ extension Consensus {
 
     /// Appends a command and returns its index. Nil when this node is not the leader or is transferring leadership,
     /// when the payload exceeds `LogEntry.bytesMax`, or when too much is uncommitted.
-    package func propose(_ payload: [UInt8], now: Int64) -> UInt64? {
+    package func propose(_ payload: [UInt8], now: BootTime) -> UInt64? {
         let waiting = log.lastIndex - commitIndex
         guard role == .leader, leadershipTransfer == nil, payload.count <= LogEntry.bytesMax,
             waiting < UInt64(settings.logEntriesMax),
@@ -95,27 +96,27 @@ extension Consensus {
         for member in others { peers[member] = former[member] ?? ConsensusPeer(nextIndex: log.lastIndex + 1) }
     }
 
-    func heartbeat(_ now: Int64) {
+    func heartbeat(_ now: BootTime) {
         heartbeatAt = now + settings.heartbeatMilliseconds
         for member in others {
-            sendHeartbeat(member, now)
+            sendHeartbeat(member, now: now)
             if peers[member]?.mode == .snapshot { resendChunk(to: member, now) }
         }
     }
 
     /// Sends one member a heartbeat out of turn, whose response `hasApplied` can use.
-    package func sendHeartbeat(to member: NodeID, now: Int64) {
-        if role == .leader { sendHeartbeat(member, now) }
+    package func sendHeartbeat(to member: NodeID, now: BootTime) {
+        if role == .leader { sendHeartbeat(member, now: now) }
     }
 
     /// Whether `member` is known to have applied `index`, which was committed at `time`. Every later append carries
     /// that commit, and a member that accepts one applies it as far as its log matches.
-    package func hasApplied(_ index: UInt64, on member: NodeID, committedBy time: Int64) -> Bool {
+    package func hasApplied(_ index: UInt64, on member: NodeID, committedBy time: BootTime) -> Bool {
         peers[member].map { $0.acceptedAt > time && $0.acceptedIndex >= index } ?? false
     }
 
     /// Sends a member a heartbeat: an empty append at its next index, so that lost entries are detected.
-    private func sendHeartbeat(_ member: NodeID, _ now: Int64) {
+    private func sendHeartbeat(_ member: NodeID, now: BootTime) {
         guard var peer = peers[member] else { return }
         if peer.mode != .snapshot, log.term(at: peer.nextIndex - 1) == nil {
             return beginSnapshot(to: member, now)
@@ -125,21 +126,21 @@ extension Consensus {
         let known = (previous, previous == 0 ? 0 : log.term(at: previous) ?? 0)
         peer.commitIndexSent = commitIndex
         peers[member] = peer
-        effects.append(.send(append(known, [], now), to: member, isAfterSave: false))
+        effects.append(.send(append(known, entries: [], now: now), to: member, isAfterSave: false))
     }
 
-    private func append(_ previous: (UInt64, UInt64), _ entries: [LogEntry], _ now: Int64) -> ConsensusMessage {
+    private func append(_ previous: (UInt64, UInt64), entries: [LogEntry], now: BootTime) -> ConsensusMessage {
         .append(
             term: hardState.term, previousIndex: previous.0, previousTerm: previous.1, entries: entries,
-            committed: commitIndex, round: UInt64(max(0, now)))
+            committed: commitIndex, round: UInt64(max(.zero, now).milliseconds))
     }
 
-    func replicate(_ now: Int64) {
+    func replicate(_ now: BootTime) {
         for member in others { replicate(to: member, now) }
     }
 
     /// Sends the entries that the member lacks, up to the in-flight limit.
-    func replicate(to member: NodeID, _ now: Int64) {
+    func replicate(to member: NodeID, _ now: BootTime) {
         while let peer = peers[member], peer.mode != .snapshot, peer.nextIndex <= log.lastIndex {
             guard peer.inflight.count < settings.inflightMessagesMax, !(peer.mode == .probing && peer.isProbed) else {
                 return
@@ -152,9 +153,10 @@ extension Consensus {
                 from: peer.nextIndex, countMax: settings.entriesPerMessage, bytesMax: settings.entryBytesMax)
             noteSent(entries, to: member)
             // This need not wait for the leader's disk, because `advanceCommit` counts only what is durable there.
-            effects.append(.send(append((previous, previousTerm), entries, now), to: member, isAfterSave: false))
+            effects.append(
+                .send(append((previous, previousTerm), entries: entries, now: now), to: member, isAfterSave: false))
         }
-        sendCommitIndex(member, now)
+        sendCommitIndex(member, now: now)
     }
 
     private func noteSent(_ entries: [LogEntry], to member: NodeID) {
@@ -171,14 +173,14 @@ extension Consensus {
 
     /// Sends a heartbeat with the new commit index to a member that has no entries in flight. Other members get the
     /// index with their next entries.
-    private func sendCommitIndex(_ member: NodeID, _ now: Int64) {
+    private func sendCommitIndex(_ member: NodeID, now: BootTime) {
         guard let peer = peers[member], peer.mode == .streaming, peer.inflight.isEmpty else { return }
-        if peer.commitIndexSent < commitIndex { sendHeartbeat(member, now) }
+        if peer.commitIndexSent < commitIndex { sendHeartbeat(member, now: now) }
     }
 
     // MARK: Responses
 
-    func handleAppendResponse(_ response: AppendResponse, _ from: NodeID, _ now: Int64) {
+    func handleAppendResponse(_ response: AppendResponse, from: NodeID, now: BootTime) {
         guard var peer = peers[from] else {
             counters.fromStrangers += 1
             return
@@ -186,20 +188,22 @@ extension Consensus {
         if response.term > hardState.term { return becomeFollower(term: response.term, leader: nil, now) }
         // A response of an earlier term is about entries that may have been replaced since.
         guard role == .leader, response.term == hardState.term else { return outdated() }
-        guard response.round <= UInt64(max(0, now)), response.matchIndex <= log.lastIndex,
+        guard response.round <= UInt64(max(.zero, now).milliseconds), response.matchIndex <= log.lastIndex,
             response.hint <= Self.indexMax
         else {
             counters.illegal += 1
             return
         }
         // The lease counts from when the heartbeat was sent, so a delayed response cannot extend it.
-        peer.heard(Int64(response.round))
+        peer.heard(BootTime(milliseconds: Int64(response.round)))
         if response.isRejected {
-            peer.rejected(hint: response.hint, round: Int64(response.round))
+            peer.rejected(hint: response.hint, round: BootTime(milliseconds: Int64(response.round)))
         } else {
             peer.agreed(upTo: response.matchIndex)
-            if Int64(response.round) >= peer.acceptedAt {
-                (peer.acceptedAt, peer.acceptedIndex) = (Int64(response.round), response.matchIndex)
+            if BootTime(milliseconds: Int64(response.round)) >= peer.acceptedAt {
+                (peer.acceptedAt, peer.acceptedIndex) = (
+                    BootTime(milliseconds: Int64(response.round)), response.matchIndex
+                )
             }
         }
         peers[from] = peer
@@ -210,7 +214,7 @@ extension Consensus {
     }
 
     /// Commits up to the highest index that is durable on a majority of voters, if that entry is of this term.
-    func advanceCommit(_ now: Int64) {
+    func advanceCommit(_ now: BootTime) {
         let matchIndex = configuration.voters.map { $0 == me ? durable : peers[$0]?.matchIndex ?? 0 }.sorted(by: >)
         guard !matchIndex.isEmpty else { return }
         let index = matchIndex[majority - 1]
@@ -218,7 +222,7 @@ extension Consensus {
         // A later leader can still overwrite an entry of an earlier term that a majority holds (paper, figure 8).
         guard log.term(at: index) == hardState.term || settings.mutant == .commitEarlierTermWithoutNoOp else { return }
         commit(to: index)
-        for member in others { sendCommitIndex(member, now) }
+        for member in others { sendCommitIndex(member, now: now) }
         // A leader dropped from the voters stays until that change is committed, then announces the commit and resigns.
         if votersAreCommitted, !configuration.voters.contains(me) {
             heartbeat(now)
@@ -231,7 +235,7 @@ extension Consensus {
     /// Transfers leadership to `target`, or when nil to the most up-to-date other voter. Proposals are refused until
     /// the target takes over or the longest election time-out passes. If the target was asked but has not taken over by
     /// then, the leader resigns.
-    package func transfer(to target: NodeID?, now: Int64) {
+    package func transfer(to target: NodeID?, now: BootTime) {
         let candidates = configuration.voters.filter { $0 != me && (target == nil || $0 == target) }
         guard role == .leader, leadershipTransfer == nil,
             let best = candidates.max(by: { (peers[$0]?.matchIndex ?? 0) < (peers[$1]?.matchIndex ?? 0) })

@@ -1,3 +1,4 @@
+package import CarillonPrimitives
 package import Wire
 
 /// Rejects implausibly high terms and indexes from other nodes. Both only grow and are stored on every disk, so one
@@ -14,15 +15,15 @@ extension Consensus {
 
     /// Whether a term is plausible: back-to-back elections since 1970 could have reached it, or it is at most
     /// `termLeapMax` above the current one.
-    package func isPlausible(term: UInt64, wallMilliseconds: Int64) -> Bool {
-        let counted = UInt64(max(0, wallMilliseconds)) / Self.electionMillisecondsMin
+    package func isPlausible(term: UInt64, wallMilliseconds: WallTime) -> Bool {
+        let counted = UInt64(max(.zero, wallMilliseconds).milliseconds) / Self.electionMillisecondsMin
         return term <= max(counted, hardState.term + Self.termLeapMax)
     }
 
     /// Whether the message's term and log indexes are plausible, assuming at most one entry per millisecond since 1970.
-    package func isPlausible(_ message: ConsensusMessage, wallMilliseconds: Int64) -> Bool {
+    package func isPlausible(_ message: ConsensusMessage, wallMilliseconds: WallTime) -> Bool {
         guard isPlausible(term: message.term, wallMilliseconds: wallMilliseconds) else { return false }
-        let highest = max(UInt64(max(0, wallMilliseconds)), log.lastIndex + Self.indexLeapMax)
+        let highest = max(UInt64(max(.zero, wallMilliseconds).milliseconds), log.lastIndex + Self.indexLeapMax)
         switch message {
         case .append(_, let previousIndex, _, _, let commitIndex, _): return max(previousIndex, commitIndex) <= highest
         case .snapshot(_, let index, _, _, _, _, _): return index <= highest

@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// Snapshots: compacts the log, and sends the state to members that need entries which were compacted away.
@@ -49,7 +50,7 @@ extension Consensus {
 
     // MARK: Sending
 
-    func beginSnapshot(to member: NodeID, _ now: Int64) {
+    func beginSnapshot(to member: NodeID, _ now: BootTime) {
         guard let snapshot, var peer = peers[member] else {
             preconditionFailure("the log begins at \(log.baseIndex) and there is no snapshot")
         }
@@ -61,7 +62,7 @@ extension Consensus {
         sendChunk(to: member, now)
     }
 
-    private func sendChunk(to member: NodeID, _ now: Int64) {
+    private func sendChunk(to member: NodeID, _ now: BootTime) {
         guard let peer = peers[member], let snapshot = peer.snapshot else { return }
         let end = min(snapshot.state.count, peer.snapshotOffset + settings.snapshotChunkBytes)
         peers[member]?.chunkSentAt = now
@@ -72,12 +73,12 @@ extension Consensus {
         effects.append(.send(chunk, to: member, isAfterSave: false))
     }
 
-    func resendChunk(to member: NodeID, _ now: Int64) {
+    func resendChunk(to member: NodeID, _ now: BootTime) {
         guard let peer = peers[member], now - peer.chunkSentAt >= settings.heartbeatMilliseconds else { return }
         sendChunk(to: member, now)
     }
 
-    func handleChunkResponse(term: UInt64, index: UInt64, offset: Int, _ from: NodeID, _ now: Int64) {
+    func handleChunkResponse(term: UInt64, index: UInt64, offset: Int, from: NodeID, now: BootTime) {
         guard let peer = peers[from] else {
             counters.fromStrangers += 1
             return
@@ -98,14 +99,14 @@ extension Consensus {
 
     // MARK: Receiving
 
-    func handleChunk(_ chunk: SnapshotChunk, _ from: NodeID, _ now: Int64) {
+    func handleChunk(_ chunk: SnapshotChunk, from: NodeID, now: BootTime) {
         guard (1...Self.indexMax).contains(chunk.index), chunk.lastTerm >= 1, chunk.lastTerm <= chunk.term,
             !chunk.voters.voters.isEmpty
         else {
             counters.illegal += 1
             return
         }
-        guard acceptLeader(term: chunk.term, from, round: 0, now) else { return }
+        guard acceptLeader(term: chunk.term, from: from, round: 0, now: now) else { return }
         // Installing an older snapshot would undo entries that have been applied.
         guard chunk.index > commitIndex else {
             incoming = nil

@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+package import CarillonPrimitives
 package import Wire
 
 /// Changes the voters and learners, by at most one voter at a time.
@@ -6,7 +7,7 @@ extension Consensus {
     /// Appends a new set of voters and learners, which takes effect at once. Returns false and does nothing when this
     /// node is not the leader or has committed no entry in its term, when the previous set is uncommitted, when more
     /// than one voter would change, or when the new voter is not a learner that has caught up.
-    package func changeVoters(_ set: VoterSet, now: Int64) -> Bool {
+    package func changeVoters(_ set: VoterSet, now: BootTime) -> Bool {
         guard role == .leader, leadershipTransfer == nil, isWellFormed(set), set != configuration else { return false }
         guard settings.mutant == .singleStepRuleDropped || isSingleStep(to: set) else { return false }
         let before = roleState

@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+package import CarillonPrimitives
 import CarillonRandomness
 package import Codes
 package import Wire
@@ -64,10 +65,10 @@ package final class Consensus {
 
     // Elections.
     private var random: SplitMix64
-    var electionDeadline: Int64
+    var electionDeadline: BootTime
     /// When a leader was last heard from. This node refuses votes for the shortest election time-out after that.
     /// Start-up counts too, because the node may have heard from a leader just before it.
-    var leaderHeardAt: Int64
+    var leaderHeardAt: BootTime
     var isPreVote = false
     /// Whether this node may ask for votes. False while its disk rejects writes, since it could not save its own vote.
     package var canCampaign = true
@@ -83,12 +84,12 @@ package final class Consensus {
     var peers: [NodeID: ConsensusPeer] = [:]
     /// The members that this leader replicates to: the keys of `peers`, sorted by ID.
     var others: [NodeID] = []
-    var leaderSince: Int64 = 0
+    var leaderSince: BootTime = .zero
     /// The index of the first entry of this leader's term.
     var termStart: UInt64 = 0
-    var heartbeatAt: Int64 = 0
+    var heartbeatAt: BootTime = .zero
     /// Responses to heartbeats sent up to this time do not count towards `hasQuorum`.
-    var quorumSuspendedAt = Int64.min
+    var quorumSuspendedAt = BootTime.distantPast
     var leadershipTransfer: LeadershipTransfer?
 
     // Following.
@@ -97,7 +98,7 @@ package final class Consensus {
     /// A leadership transfer in progress.
     struct LeadershipTransfer: Hashable, Sendable {
         var target: NodeID
-        var deadline: Int64
+        var deadline: BootTime
         /// The target was told to start an election, so another leader may exist at any moment.
         var hasSentTimeoutNow = false
     }
@@ -116,7 +117,7 @@ package final class Consensus {
     /// Resumes from `stored`. `voters` are the cluster's first voters, used when the log has no voter set; `random`
     /// seeds the election time-outs. Call `start` next.
     package init(
-        settings: ConsensusSettings, me: NodeID, voters: VoterSet, stored: StoredLog, random: UInt64, now: Int64
+        settings: ConsensusSettings, me: NodeID, voters: VoterSet, stored: StoredLog, random: UInt64, now: BootTime
     ) {
         let found = stored.found()
         self.settings = settings
@@ -156,18 +157,18 @@ package final class Consensus {
     // MARK: Inputs
 
     /// Handles a message from an enrolled node. No message can cause a trap.
-    package func handle(_ message: ConsensusMessage, from: NodeID, now: Int64) {
+    package func handle(_ message: ConsensusMessage, from: NodeID, now: BootTime) {
         let before = roleState
         if from == me || message.term > Self.termMax {
             counters.illegal += 1
         } else {
-            dispatch(message, from, now)
+            dispatch(message, from: from, now: now)
         }
         finish(before)
     }
 
     /// Runs the heartbeat and election timers. Call it at `nextDeadline`.
-    package func tick(now: Int64) {
+    package func tick(now: BootTime) {
         let before = roleState
         if role == .leader {
             tickLeader(now)
@@ -179,7 +180,7 @@ package final class Consensus {
     }
 
     /// Reports that all `save` effects up to the sequence number `mark` are durable.
-    package func saved(mark: UInt64, now: Int64) {
+    package func saved(mark: UInt64, now: BootTime) {
         precondition(mark <= lastMark, "save \(mark) was never asked for; the last one is \(lastMark)")
         let before = roleState
         if isHardStateUnsaved, hardStateMark <= mark { beginToWaitForVotes(now) }
@@ -194,32 +195,32 @@ package final class Consensus {
         finish(before)
     }
 
-    private func dispatch(_ message: ConsensusMessage, _ from: NodeID, _ now: Int64) {
+    private func dispatch(_ message: ConsensusMessage, from: NodeID, now: BootTime) {
         switch message {
         case .voteRequest(let term, let lastIndex, let lastTerm, let isPreVote, let isTransfer):
             let request = VoteRequest(
                 term: term, lastIndex: lastIndex, lastTerm: lastTerm, isPreVote: isPreVote, isTransfer: isTransfer)
-            respond(request, from, now)
+            respond(request, from: from, now: now)
         case .vote(let term, let isGranted, let isPreVote):
-            handleVote(Vote(term: term, isGranted: isGranted, isPreVote: isPreVote), from, now)
+            handleVote(Vote(term: term, isGranted: isGranted, isPreVote: isPreVote), from: from, now: now)
         case .append(let term, let previousIndex, let previousTerm, let entries, let commitIndex, let round):
             let append = AppendEntries(
                 term: term, previousIndex: previousIndex, previousTerm: previousTerm, entries: entries,
                 leaderCommit: commitIndex, round: round)
-            handleAppend(append, from, now)
+            handleAppend(append, from: from, now: now)
         case .appended(let term, let matchIndex, let isRejected, let hint, let round):
             let response = AppendResponse(
                 term: term, matchIndex: matchIndex, isRejected: isRejected, hint: hint, round: round)
-            handleAppendResponse(response, from, now)
+            handleAppendResponse(response, from: from, now: now)
         case .snapshot(let term, let index, let lastTerm, let voters, let offset, let bytes, let isLast):
             let chunk = SnapshotChunk(
                 term: term, index: index, lastTerm: lastTerm, voters: voters, offset: Int(offset), bytes: bytes,
                 isLast: isLast)
-            handleChunk(chunk, from, now)
+            handleChunk(chunk, from: from, now: now)
         case .snapshotTaken(let term, let index, let offset):
-            handleChunkResponse(term: term, index: index, offset: Int(offset), from, now)
+            handleChunkResponse(term: term, index: index, offset: Int(offset), from: from, now: now)
         case .transfer(let term):
-            handleTimeoutNow(term: term, from, now)
+            handleTimeoutNow(term: term, from: from, now: now)
         }
     }
 
@@ -241,12 +242,12 @@ package final class Consensus {
     /// Whether entries that this node had acknowledged may be missing. If so, it neither votes nor campaigns.
     package var isDamaged: Bool { hardState.damagedTerm != 0 }
 
-    /// When `tick` is due, in milliseconds since boot.
-    package var nextDeadline: Int64 { role == .leader ? heartbeatAt : electionDeadline }
+    /// When `tick` is due.
+    package var nextDeadline: BootTime { role == .leader ? heartbeatAt : electionDeadline }
 
     /// Whether this node is certainly the only leader. That holds if a majority responded to a heartbeat sent within
     /// `leaseMilliseconds`, because a voter refuses other candidates for at least that long after a heartbeat.
-    package func hasQuorum(now: Int64) -> Bool {
+    package func hasQuorum(now: BootTime) -> Bool {
         // Voters grant a transfer's election at once, so the lease no longer excludes another leader.
         guard role == .leader, leadershipTransfer?.hasSentTimeoutNow != true else { return false }
         return hasHeardMajority(since: max(quorumSuspendedAt, now - settings.leaseMilliseconds) + 1, now)
@@ -254,7 +255,7 @@ package final class Consensus {
 
     /// Suspends `hasQuorum` until a majority responds to a new heartbeat. Call it when the boot clock may have been
     /// paused, since another leader may have been elected meanwhile.
-    package func suspendQuorum(now: Int64) {
+    package func suspendQuorum(now: BootTime) {
         guard role == .leader, configuration.voters != [me] else { return }
         quorumSuspendedAt = now
         // The new heartbeat must be dated after `quorumSuspendedAt`, even if the clock has not advanced.

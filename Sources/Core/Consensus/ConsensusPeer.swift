@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Wire
 
 /// The leader's view of another member's replication progress.
@@ -29,19 +30,19 @@ struct ConsensusPeer: Hashable, Sendable {
     /// The highest commit index that was sent to the member.
     var commitIndexSent: UInt64 = 0
     /// When the leader sent the newest append that the member has responded to; nil if there is none in this term.
-    var heardAt: Int64?
+    var heardAt: BootTime?
     /// The same for the newest append that it has accepted, and up to which index that showed its log to match.
-    var acceptedAt: Int64 = .min
+    var acceptedAt: BootTime = .distantPast
     var acceptedIndex: UInt64 = 0
     /// The snapshot that is being sent. It stays the same when a newer one is made meanwhile.
     var snapshot: ConsensusSnapshot?
     /// How many bytes of the snapshot the member has received.
     var snapshotOffset = 0
-    var chunkSentAt: Int64 = 0
+    var chunkSentAt: BootTime = .zero
 
     init(nextIndex: UInt64) { self.nextIndex = nextIndex }
 
-    mutating func heard(_ sentAt: Int64) { heardAt = max(heardAt ?? sentAt, sentAt) }
+    mutating func heard(_ sentAt: BootTime) { heardAt = max(heardAt ?? sentAt, sentAt) }
 
     /// Records that the member's log matches the leader's up to `index`.
     mutating func agreed(upTo index: UInt64) {
@@ -67,7 +68,7 @@ struct ConsensusPeer: Hashable, Sendable {
     ///
     /// A hint below `matchIndex` is usually stale, and is ignored unless it answers the latest append. It may then be
     /// true, because a restarted member does not know how far its log was confirmed, or has lost its last entries.
-    mutating func rejected(hint: UInt64, round: Int64) {
+    mutating func rejected(hint: UInt64, round: BootTime) {
         guard hint >= matchIndex || round >= heardAt ?? round else { return }
         matchIndex = min(matchIndex, hint)
         guard mode != .snapshot, hint + 1 < nextIndex else { return }

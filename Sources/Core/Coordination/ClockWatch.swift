@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Wire
 
 /// Finds members whose wall clocks are wrong. The times in their lease requests are measured against this node's boot
@@ -30,17 +31,17 @@ struct ClockWatch: Sendable {
     private struct Clock {
         /// The member's wall clock minus this node's boot clock.
         var milliseconds: Int64
-        var seenAt: Int64
+        var seenAt: BootTime
         var isProven: Bool
         var offset: Int64 = 0
         /// When the clock was first judged to be off; nil while it is right.
-        var offSince: Int64?
+        var offSince: BootTime?
     }
 
     private let me: NodeID
     private let offMaxMilliseconds: Int64
     private var clocks: [NodeID: Clock] = [:]
-    private var firstSeenAt: Int64?
+    private var firstSeenAt: BootTime?
 
     init(settings: CoordinatorSettings, me: NodeID) {
         self.me = me
@@ -49,8 +50,9 @@ struct ClockWatch: Sendable {
 
     /// Records the wall time in a member's lease request. `isProven` means that the member has had a lease with this
     /// clock.
-    mutating func record(_ node: NodeID, wallMilliseconds: Int64, isProven: Bool, now: Int64) {
-        let shown = min(max(wallMilliseconds, -Self.wallMost), Self.wallMost) - now
+    mutating func record(_ node: NodeID, wallMilliseconds: WallTime, isProven: Bool, now: BootTime) {
+        let bounded: WallTime = min(max(wallMilliseconds, .zero - Self.wallMost), .zero + Self.wallMost)
+        let shown: Int64 = Moment(wall: bounded, boot: now).clockMilliseconds
         firstSeenAt = firstSeenAt ?? now
         clocks = clocks.filter { now - $0.value.seenAt <= Self.memoryMilliseconds }
         var clock = clocks[node] ?? Clock(milliseconds: shown, seenAt: now, isProven: isProven)
@@ -61,7 +63,7 @@ struct ClockWatch: Sendable {
     /// Records and judges a member's time. A verdict needs the clocks of a majority of the voters; otherwise the only
     /// known clock could be the wrong one.
     mutating func judge(
-        _ node: NodeID, wallMilliseconds: Int64, isProven: Bool, voters: [NodeID], now: Int64
+        _ node: NodeID, wallMilliseconds: WallTime, isProven: Bool, voters: [NodeID], now: BootTime
     ) -> Judgement {
         record(node, wallMilliseconds: wallMilliseconds, isProven: isProven, now: now)
         guard voters.count(where: { clocks[$0] != nil }) * 2 > voters.count, let median = median(now: now),
@@ -79,7 +81,7 @@ struct ClockWatch: Sendable {
     ///
     /// If that group has neither a proven clock nor a majority, the result is nil until `timeoutMilliseconds` have
     /// passed. It stays nil while the clocks are more than `guessMillisecondsMax` apart.
-    private func median(now: Int64) -> Int64? {
+    private func median(now: BootTime) -> Int64? {
         let sorted = clocks.sorted { $0.value.milliseconds < $1.value.milliseconds }
         var best = (first: 0, count: 0, proven: 0, isOwn: false)
         var first = 0
@@ -105,12 +107,12 @@ struct ClockWatch: Sendable {
         return sorted[best.first + best.count / 2].value.milliseconds
     }
 
-    private func hasTimedOut(_ now: Int64) -> Bool {
+    private func hasTimedOut(_ now: BootTime) -> Bool {
         firstSeenAt.map { now - $0 > Self.timeoutMilliseconds } ?? false
     }
 
     /// The latest verdict on a member's clock; nil if it has not asked for a lease within `memoryMilliseconds`.
-    func clock(of node: NodeID, now: Int64) -> MemberClock? {
+    func clock(of node: NodeID, now: BootTime) -> MemberClock? {
         guard let clock = clocks[node], now - clock.seenAt <= Self.memoryMilliseconds else { return nil }
         return MemberClock(offsetMilliseconds: clock.offset, offForMilliseconds: clock.offSince.map { now - $0 })
     }

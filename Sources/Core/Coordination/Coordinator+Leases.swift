@@ -12,8 +12,8 @@ extension Coordinator {
 
     /// Responds to a node's lease request.
     func requested(
-        _ request: UInt64, _ member: Member, _ demand: BudgetDemand, _ state: ClusterState, lastIndex: UInt64,
-        _ clock: ClockWatch.Judgement, _ now: Int64
+        _ request: UInt64, member: Member, demand: BudgetDemand, state: ClusterState, lastIndex: UInt64,
+        clock: ClockWatch.Judgement, now: BootTime
     ) {
         guard let known = state.members[member.id] else {
             remember(stranger: member, now)
@@ -23,7 +23,7 @@ extension Coordinator {
         guard isLatestRun(of: member, known) else { return }
         if case .off(let offset) = clock, settings.mutant != .clockRuleDropped {
             asks[member.id] = Ask(member: member, received: now, isRefused: true)
-            noticeClock(of: member, offset, now)
+            noticeClock(of: member, offset: offset, now: now)
             return refuse(request, member.id, .clockOff)
         }
         asks[member.id] = Ask(member: member, received: now)
@@ -53,9 +53,9 @@ extension Coordinator {
     }
 
     /// Records the wall time in a lease request that is otherwise ignored, because its sender counts as dead.
-    package func noteClock(of node: NodeID, wallMilliseconds: Int64, isProven: Bool, now: Moment) {
+    package func noteClock(of node: NodeID, wallMilliseconds: WallTime, isProven: Bool, now: Moment) {
         guard isActive else { return }
-        clocks.record(node, wallMilliseconds: wallMilliseconds, isProven: isProven, now: now.bootMilliseconds)
+        clocks.record(node, wallMilliseconds: wallMilliseconds, isProven: isProven, now: now.boot)
     }
 
     /// Whether `member` is the latest known run of its node. If so, also drops any lease of an earlier run, since the
@@ -69,7 +69,7 @@ extension Coordinator {
         return true
     }
 
-    private func remember(stranger member: Member, _ now: Int64) {
+    private func remember(stranger member: Member, _ now: BootTime) {
         let isNew = asks[member.id] == nil
         guard !isNew || asks.count < ClusterState.membersMax + Self.strangersMax else { return }
         asks[member.id] = Ask(member: member, received: now)
@@ -80,7 +80,7 @@ extension Coordinator {
         effects.append(.send(.leaseRefused(request: request, term: term, reason), to: node))
     }
 
-    private func noticeClock(of member: Member, _ offset: Int64, _ now: Int64) {
+    private func noticeClock(of member: Member, offset: Int64, now: BootTime) {
         // A single delayed request looks like a slow clock, so only a lasting offset is reported.
         guard clocks.clock(of: member.id, now: now)?.offForMilliseconds ?? 0 >= Self.clockUncertaintyMilliseconds else {
             return

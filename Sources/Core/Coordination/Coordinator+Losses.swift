@@ -4,8 +4,8 @@ package import Wire
 
 /// An operator's acceptance that the missing replicas of one shard are lost.
 struct AcceptedLoss: Hashable, Sendable {
-    /// When the acceptance expires, in milliseconds since boot.
-    let until: Int64
+    /// When the acceptance expires.
+    let until: BootTime
     /// The shard's epoch when the loss was accepted.
     let epoch: UInt64
     /// The shard's `StuckShard.missing` nodes when the loss was accepted. The acceptance covers only these.
@@ -25,7 +25,7 @@ extension Coordinator {
         among shards: Set<UInt16>? = nil, state: ClusterState, view: [MemberRow], now: Moment
     ) -> [StuckShard] {
         guard isActive, let plan else { return [] }
-        let situation = situation(state, view, now.bootMilliseconds)
+        let situation = situation(state, view: view, now: now.boot)
         var judge = ShardJudge(situation: situation, settings: settings, replicas: planReplicas, owned: [:])
         // Status requests call this every second, so reuse the last scan if it is current and found no closed shard.
         let mayBeClosed = closedShards > 0 || scanned != scanKey(situation)
@@ -42,7 +42,7 @@ extension Coordinator {
 
     /// Whether `node` is down, and every shard has an owner that serves it and enough other replicas to write.
     package func servesEveryShard(without node: NodeID, state: ClusterState, view: [MemberRow], now: Moment) -> Bool {
-        let situation = situation(state, view, now.bootMilliseconds)
+        let situation = situation(state, view: view, now: now.boot)
         guard isActive, !situation.isAlive(node) else { return false }
         let judge = ShardJudge(situation: situation, settings: settings, replicas: planReplicas, owned: [:])
         return (0...Shard.registry).allSatisfy { shard in
@@ -62,13 +62,13 @@ extension Coordinator {
         let stuck = stuckShards(among: shards, state: state, view: view, now: now)
         for item in stuck {
             accepted[item.shard] = AcceptedLoss(
-                until: now.bootMilliseconds + Self.acceptedMilliseconds, epoch: state.placement[item.shard].epoch,
+                until: now.boot + Self.acceptedMilliseconds, epoch: state.placement[item.shard].epoch,
                 missing: item.missing)
         }
         if !stuck.isEmpty {
             watch.writeOff(Set(stuck.flatMap(\.missing)))
             scanned = nil
-            nextReconcile = now.bootMilliseconds
+            nextReconcile = now.boot
         }
         return stuck
     }

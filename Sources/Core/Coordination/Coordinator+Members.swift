@@ -161,7 +161,7 @@ extension Coordinator {
         state: ClusterState, view: [MemberRow], voters: VoterSet, bootstrapConfig: BootstrapConfiguration, now: Moment
     ) -> [NodeID] {
         guard isActive else { return [] }
-        let situation = situation(state, view, now.bootMilliseconds)
+        let situation = situation(state, view: view, now: now.boot)
         let next = nextVoters(situation, voters, bootstrapConfig)
         let coming = next.filter { !voters.voters.contains($0) }
         return coming + voters.voters.filter { !next.contains($0) || !situation.isAlive($0) }
@@ -179,7 +179,7 @@ extension Coordinator {
         guard let node = state.member(named: name)?.member.id else {
             return Fault(.unknownMember, "\(name) is not a member of the cluster")
         }
-        let situation = situation(state, view, now.bootMilliseconds)
+        let situation = situation(state, view: view, now: now.boot)
         guard node != me, !situation.isAlive(node), situation.hasLapsed(node) else {
             return Fault(.memberLives, "\(name) is still running, or was a few seconds ago")
         }
@@ -189,7 +189,7 @@ extension Coordinator {
         }
         watch.writeOff([node])
         effects.append(.propose([.remove(node)]))
-        nextReconcile = now.bootMilliseconds
+        nextReconcile = now.boot
         return nil
     }
 }

@@ -16,11 +16,11 @@ extension Coordinator {
         case .resumeRebalancing: return state.isPaused ? [.pause(false)] : []
         case .pauseApp, .resumeApp:
             let former: AppPause = state.pause(of: request.app)
-            let next: AppPause = former.setting(isPaused: request.action == .pauseApp, now: now.wallMilliseconds)
+            let next: AppPause = former.setting(isPaused: request.action == .pauseApp, now: now.wall.milliseconds)
             return next == former ? [] : [.pauseApp(next)]
         case .drain, .resume, .weight, .resetWeight: break
         }
-        let situation = situation(state, view, now.bootMilliseconds)
+        let situation = situation(state, view: view, now: now.boot)
         var commands: [ClusterCommand] = []
         var emptied: [NodeID] = []
         for name in request.nodes {
@@ -72,7 +72,7 @@ extension Coordinator {
     /// Reports how far the placement in `state` is from the target placement (`PlacementPlan`). For a dry run, `state`
     /// may be uncommitted.
     package func report(state: ClusterState, view: [MemberRow], voters: [NodeID], now: Moment) -> PlacementReport {
-        let situation = situation(state, view, now.bootMilliseconds)
+        let situation = situation(state, view: view, now: now.boot)
         let (next, replicas) = (nextCandidates(situation), replicaCount(situation))
         let current = next == candidates && replicas == planReplicas ? plan : nil
         let plan = current ?? PlacementPlan(current: state.placement, candidates: next, replicas: replicas, seed: seed)

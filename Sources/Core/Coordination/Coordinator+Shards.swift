@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// Moves the placement towards its target (`PlacementPlan`), one step per shard at a time.

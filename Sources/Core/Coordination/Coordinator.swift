@@ -21,15 +21,15 @@ package final class Coordinator {
     /// The coordinator's record of a lease that it has granted.
     struct Lease: Hashable, Sendable {
         var generation: UInt64
-        /// When the coordinator treats the lease as expired, in milliseconds since boot.
-        var until: Int64
+        /// When the coordinator treats the lease as expired.
+        var until: BootTime
     }
 
     /// The latest lease request of a node.
     struct Ask: Hashable, Sendable {
         var member: Member
-        /// When the request arrived, in milliseconds since boot.
-        var received: Int64
+        /// When the request arrived.
+        var received: BootTime
         /// The lease was refused because of the node's clock, or is being withheld.
         var isRefused = false
     }
@@ -39,22 +39,22 @@ package final class Coordinator {
     let seed: (UInt64, UInt64)
     private(set) var term: UInt64 = 0
     private(set) var isActive = false
-    /// When every lease of an earlier coordinator is over, in milliseconds since boot.
-    private(set) var formerLeasesEnd = Int64.min
-    var nextReconcile = Int64.min
+    /// When every lease of an earlier coordinator is over.
+    private(set) var formerLeasesEnd = BootTime.distantPast
+    var nextReconcile = BootTime.distantPast
     private var leader: NodeID?
 
     var leases: [NodeID: Lease] = [:]
     var asks: [NodeID: Ask] = [:]
-    var heard: [NodeID: (generation: UInt64, at: Int64)] = [:]
+    var heard: [NodeID: (generation: UInt64, at: BootTime)] = [:]
     var shares = ShareLedger()
     var watch: MemberWatch
     var facts = ShardFacts()
     var pending = PendingProposals()
-    var clockNotices: [NodeID: Int64] = [:]
+    var clockNotices: [NodeID: BootTime] = [:]
     var clocks: ClockWatch
-    /// When this coordinator first saw that each member cannot serve, in milliseconds since boot.
-    var degraded: [NodeID: Int64] = [:]
+    /// When this coordinator first saw that each member cannot serve.
+    var degraded: [NodeID: BootTime] = [:]
     /// Members that cannot serve and have ignored a handoff request for `deafMilliseconds`. They get no lease until
     /// other members own their shards.
     var withheld: Set<NodeID> = []
@@ -102,9 +102,9 @@ package final class Coordinator {
         self.term = term
         isActive = true
         let longest = CoordinatorSettings.grant(ofLease: max(formerLease, settings.leaseMilliseconds))
-        formerLeasesEnd = now.bootMilliseconds + longest + settings.electionMarginMilliseconds
+        formerLeasesEnd = now.boot + longest + settings.electionMarginMilliseconds
         shares = ShareLedger(formerLeasesEnd: formerLeasesEnd)
-        nextReconcile = now.bootMilliseconds
+        nextReconcile = now.boot
         leader = me
     }
 
@@ -140,25 +140,25 @@ package final class Coordinator {
         closedShards = 0
     }
 
-    /// When `tick` is due, in milliseconds since boot; nil while this node is not the coordinator.
-    package var nextDeadline: Int64? { isActive ? nextReconcile : nil }
+    /// When `tick` is due; nil while this node is not the coordinator.
+    package var nextDeadline: BootTime? { isActive ? nextReconcile : nil }
 
-    /// When a member's lease ends as the coordinator counts it, in milliseconds since boot; nil when it has none.
-    package func leaseEnd(of node: NodeID) -> Int64? { leases[node]?.until }
+    /// When a member's lease ends as the coordinator counts it; nil when it has none.
+    package func leaseEnd(of node: NodeID) -> BootTime? { leases[node]?.until }
 
     /// What is known of a member's clock; nil if it has not asked for a lease lately, or this node grants none.
     package func clock(of node: NodeID, now: Moment) -> MemberClock? {
-        clocks.clock(of: node, now: now.bootMilliseconds)
+        clocks.clock(of: node, now: now.boot)
     }
 
     /// Whether moves of replicas are suspended because more than a third of the members died at about the same time.
-    package func isBraked(at now: Moment) -> Bool { watch.isBraked(now: now.bootMilliseconds) }
+    package func isBraked(at now: Moment) -> Bool { watch.isBraked(now: now.boot) }
 
     /// How much longer a living member may own no shards because it keeps going down or losing its lease, in
     /// milliseconds. Nil if it may own shards, or has come back only once.
     package func flapPenalty(of node: NodeID, now: Moment) -> Int64? {
         guard watch.isFlapping(node) else { return nil }
-        return watch.settles(node, now: now.bootMilliseconds).map { $0 - now.bootMilliseconds }
+        return watch.settles(node, now: now.boot).map { $0 - now.boot }
     }
 
     // MARK: Inputs
@@ -186,17 +186,20 @@ package final class Coordinator {
             let verdict =
                 isMember
                 ? clocks.judge(
-                    member.id, wallMilliseconds: wallMilliseconds, isProven: isProven, voters: voters,
-                    now: now.bootMilliseconds) : .unknown
-            requested(request, member, demand, state, lastIndex: lastIndex, verdict, now.bootMilliseconds)
+                    member.id, wallMilliseconds: WallTime(milliseconds: wallMilliseconds), isProven: isProven,
+                    voters: voters,
+                    now: now.boot) : .unknown
+            requested(
+                request, member: member, demand: demand, state: state, lastIndex: lastIndex, clock: verdict,
+                now: now.boot)
         case .progress(let progress):
             guard isActive else { return }
-            facts.record(progress, from: header.sender, placement: state.placement, now: now.bootMilliseconds)
+            facts.record(progress, from: header.sender, placement: state.placement, now: now.boot)
             // Released shards are not served until they have a new owner, so reconcile at once.
-            if !progress.released.isEmpty { nextReconcile = min(nextReconcile, now.bootMilliseconds) }
+            if !progress.released.isEmpty { nextReconcile = min(nextReconcile, now.boot) }
         case .waiting(let shards):
             guard isActive else { return }
-            facts.takeWaiting(shards, from: header.sender, placement: state.placement, now: now.bootMilliseconds)
+            facts.takeWaiting(shards, from: header.sender, placement: state.placement, now: now.boot)
         case .bootstrapConfig, .lease, .leaseRefused, .notCoordinator, .handoff, .acceptLoss, .channelLost,
             .channelOver,
             .channelWanted, .channelUnwanted, .tokenRefused, .tokenUsed, .served, .directoryAsked, .directoryKnown,
@@ -212,13 +215,13 @@ package final class Coordinator {
         state: ClusterState, view: [MemberRow], voters: VoterSet, bootstrapConfig: BootstrapConfiguration,
         hasQuorum: Bool, now: Moment
     ) {
-        let boot = now.bootMilliseconds
+        let boot = now.boot
         guard isActive, boot >= nextReconcile else { return }
         nextReconcile = boot + settings.reconcileMilliseconds
         guard hasQuorum else { return }
         facts.follow(state.placement, now: boot)
-        noteDegraded(state, boot)
-        let situation = situation(state, view, boot)
+        noteDegraded(state, now: boot)
+        let situation = situation(state, view: view, now: boot)
         observe(situation)
         var commands: [ClusterCommand] = []
         reconcileMembers(situation, voters, into: &commands)
@@ -230,7 +233,7 @@ package final class Coordinator {
         for batch in ClusterCommand.batches(commands) { effects.append(.propose(batch)) }
     }
 
-    private func noteDegraded(_ state: ClusterState, _ now: Int64) {
+    private func noteDegraded(_ state: ClusterState, now: BootTime) {
         let marked = state.present.filter(\.member.isHindered).map(\.member.id)
         guard !marked.isEmpty || !degraded.isEmpty else { return }
         degraded = Dictionary(uniqueKeysWithValues: marked.map { ($0, degraded[$0] ?? now) })

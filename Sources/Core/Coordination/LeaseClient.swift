@@ -1,3 +1,4 @@
+package import CarillonPrimitives
 package import Wire
 
 /// How long leases last and how they are renewed, in milliseconds.
@@ -20,8 +21,8 @@ package struct LeaseSettings: Hashable, Sendable {
 package enum LeaseEffect: Hashable, Sendable {
     /// Send the message on the control plane, or deliver it locally if it is addressed to this node.
     case send(CoordinationMessage, to: NodeID)
-    /// The lease was renewed until this time, in milliseconds since boot.
-    case renewed(until: Int64)
+    /// The lease was renewed until this time.
+    case renewed(until: BootTime)
     /// The coordinator refused a lease. The current lease stays valid until it expires.
     case refused(LeaseRefusal)
 }
@@ -40,13 +41,13 @@ package final class LeaseClient {
 
     private struct Request: Hashable {
         var number: UInt64
-        var sent: Int64
+        var sent: BootTime
         var node: NodeID
     }
 
     /// A lease that becomes valid once the log is applied up to `index`.
     private struct Grant: Hashable {
-        var end: Int64
+        var end: BootTime
         var index: UInt64
     }
 
@@ -57,23 +58,22 @@ package final class LeaseClient {
     private var lastNumber: UInt64 = 0
     /// The highest term in a coordinator's response.
     package private(set) var term: UInt64 = 0
-    private var nextRequest = Int64.min
+    private var nextRequest = BootTime.distantPast
     private var turn = 0
     /// When to give up on a silent coordinator and ask the voters in turn.
-    private var coordinatorDeadline = Int64.min
+    private var coordinatorDeadline = BootTime.distantPast
 
     /// The length of the latest lease that was granted, in milliseconds.
     private var length: Int64 = 0
-    /// After the coordinator has shortened its leases, when the earlier, longer ones have all expired, in milliseconds
-    /// since boot.
-    private var longerUntil = Int64.min
+    /// After the coordinator has shortened its leases, when the earlier, longer ones have all expired.
+    private var longerUntil = BootTime.distantPast
 
     /// The wait before asking again after a `notEnrolled` or `tooEarly` refusal, in milliseconds. It doubles each time,
     /// up to `heartbeatMilliseconds`.
     private var enrolmentPause: Int64 = 20
 
-    /// When the lease ends, in milliseconds since boot; a past time when there is none.
-    package private(set) var until = Int64.min
+    /// When the lease ends; a past time when there is none.
+    package private(set) var until = BootTime.distantPast
     /// This node's shares of the cluster-wide rate limits, which are granted with the lease.
     package var shares = HeldShares()
     /// The node that is believed to be the coordinator.
@@ -94,29 +94,29 @@ package final class LeaseClient {
         return effects
     }
 
-    /// Whether the lease is valid at `now`, in milliseconds since boot.
-    package func isHeld(at now: Int64) -> Bool { now < until }
+    /// Whether the lease is valid at `now`.
+    package func isHeld(at now: BootTime) -> Bool { now < until }
 
     /// How long the leases of other members may still last, in milliseconds, judging by those that this node has got.
     /// A coordinator grants by its own configuration, which differs from this node's while `lease_ms` is changed.
-    package func longestLease(now: Int64) -> Int64 { longerUntil > now ? max(length, longerUntil - now) : length }
+    package func longestLease(now: BootTime) -> Int64 { longerUntil > now ? max(length, longerUntil - now) : length }
 
-    /// When `tick` is due, in milliseconds since boot.
-    package var nextDeadline: Int64 { nextRequest }
+    /// When `tick` is due.
+    package var nextDeadline: BootTime { nextRequest }
 
     /// Records the leader that consensus reports, and makes a request due at once if it changed. Nil is ignored.
-    package func know(coordinator: NodeID?, now: Int64) {
+    package func know(coordinator: NodeID?, now: BootTime) {
         guard let coordinator, coordinator != self.coordinator else { return }
         follow(coordinator, now: now)
         nextRequest = now
     }
 
     /// Sends a request at the next tick, so that the coordinator soon learns of a changed description.
-    package func hurry() { nextRequest = .min }
+    package func hurry() { nextRequest = .distantPast }
 
     /// Drops the lease and all outstanding requests, as when the node stops. A later `tick` asks again.
     package func end() {
-        until = Int64.min
+        until = BootTime.distantPast
         requests = []
         grants = []
     }
@@ -130,7 +130,7 @@ package final class LeaseClient {
 
     /// Shortens the current lease and pending ones by the time for which the boot clock may have been paused.
     package func shorten(byMilliseconds milliseconds: Int64) {
-        if until > Int64.min { until -= milliseconds }
+        if until > .distantPast { until -= milliseconds }
         for index in requests.indices { requests[index].sent -= milliseconds }
         for index in grants.indices { grants[index].end -= milliseconds }
     }
@@ -138,7 +138,7 @@ package final class LeaseClient {
     /// Activates the leases that were waiting for the log to be applied up to `index`.
     package func applied(upTo index: UInt64) {
         guard !grants.isEmpty else { return }
-        let end = grants.reduce(Int64.min) { $1.index <= index ? max($0, $1.end) : $0 }
+        let end = grants.reduce(BootTime.distantPast) { $1.index <= index ? max($0, $1.end) : $0 }
         grants.removeAll { $0.index <= index }
         guard end > until else { return }
         until = end
@@ -146,7 +146,7 @@ package final class LeaseClient {
     }
 
     /// Sends a lease request when one is due. While the coordinator is unknown, `voters` are asked in turn.
-    package func tick(me: Member, voters: [NodeID], wallMilliseconds: Int64, isProven: Bool, now: Int64) {
+    package func tick(me: Member, voters: [NodeID], wallMilliseconds: WallTime, isProven: Bool, now: BootTime) {
         guard now >= nextRequest else { return }
         nextRequest = now + settings.heartbeatMilliseconds
         if coordinator != nil, now >= coordinatorDeadline { coordinator = nil }
@@ -157,7 +157,7 @@ package final class LeaseClient {
         effects.append(
             .send(
                 .leaseRequest(
-                    request: lastNumber, me, wallMilliseconds: wallMilliseconds, isProven: isProven,
+                    request: lastNumber, me, wallMilliseconds: wallMilliseconds.milliseconds, isProven: isProven,
                     demand: shares.request(holdsLease: isHeld(at: now))),
                 to: node))
     }
@@ -168,14 +168,14 @@ package final class LeaseClient {
         return voters.sorted()[turn]
     }
 
-    private func follow(_ node: NodeID, now: Int64) {
+    private func follow(_ node: NodeID, now: BootTime) {
         coordinator = node
         coordinatorDeadline = now + settings.heartbeatMilliseconds + settings.timeoutMilliseconds
     }
 
     /// Handles a response. A granted lease becomes valid only through `applied`. Responses that match no request of
     /// this run, or come from an earlier term, are ignored.
-    package func handle(_ message: CoordinationMessage, from node: NodeID, now: Int64) {
+    package func handle(_ message: CoordinationMessage, from node: NodeID, now: BootTime) {
         switch message {
         case .lease(let request, let term, let milliseconds, let index, let granted):
             guard let sent = removeRequest(request, from: node), accept(term) else { return }
@@ -212,7 +212,7 @@ package final class LeaseClient {
     }
 
     /// Removes the outstanding request with this number to `node`, and returns when it was sent; nil if there is none.
-    private func removeRequest(_ number: UInt64, from node: NodeID) -> Int64? {
+    private func removeRequest(_ number: UInt64, from node: NodeID) -> BootTime? {
         guard let index = requests.firstIndex(where: { $0.number == number && $0.node == node }) else { return nil }
         return requests.remove(at: index).sent
     }

@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// The coordinator's history of each member's liveness and leases, used to detect flapping and mass failures.
@@ -21,28 +22,28 @@ struct MemberWatch: Sendable {
 
     private struct Row {
         var isAlive: Bool
-        /// When `isAlive` last changed, in milliseconds since boot; nil if alive since this coordinator first saw it.
-        var since: Int64?
+        /// When `isAlive` last changed; nil if alive since this coordinator first saw it.
+        var since: BootTime?
         /// An operator has said that the member is lost, and it has not come back since.
         var isWrittenOff = false
         /// The member is down and was drained, so its absence is no failure and its return no flap.
         var isExcused: Bool = false
-        var flaps: [Int64] = []
+        var flaps: [BootTime] = []
         /// The member has announced a stop, and is not back at work yet.
         var isRestarting: Bool = false
         /// The times in `flaps` and `lapses` that followed such a stop. They delay its shards, but are no fault.
-        var restarts: Set<Int64> = []
+        var restarts: Set<BootTime> = []
         /// The member's lease lapsed while it was alive, and has not been renewed yet.
         var isWithoutLease = false
         /// The recent times at which the member regained a lease that had lapsed while it was alive.
-        var lapses: [Int64] = []
+        var lapses: [BootTime] = []
     }
 
     private let settings: CoordinatorSettings
     private var rows: [NodeID: Row] = [:]
-    private var brakeUntil = Int64.min
+    private var brakeUntil = BootTime.distantPast
     /// Until this time, expired leases do not count as flapping, because this node may have been unable to grant any.
-    private var excusedUntil = Int64.min
+    private var excusedUntil = BootTime.distantPast
     /// The members that were penalised for another lapse of their lease since the last `takeFlapping`.
     private var flapping: [NodeID] = []
 
@@ -50,7 +51,7 @@ struct MemberWatch: Sendable {
 
     /// Records the current state of all present members and forgets the rest. `me` is the coordinator's node: if its
     /// own lease has lapsed, the lapses of other members are not held against them.
-    mutating func observe(_ members: [Sighting], me: NodeID, now: Int64) {
+    mutating func observe(_ members: [Sighting], me: NodeID, now: BootTime) {
         if members.contains(where: { $0.node == me && $0.hasLapsed }) {
             excusedUntil = now + settings.leaseMilliseconds
         }
@@ -69,7 +70,7 @@ struct MemberWatch: Sendable {
                 row.isWrittenOff = false
             }
             row.isExcused = !member.isAlive && (member.isDrained || row.isExcused)
-            watchLease(member, &row, now: now)
+            watchLease(member, row: &row, now: now)
             row.flaps.removeAll { now - $0 > settings.flapMilliseconds }
             row.lapses.removeAll { now - $0 > settings.flapMilliseconds }
             if row.isRestarting { row.restarts.insert(now) }
@@ -86,13 +87,13 @@ struct MemberWatch: Sendable {
     mutating func writeOff(_ nodes: Set<NodeID>) {
         for node in nodes where rows[node]?.isAlive == false {
             rows[node]?.isWrittenOff = true
-            brakeUntil = .min
+            brakeUntil = .distantPast
         }
     }
 
     /// Records in `row` when a living member loses its lease and regains it. A dead member is skipped, because its
     /// return already counts as a flap.
-    private mutating func watchLease(_ member: Sighting, _ row: inout Row, now: Int64) {
+    private mutating func watchLease(_ member: Sighting, row: inout Row, now: BootTime) {
         if !member.isAlive {
             row.isWithoutLease = false
         } else if member.hasLapsed {
@@ -104,21 +105,21 @@ struct MemberWatch: Sendable {
         }
     }
 
-    private mutating func brakeIfManyDied(now: Int64) {
+    private mutating func brakeIfManyDied(now: BootTime) {
         let rows = rows.filter { !$0.value.isExcused }
         let died = rows.values.filter { row in
             !row.isAlive && !row.isWrittenOff && row.since.map { now - $0 <= settings.brakeWindowMilliseconds } ?? false
         }
         if died.count > 1, died.count * 3 > rows.count { brakeUntil = now + settings.brakeMilliseconds }
         // Resume moves once all members are back, so that under-replicated shards need not wait.
-        if rows.values.allSatisfy({ $0.isAlive || $0.isWrittenOff }) { brakeUntil = .min }
+        if rows.values.allSatisfy({ $0.isAlive || $0.isWrittenOff }) { brakeUntil = .distantPast }
     }
 
     /// Whether moves are paused because so many members look dead that this node or the network is the likelier fault.
-    func isBraked(now: Int64) -> Bool { now < brakeUntil }
+    func isBraked(now: BootTime) -> Bool { now < brakeUntil }
 
     /// Whether the member has been dead for so long that its replicas should be rebuilt elsewhere.
-    func isGivenUp(_ node: NodeID, now: Int64) -> Bool {
+    func isGivenUp(_ node: NodeID, now: BootTime) -> Bool {
         guard let row = rows[node], !row.isAlive, let since = row.since else { return false }
         if row.isWrittenOff || settings.mutant == .givenUpAtOnce { return true }
         return now - since >= doubled(settings.rebalanceAfterMilliseconds, row.flaps.count)
@@ -126,13 +127,13 @@ struct MemberWatch: Sendable {
 
     /// Whether the member has been stable long enough to get shards. A living member has to wait only if it has just
     /// come back or its lease keeps lapsing.
-    func isSettled(_ node: NodeID, now: Int64) -> Bool {
+    func isSettled(_ node: NodeID, now: BootTime) -> Bool {
         guard let row = rows[node], row.isAlive else { return false }
         return now >= settles(row)
     }
 
-    /// When a living member's penalty for flapping ends, in milliseconds since boot; nil when it has none.
-    func settles(_ node: NodeID, now: Int64) -> Int64? {
+    /// When a living member's penalty for flapping ends; nil when it has none.
+    func settles(_ node: NodeID, now: BootTime) -> BootTime? {
         guard let row = rows[node], row.isAlive else { return nil }
         let time = settles(row)
         return time > now ? time : nil
@@ -141,12 +142,12 @@ struct MemberWatch: Sendable {
     /// Whether the member should be reported as flapping. A single return is just a restart.
     func isFlapping(_ node: NodeID) -> Bool {
         guard let row = rows[node] else { return false }
-        func unplanned(_ times: [Int64]) -> Int { times.count { !row.restarts.contains($0) } }
+        func unplanned(_ times: [BootTime]) -> Int { times.count { !row.restarts.contains($0) } }
         return unplanned(row.flaps) > 1 || unplanned(row.lapses) > Self.lapsesFree
     }
 
-    private func settles(_ row: Row) -> Int64 {
-        var time = Int64.min
+    private func settles(_ row: Row) -> BootTime {
+        var time = BootTime.distantPast
         if let since = row.since, !row.flaps.isEmpty {
             time = since + doubled(settings.promoteAfterMilliseconds, row.flaps.count - 1)
         }

@@ -1,30 +1,31 @@
 import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// What owners have reported to the coordinator about each shard since its placement (its epoch) last changed.
 struct ShardFacts: Sendable {
     struct Row: Hashable, Sendable {
         var epoch: UInt64 = 0
-        /// When this coordinator first saw the shard in `epoch`, in milliseconds since boot.
-        var since = Int64.min
+        /// When this coordinator first saw the shard in `epoch`.
+        var since = BootTime.distantPast
         var isActive = false
         var isReleased = false
         var synced: [NodeID] = []
-        /// When the new owner last reported that too few replicas have responded, in milliseconds since boot.
-        var waitingAt = Int64.min
-        /// When the owner was first asked for a handoff, in milliseconds since boot; nil if never.
-        var askedAt: Int64?
+        /// When the new owner last reported that too few replicas have responded.
+        var waitingAt = BootTime.distantPast
+        /// When the owner was first asked for a handoff; nil if never.
+        var askedAt: BootTime?
     }
 
     private(set) var rows = Array(repeating: Row(), count: Placement.entryCount)
     /// Increases when the placement changes or a progress report adds something, which makes a new scan due.
     private(set) var version: UInt64 = 0
     /// When each member last said that it is copying the device registry.
-    private var copyingAt: [NodeID: Int64] = [:]
+    private var copyingAt: [NodeID: BootTime] = [:]
     private var placementVersion = UInt64.max
 
     /// Resets the row of each shard whose epoch has changed in `placement`.
-    mutating func follow(_ placement: Placement, now: Int64) {
+    mutating func follow(_ placement: Placement, now: BootTime) {
         guard placement.version != placementVersion else { return }
         placementVersion = placement.version
         version += 1
@@ -34,7 +35,7 @@ struct ShardFacts: Sendable {
     }
 
     /// Records a handoff request. Returns the milliseconds since the first one in this epoch.
-    mutating func ask(ownerOf shard: UInt16, now: Int64) -> Int64 {
+    mutating func ask(ownerOf shard: UInt16, now: BootTime) -> Int64 {
         let since = rows[Int(shard)].askedAt ?? now
         rows[Int(shard)].askedAt = since
         return now - since
@@ -42,7 +43,7 @@ struct ShardFacts: Sendable {
 
     /// Records an owner's report that these shards are waiting for a read quorum, or another member's that it is
     /// waiting for the rows of the device registry.
-    mutating func takeWaiting(_ shards: [Progress.ShardEpoch], from node: NodeID, placement: Placement, now: Int64) {
+    mutating func takeWaiting(_ shards: [Progress.ShardEpoch], from node: NodeID, placement: Placement, now: BootTime) {
         follow(placement, now: now)
         for item in shards where Int(item.shard) < rows.count {
             let entry = placement[item.shard]
@@ -51,10 +52,10 @@ struct ShardFacts: Sendable {
         }
     }
 
-    func copiesRegistry(_ node: NodeID, since time: Int64) -> Bool { copyingAt[node] ?? .min > time }
+    func copiesRegistry(_ node: NodeID, since time: BootTime) -> Bool { copyingAt[node] ?? .distantPast > time }
 
     /// Records a progress report, ignoring shards that the sender does not own in the reported epoch.
-    mutating func record(_ progress: Progress, from node: NodeID, placement: Placement, now: Int64) {
+    mutating func record(_ progress: Progress, from node: NodeID, placement: Placement, now: BootTime) {
         follow(placement, now: now)
         func isCurrent(_ shard: UInt16, _ epoch: UInt64) -> Bool {
             Int(shard) < rows.count && placement[shard].epoch == epoch && placement[shard].owner == node

@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// What should happen to a shard next.

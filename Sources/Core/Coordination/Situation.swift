@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// A snapshot of the members' condition, on which the coordinator bases its decisions.
@@ -38,7 +39,7 @@ struct Situation {
         static let living: Ability = [.alive, .present]
     }
 
-    let now: Int64
+    let now: BootTime
     let state: ClusterState
     /// The members that were not removed, sorted by member number.
     let present: [EnrolledMember]
@@ -74,25 +75,25 @@ struct Situation {
 
 extension Coordinator {
     /// Builds the snapshot from the cluster state, the membership table and the leases.
-    func situation(_ state: ClusterState, _ view: [MemberRow], _ now: Int64) -> Situation {
+    func situation(_ state: ClusterState, view: [MemberRow], now: BootTime) -> Situation {
         let isPastWait = settings.mutant == .noLeaseWaitAfterElection || now >= formerLeasesEnd
         let seen = Dictionary(view.map { ($0.member.id, $0.state) }) { first, _ in first }
         var abilities: [NodeID: Situation.Ability] = [:]
         for (node, member) in state.members {
-            abilities[node] = ability(of: member, seen[node], isPastWait, now)
+            abilities[node] = ability(of: member, seen: seen[node], isPastWait: isPastWait, now: now)
         }
-        relieveDegraded(&abilities, now)
+        relieveDegraded(&abilities, now: now)
         return Situation(
             now: now, state: state, present: state.present, abilities: abilities, isPastWait: isPastWait)
     }
 
     private func ability(
-        of member: EnrolledMember, _ seen: MemberState?, _ isPastWait: Bool, _ now: Int64
+        of member: EnrolledMember, seen: MemberState?, isPastWait: Bool, now: BootTime
     ) -> Situation.Ability {
         let node = member.member.id
         var ability: Situation.Ability = []
         let holdsLease = leases[node].map { $0.until > now } ?? false
-        let asks = isAsking(node, now)
+        let asks = isAsking(node, now: now)
         let responses = node == me || seen == .alive || seen == .suspect
         if responses || holdsLease { ability.insert(.alive) }
         if seen == .left || member.member.isDraining { ability.insert(.stops) }
@@ -110,7 +111,7 @@ extension Coordinator {
         }
         let isOver = isPastWait && !holdsLease
         if isOver && !(asks && !member.isRemoved) {
-            ability.insert(isLate(member, ability, now: now) ? .late : .lapsed)
+            ability.insert(isLate(member, ability: ability, now: now) ? .late : .lapsed)
         }
         if facts.copiesRegistry(node, since: now - settings.waitingMilliseconds) { ability.insert(.copiesRegistry) }
         if outliers.contains(node) { ability.insert(.outlier) }
@@ -123,7 +124,7 @@ extension Coordinator {
 
     /// Adds `draining` to members that have been unable to serve for `degradedGraceMilliseconds`, provided that another
     /// member can take over their shards.
-    private func relieveDegraded(_ abilities: inout [NodeID: Situation.Ability], _ now: Int64) {
+    private func relieveDegraded(_ abilities: inout [NodeID: Situation.Ability], now: BootTime) {
         guard !degraded.isEmpty else { return }
         let hasSuccessor = abilities.contains { node, ability in
             ability.contains([.mayAct, .takesShards]) && ability.isDisjoint(with: [.draining, .degraded])
@@ -136,7 +137,7 @@ extension Coordinator {
     }
 
     /// Whether the node asked for a lease within the last lease period and is not barred from getting one.
-    private func isAsking(_ node: NodeID, _ now: Int64) -> Bool {
+    private func isAsking(_ node: NodeID, now: BootTime) -> Bool {
         asks[node].map { now - $0.received < settings.leaseMilliseconds && !$0.isRefused } ?? false
     }
 

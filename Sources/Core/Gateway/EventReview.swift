@@ -24,12 +24,12 @@ struct EventReview {
     /// More than a timestamp, a channel ID and the names of their fields and the alert's take together.
     private static let addedBytesMax: Int = 128
 
-    init(_ publish: Publish, app: UInt16, _ linters: AppLinters, nowMilliseconds: Int64) {
+    init(_ publish: Publish, app: UInt16, linters: AppLinters, nowMilliseconds: WallTime) {
         // A payload's dates must be right when it is sent.
-        let due: Int64 = max(nowMilliseconds, Moment.bounded(milliseconds: publish.notBeforeMilliseconds ?? 0))
+        let due: WallTime = max(nowMilliseconds, WallTime(clamping: publish.notBeforeMilliseconds ?? 0))
         func lint(_ target: Target, as kind: RequestKind) -> PayloadReport {
             linters.linter(app: app, name: target.name.ownNameBytes)
-                .lint(publish.payload.span, as: kind, nowMilliseconds: due)
+                .lint(publish.payload.span, as: kind, nowMilliseconds: due.milliseconds)
         }
         let kind: RequestKind =
             publish.target.name.kind == .channel ? .broadcast : publish.event == .start ? .start : .device
@@ -39,14 +39,15 @@ struct EventReview {
         localized = kind == .start || isUndeclaredStart ? LocalizedStart(publish.payload) : nil
         if let localized {
             let linter = linters.linter(app: app, name: publish.target.name.ownNameBytes)
-            report = localized.lint(with: linter, nowMilliseconds: due)
+            report = localized.lint(with: linter, nowMilliseconds: due.milliseconds)
         } else {
             report = isUndeclaredStart ? lint(publish.target, as: .start) : first
         }
         // Update tokens have a smaller size limit than channels, and the activity may have another schema.
         second = publish.activity.map { lint($0, as: .device) }
         timeline =
-            publish.timeline == nil ? nil : TimelineReview(publish, app: app, linters, nowMilliseconds: nowMilliseconds)
+            publish.timeline == nil
+            ? nil : TimelineReview(publish, app: app, linters: linters, nowMilliseconds: nowMilliseconds)
     }
 
     /// Whether the header, or else the payload, says that this is a start.

@@ -34,7 +34,9 @@ extension Gateway {
             return refuse(pending(reload.sequence, .reload, call), fault)
         }
         switch way(toNode: reload.node, core) {
-        case .here: effects.append(.reload(origin: remember(reload.sequence, .reload, call), isTrial: reload.isTrial))
+        case .here:
+            effects.append(
+                .reload(origin: remember(reload.sequence, kind: .reload, call: call), isTrial: reload.isTrial))
         case .node(let member) where !FeatureLevel(meshMinor: member.minor).supports(.forwardedReload):
             let detail = "\(member.name) runs an older version, which only reloads over a direct connection"
             refuse(pending(reload.sequence, .reload, call), Fault(.unknownCommand, detail))

@@ -16,21 +16,21 @@ extension Gateway {
 
     /// Handles a connection's message or its decoding error.
     ///
-    /// `who` is called only for a `hello` or a connection without a session. If it returns nil, the message is
-    /// dropped. A listener that queues messages passes the time of arrival as `since`, in milliseconds since boot.
+    /// `who` is called only for a `hello` or a connection without a session. If it returns nil, the message is dropped.
+    /// A listener that queues messages passes the time of arrival as `since`.
     package mutating func receive(
-        _ message: Result<ProducerMessage, WireFault>, from connection: Connection, _ core: NodeCore,
-        since: Int64? = nil, now: Moment, who: () -> Principal?
+        _ message: Result<ProducerMessage, WireFault>, from connection: Connection, core: NodeCore,
+        since: BootTime? = nil, now: Moment, who: () -> Principal?
     ) {
         counters.messages += 1
-        arrivedAt = since ?? now.bootMilliseconds
+        arrivedAt = since ?? now.boot
         defer { handled = nil }
         if connection.isLockstep, !admitLockstep(message, from: connection, now: now, who: who) { return }
         guard let session = sessions.session(of: connection.number) else {
             return meet(message, connection, now: now, who: who)
         }
         beginHandling(message, of: session.user)
-        let isWithinRate = session.allowance.charge(now: now.bootMilliseconds)
+        let isWithinRate = session.allowance.charge(now: now.boot)
         switch message {
         case .failure(let fault): refuse(undecodable: fault, isWithinRate, session.user, connection)
         case .success(let request) where !isWithinRate: refuseForRate(request.sequence, session.user, connection)
@@ -55,7 +55,7 @@ extension Gateway {
     /// Whether the session's request may have been queued while this node was paused. Its caller may since have sent
     /// newer state through another node (see `noteTime`).
     private func mayBeOutdated(_ session: Session, now: Moment) -> Bool {
-        session.sendsHello ? session.mustGreet : now.bootMilliseconds < staleRequestsUntil
+        session.sendsHello ? session.mustGreet : now.boot < staleRequestsUntil
     }
 
     private func refusal(ofOutdated sequence: Int64, _ session: Session) -> Nack {
@@ -70,7 +70,7 @@ extension Gateway {
     ) {
         guard let principal = who() else { return }
         beginHandling(message, of: principal.user)
-        let isWithinRate = isCounted || allowance(of: principal.user).charge(now: now.bootMilliseconds)
+        let isWithinRate = isCounted || allowance(of: principal.user).charge(now: now.boot)
         switch message {
         case .failure(let fault): refuse(undecodable: fault, isWithinRate, principal.user, connection)
         case .success(let request) where !isWithinRate: refuseForRate(request.sequence, principal.user, connection)
@@ -93,9 +93,9 @@ extension Gateway {
         // listener limits their requests.
         let session = Session(
             principal, connection: connection, allowance: allowance(of: principal.user),
-            credit: NodeCredit(credit: ProducerProtocol.creditMax), heardAtMilliseconds: now.bootMilliseconds)
+            credit: NodeCredit(credit: ProducerProtocol.creditMax), heardAtMilliseconds: now.boot)
         session.isGreetedByListener = true
-        let isOpen = sessions.open(session, now: now.bootMilliseconds)
+        let isOpen = sessions.open(session, now: now.boot)
         effects.append(.session(session.who, client: client, refusal: isOpen ? nil : .overloaded))
         if !isOpen { respond(.nack(noPlace(sequence)), to: connection) }
         return isOpen
@@ -147,9 +147,9 @@ extension Gateway {
         }
         let session = Session(
             principal, connection: connection, allowance: allowance(of: principal.user),
-            credit: NodeCredit(credit: backpressure.credit), heardAtMilliseconds: now.bootMilliseconds)
+            credit: NodeCredit(credit: backpressure.credit), heardAtMilliseconds: now.boot)
         let most = settings.limits(of: session.user).sessions
-        guard sessions.makeRoom(for: session, most: most, now: now.bootMilliseconds) else {
+        guard sessions.makeRoom(for: session, most: most, now: now.boot) else {
             effects.append(.overLimit(user: session.user, .connections))
             effects.append(.session(session.who, client: hello.client, refusal: .producerLimit))
             let nack = Nack(
@@ -159,7 +159,7 @@ extension Gateway {
             respond(.nack(nack), to: connection)
             return nil
         }
-        guard sessions.open(session, now: now.bootMilliseconds) else {
+        guard sessions.open(session, now: now.boot) else {
             effects.append(.session(session.who, client: hello.client, refusal: .overloaded))
             respond(.nack(noPlace(hello.sequence)), to: connection)
             return nil
@@ -182,7 +182,7 @@ extension Gateway {
     /// Whether the caller's credential is still valid; closes the session if not. Revoking a credential does not close
     /// its connections, so every request is checked.
     private mutating func confirmRole(_ session: Session, now: Moment) -> Bool {
-        session.heardAtMilliseconds = now.bootMilliseconds
+        session.heardAtMilliseconds = now.boot
         if let role = session.role, role.has(.speak) { return true }
         counters.revoked += 1
         sessions.close(session)
@@ -207,10 +207,10 @@ extension Gateway {
         }
         guard
             traits.weight == 1 || role == .admin
-                || session.allowance.takeRest(ofWeight: traits.weight, now: now.bootMilliseconds)
+                || session.allowance.takeRest(ofWeight: traits.weight, now: now.boot)
         else { return refuseForRate(request.sequence, session.user, session.connection) }
         if traits.isAudited(ofAdmin: role == .admin), !request.isIncidentCommand,
-            !session.allowance.takeCommand(now: now.bootMilliseconds)
+            !session.allowance.takeCommand(now: now.boot)
         {
             let nack = noteTooManyCommands(request.sequence, session.user)
             return respond(.nack(nack), to: session.connection)
@@ -219,7 +219,7 @@ extension Gateway {
         case .publish(let publish): self.publish(publish, session, core, now: now)
         case .batch(let batch): takeItems(of: batch, from: session, core, now: now)
         case .ping(let sequence):
-            respond(.pong(sequence: sequence, nowMilliseconds: now.wallMilliseconds), to: session.connection)
+            respond(.pong(sequence: sequence, nowMilliseconds: now.wall.milliseconds), to: session.connection)
         case .bye(let sequence):
             session.bye = sequence
             closeIfDone(session)
@@ -242,13 +242,13 @@ extension Gateway {
             beginHandling(item, of: session.user)
             switch item {
             case .success(let request):
-                guard session.allowance.charge(now: now.bootMilliseconds) else {
+                guard session.allowance.charge(now: now.boot) else {
                     refuseForRate(request.sequence, session.user, session.connection)
                     continue
                 }
                 handleRequest(request, from: session, core, now: now)
             case .failure(let fault):
-                let isWithinRate = session.allowance.charge(now: now.bootMilliseconds)
+                let isWithinRate = session.allowance.charge(now: now.boot)
                 refuse(undecodable: fault, isWithinRate, session.user, session.connection)
             }
         }
@@ -280,7 +280,7 @@ extension Gateway {
         let key = publish.target.name
         if let nack = refusal(of: key, app, session, sequence) { return nack }
         if let put = publish.put { return inspect(publish, put, app: app, session, core, now: now) }
-        let review = EventReview(publish, app: app, settings.linters, nowMilliseconds: now.wallMilliseconds)
+        let review = EventReview(publish, app: app, linters: settings.linters, nowMilliseconds: now.wall)
         if let nack = refusal(ofPlaces: publish, isStart: review.isStart, app, session) { return nack }
         switch review.verdict {
         case .refused(let nack): return nack
@@ -294,7 +294,7 @@ extension Gateway {
                 warnings = [warning] + warnings.prefix(ProducerProtocol.findingsMax - 1)
             }
             if core.owner.pauses.isPaused(app) { warnings.insert(.pushesPaused, at: 0) }
-            warnings += settings.phoneNotes(app: app, nowMilliseconds: now.wallMilliseconds)
+            warnings += settings.phoneNotes(app: app, nowMilliseconds: now.wall)
                 .findings(of: publish, review.report)
             if review.isStart, !settings.repeatsPriority5, publish.priority != 10 {
                 warnings.append(.unrepeatedPriority5)

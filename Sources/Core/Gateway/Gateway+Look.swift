@@ -17,7 +17,7 @@ extension Gateway {
             if let app = unreadApp(in: query, core, now: now) {
                 return refuse(pending(query.sequence, .document, call), Fault(missingApp: app, on: settings.node))
             }
-            let origin = remember(query.sequence, .document, call)
+            let origin = remember(query.sequence, kind: .document, call: call)
             effects.append(.look(query, origin: origin, payloadApps: apps))
         case .node(let member):
             // The role is not forwarded, so an admin must not gain the rights of a reader that has the same name.

@@ -13,7 +13,7 @@ extension Gateway {
     }
 
     mutating func askAboutMovedEvents(_ core: NodeCore, now: Moment) {
-        for (number, event) in movedEvents.takeDue(now: now.bootMilliseconds, wallMilliseconds: now.wallMilliseconds) {
+        for (number, event) in movedEvents.takeDue(now: now.boot, wallMilliseconds: now.wall) {
             guard let session = sessions[event.session] else {
                 movedEvents.answered(number, isFinal: true)
                 counters.receiptsLost += 1
@@ -44,7 +44,7 @@ extension Gateway {
         if event.mayHaveArrived, deniesArrival { said = (.unknown, EventReport.movedReason, .init()) }
         var report = EventReport(
             key: event.key, id: event.id, outcome: said.outcome, reason: said.reason,
-            atMilliseconds: event.askedAtMilliseconds, counts: said.counts)
+            atMilliseconds: event.askedAtMilliseconds.milliseconds, counts: said.counts)
         if case .outcome(_, let status) = response { report.isDemoted = status.isDemoted }
         effects.append(.receipt(.message(.receipt(report)), to: session.connection))
     }

@@ -17,7 +17,7 @@ extension Gateway {
         }
         let isAskedFor = newChannels.contains(key)
         guard isAskedFor || !core.hasChannel(key) else { return false }
-        guard isAskedFor || session.allowance.takeCommand(now: now.bootMilliseconds) else {
+        guard isAskedFor || session.allowance.takeCommand(now: now.boot) else {
             let nack = noteTooManyCommands(publish.sequence, session.user)
             finish(pending(publish.sequence, .publish, call), .nack(nack))
             return true
@@ -37,7 +37,7 @@ extension Gateway {
         }
         let waiting = NewChannels.Waiting(
             publish: held.publish, inspection: inspection, call: held.call, app: app, since: arrivedAt)
-        newChannels.add(waiting, for: key, now: now.bootMilliseconds)
+        newChannels.add(waiting, for: key, now: now.boot)
         if !isAskedFor {
             let wish = ProducerMessage.channel(ChannelRequest(action: .create, app: key.app, channel: key.name))
             let own = Call(caller: .newChannel(key), user: session.userBytes, audited: session.audited(wish))
@@ -50,7 +50,7 @@ extension Gateway {
     /// they may be outdated by now.
     mutating func watchNewChannels(_ core: NodeCore, now: Moment) {
         guard !newChannels.isEmpty else { return }
-        for (events, failure) in newChannels.takeDone(now: now.bootMilliseconds, { core.hasChannel($0) }) {
+        for (events, failure) in newChannels.takeDone(now: now.boot, { core.hasChannel($0) }) {
             for waiting in events {
                 let nack =
                     failure ?? refusal(ofWaiting: .publish(waiting.publish), since: waiting.since, core, now: now)

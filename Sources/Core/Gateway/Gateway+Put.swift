@@ -26,7 +26,7 @@ extension Gateway {
                 reachesAndroid: settings.androidApps.contains(app), linkAttribute: settings.linkAttributes[app])
             if let warning = warning(ofStart: publish, app, core) { warnings.insert(warning, at: 0) }
             if core.owner.pauses.isPaused(app) { warnings.insert(.pushesPaused, at: 0) }
-            warnings += review.notes(settings.phoneNotes(app: app, nowMilliseconds: now.wallMilliseconds))
+            warnings += review.notes(settings.phoneNotes(app: app, nowMilliseconds: now.wall))
             if !settings.repeatsPriority5, publish.priority != 10 { warnings.append(.unrepeatedPriority5) }
             let call = Call(
                 caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt,
@@ -41,7 +41,7 @@ extension Gateway {
     private func review(_ publish: Publish, _ put: PutCall, app: UInt16, level: FeatureLevel, now: Moment) -> PutReview
     {
         func review(_ publish: Publish, _ put: PutCall) -> PutReview {
-            PutReview(publish, put, app: app, settings.linters, nowMilliseconds: now.wallMilliseconds)
+            PutReview(publish, call: put, app: app, linters: settings.linters, nowMilliseconds: now.wall)
         }
         guard let compact = publish.compactedCall, let call = compact.put else { return review(publish, put) }
         if !level.supports(.putRepairs), case let written = review(publish, put), case .accepted = written.verdict {

@@ -127,7 +127,7 @@ extension Gateway {
             ? EventReport(key: receipt.key, id: id, outcome: .accepted, reason: EventReport.movedReason)
             : EventReport(
                 key: receipt.key, id: id, outcome: Outcome(receipt.outcome), reason: receipt.outcome.reason,
-                atMilliseconds: now.wallMilliseconds, counts: EventReport.Counts(receipt.tally))
+                atMilliseconds: now.wall.milliseconds, counts: EventReport.Counts(receipt.tally))
         report.mayHaveArrived = receipt.mayHaveArrived && report.isMoved
         report.isDemoted = receipt.isDemoted
         if Self.isForwarded(origin) {

@@ -98,7 +98,8 @@ extension Gateway {
             origin: origin, producer: call.user, app: app, key: publish.target.name, instance: publish.target.instance,
             begins: publish.begin, replaces: publish.replace, eventID: publish.id.bytes, event: inspection.event,
             important: publish.important, priority: publish.priority, revision: publish.revision,
-            notBeforeMilliseconds: publish.notBeforeMilliseconds, expiresAtMilliseconds: publish.expiresAtMilliseconds,
+            notBeforeMilliseconds: publish.notBeforeMilliseconds.map(WallTime.init(milliseconds:)),
+            expiresAtMilliseconds: publish.expiresAtMilliseconds.map(WallTime.init(milliseconds:)),
             acceptedAtMilliseconds: nil, audience: isStart ? StartAudience(publish, inspection, targets) : nil,
             targets: targets, payload: publish.payload, layout: inspection.layout, wantsReceipts: publish.receipts,
             conflates: publish.conflate, isUnstored: publish.noStore,
@@ -321,13 +322,13 @@ extension Gateway {
     private mutating func rememberOwn(
         _ sequence: Int64, _ kind: PendingRequest.Kind, _ call: Call, receipts: Bool = false, now: Moment
     ) -> UInt64 {
-        let deadline = kind.waitsForReplicas ? now.bootMilliseconds + RequestTable.timeoutMilliseconds : .max
-        return remember(sequence, kind, call, receipts: receipts, until: deadline)
+        let deadline = kind.waitsForReplicas ? now.boot + RequestTable.timeoutMilliseconds : .distantFuture
+        return remember(sequence, kind: kind, call: call, receipts: receipts, until: deadline)
     }
 
     mutating func remember(
-        _ sequence: Int64, _ kind: PendingRequest.Kind, _ call: Call, receipts: Bool = false,
-        until deadline: Int64 = .max
+        _ sequence: Int64, kind: PendingRequest.Kind, call: Call, receipts: Bool = false,
+        until deadline: BootTime = .distantFuture
     ) -> UInt64 {
         let (serial, peer) = home(of: call.caller)
         var request = pending(sequence, kind, call)

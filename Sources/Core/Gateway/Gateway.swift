@@ -54,12 +54,12 @@ package struct Gateway {
     var backpressure: Backpressure
     /// The placement version that forwarded requests were last checked against.
     var forwardPlacement: UInt64 = 0
-    var forwardSweepAt: Int64 = 0
-    private var notedAt: Int64?
-    /// Until when requests are assumed to have been queued during a pause, in milliseconds since boot.
-    private(set) var staleRequestsUntil = Int64.min
-    /// When the message that `receive` is handling reached this node, in milliseconds since boot.
-    var arrivedAt: Int64 = 0
+    var forwardSweepAt: BootTime = .zero
+    private var notedAt: BootTime?
+    /// Until when requests are assumed to have been queued during a pause.
+    private(set) var staleRequestsUntil = BootTime.distantPast
+    /// When the message that `receive` is handling reached this node.
+    var arrivedAt: BootTime = .zero
     /// Whether to emit `refused`, and to count events for `takeAccepted`.
     package var feedsEventLog: Bool = false
     /// What the message that `receive` is handling is about, and its caller; nil without `feedsEventLog`.
@@ -163,16 +163,16 @@ package struct Gateway {
     /// resend their unanswered requests in order. Listeners without `hello` refuse changes until their queues have
     /// drained.
     package mutating func noteTime(_ now: Moment) {
-        defer { notedAt = now.bootMilliseconds }
-        guard let notedAt, now.bootMilliseconds - notedAt > Self.standstillMilliseconds else { return }
+        defer { notedAt = now.boot }
+        guard let notedAt, now.boot - notedAt > Self.standstillMilliseconds else { return }
         for serial in sessions.serials { sessions[serial]?.mustGreet = true }
-        staleRequestsUntil = now.bootMilliseconds + Self.staleRequestsMilliseconds
+        staleRequestsUntil = now.boot + Self.staleRequestsMilliseconds
     }
 
     /// Refuses a change that has waited here for so long that its caller may have moved to another node. Returns nil if
     /// it may proceed, which it always may in a cluster of one.
-    func refusal(ofWaiting request: ProducerMessage, since: Int64, _ core: NodeCore, now: Moment) -> Nack? {
-        guard now.bootMilliseconds - since > Self.waitMillisecondsMax, request.mayUndoLaterOne else { return nil }
+    func refusal(ofWaiting request: ProducerMessage, since: BootTime, _ core: NodeCore, now: Moment) -> Nack? {
+        guard now.boot - since > Self.waitMillisecondsMax, request.mayUndoLaterOne else { return nil }
         guard core.present.count > 1 || core.members.count > 1 else { return nil }
         return Self.outdated(request.sequence, because: "The request was queued on \(settings.node) for too long")
     }
@@ -194,18 +194,19 @@ package struct Gateway {
         watchNewChannels(core, now: now)
         relayLists(core, now: now)
         askAboutMovedEvents(core, now: now)
-        for request in requests.takeLate(now: now.bootMilliseconds) {
+        for request in requests.takeLate(now: now.boot) {
             counters.late += 1
             refuse(request, Fault(.noAnswer, "Too few replicas confirmed the write; run `carillon status`"))
         }
     }
 
-    /// When `watch` next has work, in milliseconds since boot.
-    package var nextDeadline: Int64? {
-        guard completeSteps.isEmpty else { return 0 }
-        let batches: Int64 = min(listRelay.deadline ?? .max, phoneQueue.deadline ?? .max)
-        let next: Int64 = min(requests.nextDeadline ?? .max, forwards.nextDeadline ?? .max, batches)
-        return next == .max ? nil : next
+    /// When `watch` next has work.
+    package var nextDeadline: BootTime? {
+        guard completeSteps.isEmpty else { return .zero }
+        let batches: BootTime = min(listRelay.deadline ?? .distantFuture, phoneQueue.deadline ?? .distantFuture)
+        let next: BootTime = min(
+            requests.nextDeadline ?? .distantFuture, forwards.nextDeadline ?? .distantFuture, batches)
+        return next == .distantFuture ? nil : next
     }
 
     // MARK: Metrics

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import LiveActivity
 import Wire
 
@@ -7,7 +8,7 @@ struct PhoneNotes {
     let defaults: LifecycleOptions
     /// How long APNs stores a push that has no expiry of its own.
     let storedSeconds: Int64
-    let nowMilliseconds: Int64
+    let nowMilliseconds: WallTime
 
     func findings(of publish: Publish, _ report: PayloadReport) -> [WireFinding] {
         let isPlainUpdate: Bool = report.event == .update && report.layout?.hasAlert != true
@@ -26,7 +27,9 @@ struct PhoneNotes {
 
     /// Whether APNs keeps the start for an offline phone beyond its stale date.
     func mayArriveStale(_ start: Publish, _ report: PayloadReport) -> Bool {
-        let due: Int64 = max(nowMilliseconds, start.notBeforeMilliseconds ?? 0) / 1_000
+        let due: Int64 =
+            max(nowMilliseconds, start.notBeforeMilliseconds.map(WallTime.init(milliseconds:)) ?? .zero).milliseconds
+            / 1_000
         guard let staleAt = report.staleDateSeconds ?? staleDate(of: start, due: due) else { return false }
         // A date that has passed is left out of the start.
         guard staleAt > due else { return false }
@@ -67,7 +70,7 @@ extension WireFinding {
 }
 
 extension GatewaySettings {
-    func phoneNotes(app: UInt16, nowMilliseconds: Int64) -> PhoneNotes {
+    func phoneNotes(app: UInt16, nowMilliseconds: WallTime) -> PhoneNotes {
         PhoneNotes(
             defaults: lifecycles[app] ?? LifecycleOptions(), storedSeconds: storedSeconds,
             nowMilliseconds: nowMilliseconds)

@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import CarillonPrimitives
 import Codes
 import LiveActivity
 import Wire
@@ -18,15 +19,16 @@ struct PutReview {
     /// Nil if the call starts no cards.
     private let start: EventReview?
 
-    init(_ publish: Publish, _ call: PutCall, app: UInt16, _ linters: AppLinters, nowMilliseconds: Int64) {
+    init(_ publish: Publish, call: PutCall, app: UInt16, linters: AppLinters, nowMilliseconds: WallTime) {
         (self.publish, self.call) = (publish, call)
         var plain: Publish = publish
         (plain.put, plain.audience, plain.fallback) = (nil, nil, false)
         // The timeline's entries inherit the call's `stale_after_s`, but must not lose the app's to a fixed date.
         if publish.isPutWithStaleDate { plain.lifecycle.staleAfterSeconds = nil }
-        event = EventReview(plain, app: app, linters, nowMilliseconds: nowMilliseconds)
+        event = EventReview(plain, app: app, linters: linters, nowMilliseconds: nowMilliseconds)
         (plain.event, plain.payload, plain.audience, plain.timeline) = (.start, call.start, publish.audience, nil)
-        start = call.start.isEmpty ? nil : EventReview(plain, app: app, linters, nowMilliseconds: nowMilliseconds)
+        start =
+            call.start.isEmpty ? nil : EventReview(plain, app: app, linters: linters, nowMilliseconds: nowMilliseconds)
     }
 
     var verdict: EventReview.Verdict {

@@ -1,4 +1,5 @@
 import CarillonDelivery
+import CarillonPrimitives
 import Codes
 import LiveActivity
 import Wire
@@ -7,17 +8,17 @@ import Wire
 final class TimelineReview {
     private let publish: Publish
     private let entries: [TimelineEntry]
-    private let now: Int64
+    private let now: WallTime
     private let orderFault: Fault?
     /// The lint reports by timeline entry, and then by key (target, then activity). Empty if `orderFault` is set.
     private let reports: [[PayloadReport]]
 
     /// Lints the entries of the event's timeline; nil if the event has no timeline.
-    init?(_ publish: Publish, app: UInt16, _ linters: AppLinters, nowMilliseconds: Int64) {
+    init?(_ publish: Publish, app: UInt16, linters: AppLinters, nowMilliseconds: WallTime) {
         guard let entries = publish.timeline else { return nil }
         (self.publish, self.entries, now) = (publish, entries, nowMilliseconds)
         let orderFault: Fault? = TimelineEntry.orderFault(
-            in: entries, notBefore: publish.notBeforeMilliseconds, now: nowMilliseconds)
+            in: entries, notBefore: publish.notBeforeMilliseconds, now: nowMilliseconds.milliseconds)
         self.orderFault = orderFault
         let names: [Key] = [publish.target.name] + (publish.activity.map { [$0.name] } ?? [])
         let checks: [(linter: PayloadLinter, kind: RequestKind)] = names.map { name in
@@ -25,8 +26,8 @@ final class TimelineReview {
             return (linter.narrowed(toTypeOf: publish.payload), name.kind == .channel ? .broadcast : .device)
         }
         reports = (orderFault == nil ? entries : []).map { entry in
-            let due: Int64 = max(nowMilliseconds, entry.atMilliseconds)
-            return checks.map { $0.linter.lint(entry: entry.payload, as: $0.kind, dueMilliseconds: due) }
+            let due: WallTime = max(nowMilliseconds, WallTime(milliseconds: entry.atMilliseconds))
+            return checks.map { $0.linter.lint(entry: entry.payload, as: $0.kind, dueMilliseconds: due.milliseconds) }
         }
     }
 
@@ -80,7 +81,7 @@ final class TimelineReview {
             func warn(_ code: Code, at field: String) {
                 warnings.append(WireFinding(warning: code, at: TimelineEntry.path(index, field)))
             }
-            if entry.atMilliseconds < now { warn(.timelineInPast, at: "at_ms") }
+            if WallTime(milliseconds: entry.atMilliseconds) < now { warn(.timelineInPast, at: "at_ms") }
             if entry.fallback, !canFallBack(index) {
                 warnings.append(
                     WireFinding(

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 package import Wire
 
 /// A process that claims the name of a living member. Usually it is that member after a restart. If the member still
@@ -10,15 +11,15 @@ package struct DuplicateNode: Hashable, Sendable {
     /// Whether both processes are alive: the member responded to a ping sent after the duplicate appeared.
     package internal(set) var isProven = false
 
-    /// When the duplicate was first heard from, in milliseconds since boot. `heardAt` is when it last was.
-    let since: Int64
-    var heardAt: Int64
+    /// When the duplicate was first heard from. `heardAt` is when it last was.
+    let since: BootTime
+    var heardAt: BootTime
     /// When to ping the member again, or to repeat the refusal to a proven duplicate.
-    var due: Int64
+    var due: BootTime
     /// The duplicate may not replace a missing member before this time, since the member may only be restarting.
-    var freeAt = Int64.max
+    var freeAt = BootTime.distantFuture
 
-    init(_ member: Member, beside control: String, now: Int64) {
+    init(_ member: Member, beside control: String, now: BootTime) {
         self.member = member
         self.control = control
         (since, heardAt, due) = (now, now, now)

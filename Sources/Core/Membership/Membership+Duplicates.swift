@@ -33,7 +33,7 @@ extension Membership {
             guard known.state == .alive, !known.member.isReplacedInPlace(by: member) else { return false }
             return record(duplicate: member, of: index, now: now)
         }
-        let time = now.bootMilliseconds
+        let time = now.boot
         duplicates[place].heardAt = time
         guard !duplicates[place].isProven else { return isKeptOut(member, index, now: now) }
         return known.state == .alive && time < duplicates[place].since + Self.responseMilliseconds
@@ -44,7 +44,7 @@ extension Membership {
         guard let place = duplicates.firstIndex(where: { $0.isProven && $0.member.isSameRun(as: member) }) else {
             return false
         }
-        let time = now.bootMilliseconds
+        let time = now.boot
         if table[index].isPresent { duplicates[place].freeAt = time + Self.successionMilliseconds }
         return time < duplicates[place].freeAt
     }
@@ -55,7 +55,7 @@ extension Membership {
     func mayPassOverMember(_ joining: Member, now: Moment) -> Bool {
         guard joining.isDuplicate else { return isDuplicate }
         guard joining.name != me.name, table.named(joining.name) == nil else { return false }
-        return !hasStarted || now.bootMilliseconds - startedAt < Self.successionMilliseconds
+        return !hasStarted || now.boot - startedAt < Self.successionMilliseconds
     }
 
     /// Stops tracking a run as a duplicate once it is accepted as the member.
@@ -65,7 +65,7 @@ extension Membership {
     /// still alive. Returns false if `duplicatesMax` others are tracked already.
     @discardableResult
     func record(duplicate member: Member, of index: Int, now: Moment) -> Bool {
-        let time = now.bootMilliseconds
+        let time = now.boot
         if let place = duplicates.firstIndex(where: { $0.member.isSameRun(as: member) }) {
             duplicates[place].heardAt = time
             return true
@@ -101,8 +101,8 @@ extension Membership {
     private func prove(_ place: Int, beside control: String, now: Moment) {
         duplicates[place].isProven = true
         duplicates[place].control = control
-        duplicates[place].due = now.bootMilliseconds
-        duplicates[place].freeAt = now.bootMilliseconds + Self.successionMilliseconds
+        duplicates[place].due = now.boot
+        duplicates[place].freeAt = now.boot + Self.successionMilliseconds
         let duplicate = duplicates[place]
         effects.append(
             .notice(.duplicate(name: duplicate.member.name, goesOn: control, waits: duplicate.member.control)))
@@ -111,15 +111,15 @@ extension Membership {
     /// Records a process that claims this node's own name. No ping is needed to prove it a duplicate.
     func record(duplicateOfMyself member: Member, now: Moment) {
         if let place = duplicates.firstIndex(where: { $0.member.isSameRun(as: member) }) {
-            duplicates[place].heardAt = now.bootMilliseconds
+            duplicates[place].heardAt = now.boot
         } else if duplicates.count < Self.duplicatesMax {
-            duplicates.append(DuplicateNode(member, beside: me.control, now: now.bootMilliseconds))
+            duplicates.append(DuplicateNode(member, beside: me.control, now: now.boot))
             prove(duplicates.count - 1, beside: me.control, now: now)
         }
     }
 
     func runDuplicateTimers(now: Moment) {
-        let time = now.bootMilliseconds
+        let time = now.boot
         // The duplicate flag must expire, so that this process can claim the name once peers stop refusing it.
         if let called = calledDuplicateAt, time - called >= Self.successionMilliseconds { calledDuplicateAt = nil }
         guard !duplicates.isEmpty else { return }
@@ -166,9 +166,9 @@ extension Membership {
         effects.append(.sendAside(.nack(sequence: 0), to: later))
     }
 
-    /// When `runDuplicateTimers` has something to do, in milliseconds since boot.
-    var duplicatesDeadline: Int64 {
-        duplicates.reduce(.max) { min($0, $1.due, $1.heardAt + Self.forgetMilliseconds) }
+    /// When `runDuplicateTimers` has something to do.
+    var duplicatesDeadline: BootTime {
+        duplicates.reduce(.distantFuture) { min($0, $1.due, $1.heardAt + Self.forgetMilliseconds) }
     }
 
     /// Whether the process of `node` that has this `generation` is a possible or proven duplicate. Its consensus,

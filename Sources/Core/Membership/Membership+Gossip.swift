@@ -18,7 +18,7 @@ extension Membership {
         }
         if hasNews { addNews(to: &updates, receiver: receiver) }
         return Gossip(
-            updates: updates, stateIndex: stateIndex, wallMilliseconds: now.wallMilliseconds, health: UInt8(health))
+            updates: updates, stateIndex: stateIndex, wallMilliseconds: now.wall.milliseconds, health: UInt8(health))
     }
 
     private func addNews(to updates: inout [MemberUpdate], receiver: NodeID) {
@@ -127,7 +127,7 @@ extension Membership {
     /// Whether a generation, which is the time at which a run began, is plausible: at most a day ahead of this node's
     /// clock or of its own generation.
     package func canHaveBegun(_ generation: UInt64, now: Moment) -> Bool {
-        let latest = max(UInt64(max(0, now.wallMilliseconds)), me.incarnation.generation)
+        let latest = max(UInt64(max(.zero, now.wall).milliseconds), me.incarnation.generation)
         return generation <= latest + Self.clockLeadMax
     }
 

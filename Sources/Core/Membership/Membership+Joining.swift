@@ -38,7 +38,7 @@ extension Membership {
         var peer = Peer(member, state: .alive, cluster: cluster, accuser: member.id)
         peer.isHearsay = teller != member.id
         let index = table.insert(peer)
-        gossipDue = min(gossipDue, now.bootMilliseconds)
+        gossipDue = min(gossipDue, now.boot)
         effects.append(.changed(table[index].row, before: nil))
         effects.append(.notice(.member(name: member.name, .alive)))
         recount()
@@ -62,7 +62,7 @@ extension Membership {
         peer.isHearsay = true
         if state == .suspect {
             peer.suspicion = Suspicion(
-                settings: settings, members: membersPresent + 1, accuser: .none, now: now.bootMilliseconds)
+                settings: settings, members: membersPresent + 1, accuser: .none, now: now.boot)
         }
         let index = table.insert(peer)
         effects.append(.changed(table[index].row, before: nil))
@@ -124,7 +124,7 @@ extension Membership {
 
     /// Logs that this node was refused, at most once a minute per sender and reason.
     func noteRefusal(_ reason: RefusalReason, by sender: NodeID, _ detail: String, now: Moment) {
-        let time = now.bootMilliseconds
+        let time = now.boot
         toldRefusals.removeAll { time - $0.bootMilliseconds >= 60_000 }
         guard toldRefusals.count < 16,
             !toldRefusals.contains(where: { $0.sender == sender && $0.reason == reason })

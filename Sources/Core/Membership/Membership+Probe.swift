@@ -8,7 +8,7 @@ extension Membership {
     func stretched(_ milliseconds: Int64) -> Int64 { milliseconds * Int64(health + 1) }
 
     func runProbe(now: Moment) {
-        let time = now.bootMilliseconds
+        let time = now.boot
         guard time >= probe?.deadline ?? probeDue else { return }
         if let current = probe {
             if current.hasResponse {
@@ -25,7 +25,7 @@ extension Membership {
 
     private func startProbe(now: Moment) {
         guard let index = nextToProbe(now: now) else { return }
-        let time = now.bootMilliseconds
+        let time = now.boot
         let peer = table[index]
         let sequence = sendPing(to: index, now: now)
         let end = time + stretched(settings.probeMilliseconds)
@@ -42,7 +42,7 @@ extension Membership {
     private func nextToProbe(now: Moment) -> Int? {
         let present = table.indices.filter { table[$0].isPresent }
         guard !present.isEmpty else { return nil }
-        let turn = min(max(0, now.wallMilliseconds), Self.wallMost) / settings.probeMilliseconds
+        let turn = min(max(.zero, now.wall), Self.wallMost).milliseconds / settings.probeMilliseconds
         // A large step back means that the clock was ahead and has been corrected.
         let wasAhead = probeTurn - turn > 60
         probeTurn = turn > probeTurn || wasAhead ? turn : probeTurn + 1
@@ -56,7 +56,7 @@ extension Membership {
         sequence &+= 1
         let member = table[index].member
         if sent.count >= Self.sentMax { sent.removeFirst(sent.count - Self.sentMax + 1) }
-        sent.append(SentPing(sequence: sequence, node: member.id, bootMilliseconds: now.bootMilliseconds))
+        sent.append(SentPing(sequence: sequence, node: member.id, bootMilliseconds: now.boot))
         effects.append(.send(.ping(sequence: sequence, gossip(for: member.id, now: now)), to: member))
         return sequence
     }
@@ -81,7 +81,7 @@ extension Membership {
         if !current.relays.isEmpty { counters.indirect += 1 }
         // Give the relays their full time even if this call is late.
         let wait = stretched(settings.probeMilliseconds - settings.timeoutMilliseconds)
-        current.end = max(current.end, now.bootMilliseconds + wait)
+        current.end = max(current.end, now.boot + wait)
         probeDue = current.end
         probe = current
     }
@@ -99,7 +99,7 @@ extension Membership {
         let ping = sent.first { $0.sequence == number && $0.node == sender }
         if let ping {
             sent.removeAll { $0.sequence == number }
-            let roundTrip = now.bootMilliseconds - ping.bootMilliseconds
+            let roundTrip = now.boot - ping.bootMilliseconds
             if let index = table.index(of: sender) { table[index].record(roundTrip: roundTrip) }
             noteClock(of: sender, gossip, roundTrip: roundTrip, now)
         }
@@ -143,7 +143,7 @@ extension Membership {
             return
         }
         let sequence = sendPing(to: index, now: now)
-        let time = now.bootMilliseconds
+        let time = now.boot
         relays.append(
             Relay(
                 sequence: sequence, node: node, origin: origin.id, originSequence: number,
@@ -153,7 +153,7 @@ extension Membership {
 
     func runRelays(now: Moment) {
         guard !relays.isEmpty else { return }
-        let time = now.bootMilliseconds
+        let time = now.boot
         relays.removeAll { time >= $0.end }
         for position in relays.indices {
             guard let due = relays[position].nackDeadline, time >= due else { continue }
@@ -166,7 +166,7 @@ extension Membership {
     /// Corrects the peers' measured clock offsets when this node's wall clock moves. Peers are measured one at a time,
     /// so those measured before a step would otherwise seem to disagree with those measured after it.
     func followOwnClock(_ now: Moment) {
-        let clock = min(max(0, now.wallMilliseconds), Self.wallMost) &- now.bootMilliseconds
+        let clock = Moment(wall: min(max(.zero, now.wall), Self.wallMost), boot: now.boot).clockMilliseconds
         let step = clock &- ownClock
         guard step != 0 else { return }
         ownClock = clock
@@ -176,9 +176,10 @@ extension Membership {
     /// Estimates the sender's clock offset from an ack. Slow round trips are ignored, since they are too imprecise.
     private func noteClock(of sender: NodeID, _ gossip: Gossip, roundTrip: Int64, _ now: Moment) {
         guard let index = table.index(of: sender), (0...settings.timeoutMilliseconds).contains(roundTrip),
-            (0...Self.wallMost).contains(gossip.wallMilliseconds), (0...Self.wallMost).contains(now.wallMilliseconds)
+            (.zero...Self.wallMost).contains(WallTime(milliseconds: gossip.wallMilliseconds)),
+            (.zero...Self.wallMost).contains(now.wall)
         else { return }
-        let offset = gossip.wallMilliseconds - (now.wallMilliseconds - roundTrip / 2)
+        let offset = WallTime(milliseconds: gossip.wallMilliseconds) - (now.wall - roundTrip / 2)
         table[index].clock = ClockSample(offset: offset, roundTrip: roundTrip)
         guard let median = medianOffset else { return }
         let difference = offset - median
@@ -187,6 +188,6 @@ extension Membership {
         }
     }
 
-    /// The end of the year 9999, in milliseconds since 1970. Later wall times are not used, since sums might overflow.
-    static var wallMost: Int64 { 253_402_300_799_999 }
+    /// The end of the year 9999. Later wall times are not used, since sums might overflow.
+    static var wallMost: WallTime { WallTime(milliseconds: 253_402_300_799_999) }
 }

@@ -1,3 +1,4 @@
+package import CarillonPrimitives
 package import Wire
 
 /// Read-only views of the membership table and its timers.
@@ -43,9 +44,9 @@ extension Membership {
         return (offsets[middle - 1] / 2) + (offsets[middle] / 2)
     }
 
-    /// When `tick` is to be called, in milliseconds since boot.
-    package var nextDeadline: Int64 {
-        guard hasStarted else { return 0 }
+    /// When `tick` is to be called.
+    package var nextDeadline: BootTime {
+        guard hasStarted else { return .zero }
         var next = min(deadProbeDue, seedDue, duplicatesDeadline)
         for relay in relays { next = min(next, relay.nackDeadline ?? relay.end) }
         if presentCount > 0 {

@@ -5,11 +5,11 @@ package import Wire
 extension Membership {
     /// Handles a message whose sender has been authenticated as `header.sender`. No message can cause a trap.
     package func handle(_ message: MembershipMessage, _ header: MeshHeader, now: Moment) {
-        noticeStandstill(now.bootMilliseconds)
+        noticeStandstill(now.boot)
         followOwnClock(now)
         defer {
             recount()
-            announceDeadline(now.bootMilliseconds)
+            announceDeadline(now.boot)
         }
         guard header.sender != me.id, header.sender != .none else {
             counters.misaddressed += 1
@@ -23,7 +23,7 @@ extension Membership {
             takeJoin(name, member, header, now: now)
         case .refused(let reason, let detail):
             guard header.target == me.id else { return counters.misaddressed += 1 }
-            if reason == .running || reason == .nameTaken { calledDuplicateAt = now.bootMilliseconds }
+            if reason == .running || reason == .nameTaken { calledDuplicateAt = now.boot }
             noteRefusal(reason, by: header.sender, detail, now: now)
         default:
             guard allows(header) else { return }

@@ -6,7 +6,7 @@ import Wire
 extension Membership {
     /// Runs the probes, gossip and other timers that are due. Call it at `nextDeadline`; calling it early is harmless.
     package func tick(now: Moment) {
-        let time = now.bootMilliseconds
+        let time = now.boot
         if hasStarted { noticeStandstill(time) } else { start(time) }
         followOwnClock(now)
         if !isLeaving { endSuspicions(now: now) }
@@ -23,10 +23,10 @@ extension Membership {
     }
 
     /// Records when the next call is expected, so that a stall can be detected. Runs at the end of `tick` and `handle`.
-    func announceDeadline(_ time: Int64) { announcedDeadline = max(time, nextDeadline) }
+    func announceDeadline(_ time: BootTime) { announcedDeadline = max(time, nextDeadline) }
 
     /// Starts the timers at random offsets, so that nodes that start together do not probe at the same moments.
-    private func start(_ time: Int64) {
+    private func start(_ time: BootTime) {
         hasStarted = true
         startedAt = time
         probeDue = time + random.below(settings.probeMilliseconds)
@@ -37,7 +37,7 @@ extension Membership {
     }
 
     /// Detects that this node was stalled and extends its deadlines, since responses from peers may be waiting unread.
-    func noticeStandstill(_ time: Int64) {
+    func noticeStandstill(_ time: BootTime) {
         guard hasStarted else { return }
         let lateness = time - announcedDeadline
         guard lateness > settings.timeoutMilliseconds else { return }
@@ -58,16 +58,16 @@ extension Membership {
     }
 
     private func endSuspicions(now: Moment) {
-        guard now.bootMilliseconds >= earliestSuspicion else { return }
+        guard now.boot >= earliestSuspicion else { return }
         for index in table.indices {
-            guard let suspicion = table[index].suspicion, now.bootMilliseconds >= suspicion.deadline else { continue }
+            guard let suspicion = table[index].suspicion, now.boot >= suspicion.deadline else { continue }
             setState(.dead, at: index, by: me.id, now: now)
         }
     }
 
     private func runGossip(now: Moment) {
-        guard now.bootMilliseconds >= gossipDue, hasNews, presentCount > 0 else { return }
-        gossipDue = now.bootMilliseconds + settings.gossipMilliseconds
+        guard now.boot >= gossipDue, hasNews, presentCount > 0 else { return }
+        gossipDue = now.boot + settings.gossipMilliseconds
         for index in choose(settings.gossipPeers, where: { $0.isPresent }) {
             let member = table[index].member
             let gossip = gossip(for: member.id, now: now)
@@ -77,9 +77,9 @@ extension Membership {
     }
 
     private func runExchange(now: Moment) {
-        guard now.bootMilliseconds >= exchangeDue else { return }
-        exchangedAt = now.bootMilliseconds
-        exchangeDue = now.bootMilliseconds + exchangeInterval
+        guard now.boot >= exchangeDue else { return }
+        exchangedAt = now.boot
+        exchangeDue = now.boot + exchangeInterval
         let back = reunited.flatMap { table.index(of: $0) }
         reunited = nil
         guard let index = back ?? choose(1, where: { $0.state == .alive }).first else { return }
@@ -90,7 +90,7 @@ extension Membership {
     /// learn of that verdict to refute it.
     func reunite(with id: NodeID, now: Moment) {
         reunited = id
-        let soonest = max(now.bootMilliseconds, exchangedAt + settings.aloneMilliseconds)
+        let soonest = max(now.boot, exchangedAt + settings.aloneMilliseconds)
         exchangeDue = min(exchangeDue, soonest + random.below(settings.aloneMilliseconds))
     }
 
@@ -108,8 +108,8 @@ extension Membership {
 
     /// Pings one dead or departed member. Both sides keep doing so, which heals a partition of any duration.
     private func runDeadProbe(now: Moment) {
-        guard now.bootMilliseconds >= deadProbeDue else { return }
-        deadProbeDue = now.bootMilliseconds + settings.deadProbeMilliseconds
+        guard now.boot >= deadProbeDue else { return }
+        deadProbeDue = now.boot + settings.deadProbeMilliseconds
         guard !isLeaving, let index = choose(1, where: { !$0.isPresent }).first else { return }
         counters.deadProbes += 1
         sendPing(to: index, now: now)
@@ -117,13 +117,13 @@ extension Membership {
 
     /// Sends joins to seeds that are not known to be alive: often while this node is alone, otherwise with a back-off.
     private func runSeeds(now: Moment) {
-        guard now.bootMilliseconds >= seedDue else { return }
+        guard now.boot >= seedDue else { return }
         let isAlone = presentCount == 0
         if isAlone {
             seedDelay = settings.aloneMilliseconds
             bound = .none
         }
-        seedDue = now.bootMilliseconds + seedDelay
+        seedDue = now.boot + seedDelay
         if !isAlone { seedDelay = min(2 * seedDelay, settings.deadProbeMilliseconds) }
         guard !isLeaving else { return }
         var me = me

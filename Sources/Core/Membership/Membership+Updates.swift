@@ -97,7 +97,7 @@ extension Membership {
         table[index].enter(state, by: accuser)
         if state == .suspect {
             table[index].suspicion = Suspicion(
-                settings: settings, members: membersPresent, accuser: accuser, now: now.bootMilliseconds)
+                settings: settings, members: membersPresent, accuser: accuser, now: now.boot)
             if before != .suspect { counters.suspicions += 1 }
         }
         if state == .dead, before != .dead { counters.deaths += 1 }

@@ -59,30 +59,30 @@ package final class Membership {
     var duplicates: [DuplicateNode] = []
 
     /// When this process was last refused as a duplicate; nil once it has a living peer, or 30 s later.
-    var calledDuplicateAt: Int64?
+    var calledDuplicateAt: BootTime?
     package var isDuplicate: Bool { calledDuplicateAt != nil }
 
     var hasStarted = false
-    var startedAt: Int64 = 0
-    var probeDue: Int64 = 0
-    var gossipDue: Int64 = 0
-    var deadProbeDue: Int64 = 0
-    var seedDue: Int64 = 0
+    var startedAt: BootTime = .zero
+    var probeDue: BootTime = .zero
+    var gossipDue: BootTime = .zero
+    var deadProbeDue: BootTime = .zero
+    var seedDue: BootTime = .zero
     var seedDelay: Int64
-    var exchangeDue: Int64 = 0
-    /// When this node last began a periodic exchange of its whole table, in milliseconds since boot.
-    var exchangedAt: Int64 = 0
+    var exchangeDue: BootTime = .zero
+    /// When this node last began a periodic exchange of its whole table.
+    var exchangedAt: BootTime = .zero
     /// The peer for the next table exchange: one that came back from dead without a restart. The network partition that
     /// hid it may have hidden other members too.
     var reunited: NodeID?
 
-    /// When the next `tick` is expected, in milliseconds since boot. A much later call means that this node stalled.
-    var announcedDeadline: Int64 = 0
+    /// When the next `tick` is expected. A much later call means that this node stalled.
+    var announcedDeadline: BootTime = .zero
 
     // Derived from the table by `recount`, after each call that changed it.
     var presentCount = 0
     var hasNews = true
-    var earliestSuspicion = Int64.max
+    var earliestSuspicion = BootTime.distantFuture
     /// The effects that `takeEffects` has not returned yet.
     package internal(set) var effects: [MembershipEffect] = []
 
@@ -137,7 +137,7 @@ extension Membership {
         guard member != me else { return }
         me = member
         raiseCounter(above: me.incarnation.counter)
-        gossipDue = min(gossipDue, now.bootMilliseconds)
+        gossipDue = min(gossipDue, now.boot)
     }
 
     /// Announces that this node is leaving, so that peers mark it `left` at once. It keeps responding until it stops.
@@ -191,7 +191,7 @@ extension Membership {
     func recount() {
         presentCount = 0
         hasNews = ownTold != nil
-        earliestSuspicion = .max
+        earliestSuspicion = .distantFuture
         assert(Set(table.peers.map(\.id)).count == table.peers.count, "a peer has two rows")
         for peer in table.peers {
             assert(peer.id != me.id && !removed.contains(peer.id), "this node or a removed one has a row")

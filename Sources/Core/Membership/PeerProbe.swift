@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Wire
 
 /// The failure-detection probe of one peer: a direct ping, then indirect pings through other members if needed.
@@ -6,10 +7,10 @@ struct PeerProbe: Hashable, Sendable {
     var node: NodeID
     /// The incarnation to suspect if the probe fails.
     var incarnation: Incarnation
-    /// When indirect probes start, in milliseconds since boot; nil once they have.
-    var askDeadline: Int64?
-    /// When the probe ends, in milliseconds since boot. Without a response by then, the peer becomes suspect.
-    var end: Int64
+    /// When indirect probes start; nil once they have.
+    var askDeadline: BootTime?
+    /// When the probe ends. Without a response by then, the peer becomes suspect.
+    var end: BootTime
     /// The members that were asked to probe indirectly.
     var relays: [NodeID] = []
     /// The relays that sent a nack: they are reachable but got no response from the target.
@@ -17,7 +18,7 @@ struct PeerProbe: Hashable, Sendable {
     var hasResponse = false
 
     /// When the probe's next step is due: starting the indirect pings, or ending.
-    var deadline: Int64 { hasResponse ? end : askDeadline ?? end }
+    var deadline: BootTime { hasResponse ? end : askDeadline ?? end }
 }
 
 /// A ping sent on behalf of another member.
@@ -28,22 +29,22 @@ struct Relay: Hashable, Sendable {
     /// The member that asked for the ping.
     var origin: NodeID
     var originSequence: UInt32
-    /// When to send `origin` a nack if the target has not responded, in milliseconds since boot; nil once it is sent.
-    var nackDeadline: Int64?
+    /// When to send `origin` a nack if the target has not responded; nil once it is sent.
+    var nackDeadline: BootTime?
     /// When the relay expires.
-    var end: Int64
+    var end: BootTime
 }
 
 /// A sent ping, kept to measure the round-trip time.
 struct SentPing: Hashable, Sendable {
     var sequence: UInt32
     var node: NodeID
-    var bootMilliseconds: Int64
+    var bootMilliseconds: BootTime
 }
 
 /// Records when a refusal was logged, to limit repeats.
 struct ToldRefusal: Hashable, Sendable {
     var sender: NodeID
     var reason: RefusalReason
-    var bootMilliseconds: Int64
+    var bootMilliseconds: BootTime
 }

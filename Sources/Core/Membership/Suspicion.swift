@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Wire
 
 /// The time that a suspect has to refute: long with one accuser, shorter as others confirm (Lifeguard, arXiv
@@ -10,16 +11,16 @@ struct Suspicion: Hashable, Sendable {
     /// `suspicionFactor × max(1, log10 members) × probeMilliseconds`.
     private static let confirmedPercent: Int64 = 130
 
-    private var start: Int64
+    private var start: BootTime
     private let shortest: Int64
     private let longest: Int64
     private let wanted: Int
     private var accusers: [NodeID]
 
-    /// Milliseconds since boot when the suspect is declared dead.
-    private(set) var deadline: Int64 = 0
+    /// When the suspect is declared dead.
+    private(set) var deadline: BootTime = .zero
 
-    init(settings: GossipSettings, members: Int, accuser: NodeID, now: Int64) {
+    init(settings: GossipSettings, members: Int, accuser: NodeID, now: BootTime) {
         start = now
         let scale = max(1, Logarithm.decimal(Double(max(1, members))))
         let least = Int64(Double(settings.suspicionFactor) * scale * Double(settings.probeMilliseconds))

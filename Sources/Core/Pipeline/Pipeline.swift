@@ -42,8 +42,8 @@ package final class Pipeline {
     }
 
     /// Passes what has arrived to the gateway and the core, and performs their effects. Returns the time until which
-    /// the thread should rest even if input arrives, in milliseconds since boot; nil if it should not.
-    package func turn(_ io: inout some PipelineIO, now: Moment) -> Int64? {
+    /// the thread should rest even if input arrives; nil if it should not.
+    package func turn(_ io: inout some PipelineIO, now: Moment) -> BootTime? {
         detectPause(now: now)
         hasUnreadInput = false
 
@@ -67,8 +67,10 @@ package final class Pipeline {
 
     // MARK: Between turns
 
-    /// When the core or the gateway needs a turn even without input, in milliseconds since boot; `.max` for never.
-    package var deadline: Int64 { hasLateInput ? .min : min(core.nextDeadline ?? .max, gateway.nextDeadline ?? .max) }
+    /// When the core or the gateway needs a turn even without input; `.distantFuture` for never.
+    package var deadline: BootTime {
+        hasLateInput ? .distantPast : min(core.nextDeadline ?? .distantFuture, gateway.nextDeadline ?? .distantFuture)
+    }
 
     /// Whether offers wait for the sending threads.
     package var hasOffers: Bool { !offers.isEmpty }
@@ -76,20 +78,20 @@ package final class Pipeline {
     /// Whether input that has reached the pipeline, or that a budget has left unread, waits for the next turn.
     package var hasInputLeft: Bool { hasUnreadInput || hasLateInput }
 
-    /// When the next turn begins unless input arrives earlier, in milliseconds since boot; never before `now`.
-    package func nextTurn(now: Int64) -> Int64 {
+    /// When the next turn begins unless input arrives earlier; never before `now`.
+    package func nextTurn(now: BootTime) -> BootTime {
         if hasInputLeft { return now }
         // Room in a sending thread's mailbox appears within about a millisecond, but nothing signals it, so poll.
         if hasOffers { return now + 1 }
-        return max(now, min(deadline, limits.sleepMillisecondsMax.map { now + $0 } ?? .max))
+        return max(now, min(deadline, limits.sleepMillisecondsMax.map { now + $0 } ?? .distantFuture))
     }
 
-    private func restEnd(after start: Moment) -> Int64? {
+    private func restEnd(after start: Moment) -> BootTime? {
         let interval: Int64 = pacer.interval(after: start, gateway.counters, core)
-        guard interval > 0, !hasUnreadInput, !hasOffers, core.nextDeadline ?? .max > start.bootMilliseconds else {
+        guard interval > 0, !hasUnreadInput, !hasOffers, core.nextDeadline ?? .distantFuture > start.boot else {
             return nil
         }
-        return start.bootMilliseconds + interval
+        return start.boot + interval
     }
 
     /// How many times offers have begun to back up because a sending thread's mailbox was full.

@@ -12,7 +12,7 @@ package struct Gathering: Sendable {
         case trying(rate: Int64)
         /// Batching passed its trial. It stays on until the time `until`, unless the message rate falls below half of
         /// `rate` or rises above twice `rate`.
-        case keeping(rate: Int64, until: Int64)
+        case keeping(rate: Int64, until: BootTime)
     }
 
     /// How long batching stays on after a successful trial before the rate is measured again, in milliseconds.
@@ -28,12 +28,12 @@ package struct Gathering: Sendable {
     private let milliseconds: Int64
     /// How long a rate is measured, in milliseconds.
     private let measureMilliseconds: Int64
-    /// The time before which the listener should not read, in milliseconds since boot.
-    package private(set) var until = Int64.min
+    /// The time before which the listener should not read.
+    package private(set) var until = BootTime.distantPast
 
     private var phase = Phase.measuring
-    /// When `phase` began, in milliseconds since boot. `messages` and `turns` count from then.
-    private var since: Int64 = 0
+    /// When `phase` began. `messages` and `turns` count from then.
+    private var since: BootTime = .zero
     private var messages: Int64 = 0
     private var turns: Int64 = 0
     /// How many messages were read in the first half of `measureMilliseconds`.
@@ -42,15 +42,15 @@ package struct Gathering: Sendable {
     private var wasRising = false
     private var singles = 0
     private var pause = Self.pauses.lowerBound
-    private var nextTrial = Int64.min
+    private var nextTrial = BootTime.distantPast
 
     package init(milliseconds: Int64, measureMilliseconds: Int64 = 100) {
         (self.milliseconds, self.measureMilliseconds) = (milliseconds, measureMilliseconds)
     }
 
     /// Records that a turn has read `count` messages, and may delay the next read by setting `until`. `isAll` says that
-    /// no message was left unread. `now` is in milliseconds since boot.
-    package mutating func took(_ count: Int, isAll: Bool, now: Int64) {
+    /// no message was left unread.
+    package mutating func took(_ count: Int, isAll: Bool, now: BootTime) {
         guard count > 0, milliseconds > 0 else { return }
         messages += Int64(count)
         turns += 1
@@ -67,29 +67,29 @@ package struct Gathering: Sendable {
             // A producer that has only just started would be measured too low, so its trial would pass even if batching
             // slowed it. Never discard two measurements in a row, since a stream may be periodic.
             wasRising = !wasRising && isWorthIt && earlyMessages * 5 < messages * 2
-            begin(now >= nextTrial && isWorthIt && !wasRising ? .trying(rate: rate) : .measuring, now)
+            begin(now >= nextTrial && isWorthIt && !wasRising ? .trying(rate: rate) : .measuring, now: now)
         case _ where singles >= Self.singlesMax: giveUp(now)
         case .trying(let before):
             if turns >= 2 && rate * 2 < before || isMeasured && rate * 10 < before * 8 {
                 giveUp(now)
             } else if isMeasured {
-                begin(.keeping(rate: before, until: now + Self.keepMilliseconds), now)
+                begin(.keeping(rate: before, until: now + Self.keepMilliseconds), now: now)
             }
         case .keeping(let before, let end):
             pause = Self.pauses.lowerBound
-            if isMeasured { begin(now >= end || rate * 2 < before || rate > before * 2 ? .measuring : phase, now) }
+            if isMeasured { begin(now >= end || rate * 2 < before || rate > before * 2 ? .measuring : phase, now: now) }
         }
         if case .measuring = phase { return }
         if isAll, Int64(count) < Self.manyMessages { until = now + milliseconds }
     }
 
-    private mutating func giveUp(_ now: Int64) {
+    private mutating func giveUp(_ now: BootTime) {
         nextTrial = now + pause
         pause = min(2 * pause, Self.pauses.upperBound)
-        begin(.measuring, now)
+        begin(.measuring, now: now)
     }
 
-    private mutating func begin(_ next: Phase, _ now: Int64) {
+    private mutating func begin(_ next: Phase, now: BootTime) {
         (phase, since, messages, earlyMessages, turns, singles) = (next, now, 0, 0, 0, 0)
     }
 }

@@ -1,27 +1,45 @@
 /// One reading of the wall clock and the boot clock. A shell takes it and passes it in, because pure modules have no
 /// clock of their own.
 public struct Moment: Hashable, Sendable {
-    /// Milliseconds since 1970 (UTC); may step in either direction. For timestamps, expiry and `not_before_ms` only.
-    public var wallMilliseconds: Int64
-    /// Milliseconds since boot, suspend included; never steps. For pacing, back-off and time-outs.
-    public var bootMilliseconds: Int64
+    /// For timestamps, expiry and `not_before_ms` only, because it may step in either direction.
+    public var wall: WallTime
+    /// For pacing, back-off and time-outs.
+    public var boot: BootTime
 
-    /// Makes a moment from the two readings.
+    /// Makes a moment from the two times.
+    @inlinable
+    public init(wall: WallTime, boot: BootTime) {
+        self.wall = wall
+        self.boot = boot
+    }
+
+    /// Makes a moment from a shell's two readings.
     @inlinable
     public init(wallMilliseconds: Int64, bootMilliseconds: Int64) {
-        self.wallMilliseconds = wallMilliseconds
-        self.bootMilliseconds = bootMilliseconds
+        wall = WallTime(milliseconds: wallMilliseconds)
+        boot = BootTime(milliseconds: bootMilliseconds)
     }
 
     /// The wall clock minus the boot clock. It changes only when the wall clock is set or the boot clock stops.
     @inlinable
-    public var clockMilliseconds: Int64 { wallMilliseconds &- bootMilliseconds }
+    public var clockMilliseconds: Int64 { wall.milliseconds &- boot.milliseconds }
+
+    /// What the boot clock shows when the wall clock shows `time`, if the wall clock is not set in between.
+    @inlinable
+    public func bootTime(of time: WallTime) -> BootTime {
+        BootTime(milliseconds: time.milliseconds - (wall.milliseconds - boot.milliseconds))
+    }
+
+    /// What the wall clock shows when the boot clock shows `time`, if the wall clock is not set in between.
+    @inlinable
+    public func wallTime(of time: BootTime) -> WallTime {
+        WallTime(milliseconds: time.milliseconds + (wall.milliseconds - boot.milliseconds))
+    }
 
     /// The moment `milliseconds` later on both clocks; meant for tests and simulations.
     @inlinable
     public func advanced(byMilliseconds milliseconds: Int64) -> Moment {
-        Moment(
-            wallMilliseconds: wallMilliseconds + milliseconds, bootMilliseconds: bootMilliseconds + milliseconds)
+        Moment(wall: wall + milliseconds, boot: boot + milliseconds)
     }
 }
 

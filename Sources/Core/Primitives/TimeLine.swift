@@ -2,17 +2,17 @@
 ///
 /// Entries may be added out of order, because keys loaded from another owner bring their own times. A single entry
 /// cannot be cancelled, so callers must skip obsolete ones or drop them with `keep`.
-public struct TimeLine<Item> {
+public struct TimeLine<Time: Comparable, Item> {
     /// A value with its time.
     public struct Entry {
         /// The queued item.
         public var item: Item
-        /// The time by which the entry is ordered, on a clock that the caller chooses.
-        public var milliseconds: Int64
+        /// The time by which the entry is ordered.
+        public var time: Time
 
         /// Creates an entry.
-        @inlinable public init(item: Item, milliseconds: Int64) {
-            (self.item, self.milliseconds) = (item, milliseconds)
+        @inlinable public init(item: Item, time: Time) {
+            (self.item, self.time) = (item, time)
         }
     }
 
@@ -35,7 +35,7 @@ public struct TimeLine<Item> {
     @inlinable public mutating func append(_ entry: Entry) {
         entries.append(entry)
         var place = entries.count - 1
-        while place > 0, entries[place].milliseconds < entries[(place - 1) / 2].milliseconds {
+        while place > 0, entries[place].time < entries[(place - 1) / 2].time {
             entries.swapAt(place, (place - 1) / 2)
             place = (place - 1) / 2
         }
@@ -51,8 +51,8 @@ public struct TimeLine<Item> {
             looked += 1
             if holds(entries[place]) { found.append(entries[place]) }
             for child in [2 * place + 1, 2 * place + 2] where child < entries.count {
-                let time = entries[child].milliseconds
-                let position = next.firstIndex { entries[$0].milliseconds <= time } ?? next.count
+                let time = entries[child].time
+                let position = next.firstIndex { entries[$0].time <= time } ?? next.count
                 next.insert(child, at: position)
             }
         }
@@ -65,15 +65,15 @@ public struct TimeLine<Item> {
         guard let last = entries.popLast(), !entries.isEmpty else { return }
         entries[0] = last
         var place = 0
-        while let next = earlierChild(of: place), entries[next].milliseconds < entries[place].milliseconds {
+        while let next = earlierChild(of: place), entries[next].time < entries[place].time {
             entries.swapAt(place, next)
             place = next
         }
     }
 
-    /// Removes the earliest entry and returns its item if its time is at most `milliseconds`. Otherwise returns nil.
-    @inlinable public mutating func takeDue(_ milliseconds: Int64) -> Item? {
-        guard let first, first.milliseconds <= milliseconds else { return nil }
+    /// Removes the earliest entry and returns its item if its time is at most `time`. Otherwise returns nil.
+    @inlinable public mutating func takeDue(_ time: Time) -> Item? {
+        guard let first, first.time <= time else { return nil }
         removeFirst()
         return first.item
     }
@@ -82,12 +82,12 @@ public struct TimeLine<Item> {
         let left = 2 * place + 1
         guard left < entries.count else { return nil }
         let right = left + 1
-        return right < entries.count && entries[right].milliseconds < entries[left].milliseconds ? right : left
+        return right < entries.count && entries[right].time < entries[left].time ? right : left
     }
 
     /// Drops the entries that do not satisfy `holds`.
     @inlinable public mutating func keep(where holds: (Entry) -> Bool) {
-        entries = entries.filter(holds).sorted { $0.milliseconds < $1.milliseconds }
+        entries = entries.filter(holds).sorted { $0.time < $1.time }
         lowestCount = count
     }
 }

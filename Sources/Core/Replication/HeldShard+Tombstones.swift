@@ -21,7 +21,7 @@ extension HeldShard {
 
     /// The version up to which the periodic sweep drops tombstones, or zero to drop none. While a replica or learner is
     /// away, they are kept for `keepMilliseconds`, unless `isCheaperWhole` allows an earlier drop.
-    func purgeDue(now: Int64, keepMilliseconds: Int64) -> ShardVersion {
+    func purgeDue(now: BootTime, keepMilliseconds: Int64) -> ShardVersion {
         let watermark = table.watermark
         let passed = members.durableOnAll(own: ownDurable)
         if passed > 0 { return limited(ShardVersion(epoch: watermark.epoch, count: passed)) }

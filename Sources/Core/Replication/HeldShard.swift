@@ -17,14 +17,14 @@ final class HeldShard {
     /// The state of an owner that keeps serving the shard across a change of its placement (see
     /// ShardSet+Renewal.swift).
     struct Renewal: Sendable {
-        /// When the renewal times out, in milliseconds since boot.
-        let until: Int64
+        /// When the renewal times out.
+        let until: BootTime
         /// The owner's writes that wait for the new epoch to become active.
         private(set) var writes: [ShardWrite] = []
         /// The approximate size of `writes` in a message.
         private(set) var byteCount = 0
 
-        init(until: Int64) { self.until = until }
+        init(until: BootTime) { self.until = until }
 
         mutating func hold(_ write: ShardWrite) {
             writes.append(write)
@@ -80,10 +80,10 @@ final class HeldShard {
     var uncommitted = UncommittedChanges()
     /// The peer that a failover fetches rows from, and when the fetch last made progress.
     var source: ShardPeer?
-    var sourceSince: Int64 = 0
+    var sourceSince: BootTime = .zero
     /// An earlier version of the shard, and when it was current. While a member is away, the tombstones up to that
     /// version are dropped `tombstoneMilliseconds` after that time. Nil until a sweep needs it.
-    var tombstonesSince: (version: ShardVersion, time: Int64)?
+    var tombstonesSince: (version: ShardVersion, time: BootTime)?
     /// Whether a failover after an accepted loss may skip survivors that do not respond, as an operator has allowed.
     var acceptsLoss = false
     /// Whether `OwnerCore` has loaded the shard in this epoch. After an accepted loss, that expires its event records.

@@ -12,7 +12,7 @@ package protocol RowSharing: AnyObject {
 }
 
 /// Slowly revisits the rows of all shards, so that they share storage with equal bytes (see `RowSharing`). A row may
-/// have arrived before those bytes, or may keep alive an old copy of them. Times are in milliseconds since boot.
+/// have arrived before those bytes, or may keep alive an old copy of them.
 struct SharingSweep {
     /// How fast the sweep visits rows. This rate costs about 1 % of a CPU core.
     private static let rowsPerMillisecond: Int64 = 10
@@ -21,11 +21,11 @@ struct SharingSweep {
 
     private var shard: Int = 0
     private var position: Int = 0
-    private var lastStepAt: Int64 = 0
+    private var lastStepAt: BootTime = .zero
 
     /// Lets the next rows share storage, as many as the time since the last call allows. The sweep needs no timer of
     /// its own, because a node has several turns a second.
-    mutating func advance(through shards: [HeldShard], _ sharing: any RowSharing, now: Int64) {
+    mutating func advance(through shards: [HeldShard], _ sharing: any RowSharing, now: BootTime) {
         guard now > lastStepAt, sharing.hasLenders else { return }
         var left = Int(min(Self.rowsAtOnce, (now - lastStepAt) * Self.rowsPerMillisecond))
         lastStepAt = now

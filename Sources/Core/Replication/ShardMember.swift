@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Wire
 
 /// An owner's view of another node's replication progress for one shard.
@@ -79,7 +80,7 @@ final class ShardMember {
 extension [ShardMember] {
     /// The in-sync replica that is likely to acknowledge first, or nil. Ties go to the lowest node ID for all shards,
     /// so that a turn's changes fit into one message.
-    func promptestReplica(now: Int64) -> ShardMember? {
+    func promptestReplica(now: BootTime) -> ShardMember? {
         var best: (member: ShardMember, wait: Int64)?
         for member in self where member.isReplica && member.isInSync {
             let wait = member.peer.expectedWait(now: now)

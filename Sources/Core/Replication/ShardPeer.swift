@@ -21,7 +21,7 @@ final class ShardPeer {
     struct Message: Sendable {
         var stream: UInt64
         var byteCount: Int
-        var sentAt: Int64
+        var sentAt: BootTime
     }
 
     /// Once this many `sections` are queued, they are sent without waiting until they are due.
@@ -38,16 +38,16 @@ final class ShardPeer {
     var sentSections = FIFO<SentSection>()
     var messages = FIFO<Message>()
     var bytesUnderWay = 0
-    var probedAt: Int64 = 0
+    var probedAt: BootTime = .zero
     /// When the peer last acknowledged a `copies` message.
-    var respondedAt: Int64 = .min
+    var respondedAt: BootTime = .distantPast
     private var usualWait: Int64 = 0
     /// Whether the peer refused a shard's change in the current stream of messages. It repeats the refusal until it
     /// catches up or a new stream begins.
     var isRefused = false
-    /// The shards' changes that have not been sent to the peer yet, and when they must be, in milliseconds since boot.
+    /// The shards' changes that have not been sent to the peer yet, and when they must be.
     private(set) var sections: [ReplicationSection] = []
-    private(set) var sectionsDue = Int64.max
+    private(set) var sectionsDue = BootTime.distantFuture
 
     // Incoming changes.
 
@@ -62,7 +62,7 @@ final class ShardPeer {
 
     var toAsk: [UInt16] = []
     var mayBeUnknown = false
-    var askAt: Int64 = 0
+    var askAt: BootTime = .zero
     var askDelay: Int64 = 0
     var wanted: [RowsRequest] = []
 
@@ -95,29 +95,29 @@ final class ShardPeer {
 
     /// The expected time until the peer acknowledges, in eighths of a millisecond. It is the recent average, or the age
     /// of the oldest unacknowledged message if that is greater.
-    func expectedWait(now: Int64) -> Int64 { max(usualWait, 8 * (now - (messages.first?.sentAt ?? now))) }
+    func expectedWait(now: BootTime) -> Int64 { max(usualWait, 8 * (now - (messages.first?.sentAt ?? now))) }
 
     /// Adds an acknowledgement's latency to the moving average.
     func noteWait(milliseconds: Int64) { usualWait += (8 * milliseconds - usualWait) / 4 }
 
     /// Queues one shard's change to be sent by the time `due`. All queued changes leave together, to keep their order.
-    func add(_ section: ReplicationSection, due: Int64) {
+    func add(_ section: ReplicationSection, due: BootTime) {
         sections.append(section)
-        sectionsDue = sections.count < Self.sectionsMax ? min(sectionsDue, due) : .min
+        sectionsDue = sections.count < Self.sectionsMax ? min(sectionsDue, due) : .distantPast
     }
 
     func hurrySections() {
-        if !sections.isEmpty { sectionsDue = .min }
+        if !sections.isEmpty { sectionsDue = .distantPast }
     }
 
     func takeSections() -> [ReplicationSection] {
-        defer { (sections, sectionsDue) = ([], .max) }
+        defer { (sections, sectionsDue) = ([], .distantFuture) }
         return sections
     }
 
     /// Whether the queued changes (`sections`) must be sent now: they are due, or a request or a transfer would
     /// overtake them.
-    func mustSendSections(now: Int64) -> Bool {
+    func mustSendSections(now: BootTime) -> Bool {
         now >= sectionsDue || !toAsk.isEmpty || !wanted.isEmpty || !jobs.isEmpty || !transfers.isEmpty
     }
 
@@ -149,10 +149,10 @@ final class ShardPeer {
     func restart(generation: UInt64) {
         self.generation = generation
         beginStream()
-        (sentSections, messages, bytesUnderWay, probedAt) = (FIFO(), FIFO(), 0, 0)
+        (sentSections, messages, bytesUnderWay, probedAt) = (FIFO(), FIFO(), 0, .zero)
         _ = takeSections()
         (received, isAcknowledgementDue, lostStream, refused) = (0, false, nil, [:])
-        (toAsk, mayBeUnknown, askAt, askDelay, wanted) = ([], false, 0, 0, [])
+        (toAsk, mayBeUnknown, askAt, askDelay, wanted) = ([], false, .zero, 0, [])
         (jobs, transfers, rowBytesUnderWay) = (FIFO(), [], 0)
     }
 }

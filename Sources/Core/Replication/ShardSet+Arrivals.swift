@@ -4,7 +4,7 @@ import Wire
 
 /// Receives transfers of rows, as a member that is catching up or as a new owner that fetches what it lacks.
 extension ShardSet {
-    func rows(_ chunk: RowsPiece, from peer: ShardPeer, now: Int64) {
+    func rows(_ chunk: RowsPiece, from peer: ShardPeer, now: BootTime) {
         guard chunk.shard <= Shard.registry else { return counters.unknownShards += 1 }
         let shard = shards[Int(chunk.shard)]
         let isFetching = shard.stage == .fetching && shard.source === peer

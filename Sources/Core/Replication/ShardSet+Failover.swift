@@ -1,12 +1,12 @@
 import CarillonCoreTypes
-import CarillonPrimitives
+package import CarillonPrimitives
 import Wire
 
 /// Takes a shard over, after any change of its placement. The new owner collects the replicas' *promises* to refuse
 /// earlier owners, fetches the most advanced replica's rows, and *opens* its epoch by writing an empty change.
 extension ShardSet {
     /// Reports that all batches up to this one are durable on this node.
-    package func stored(upTo batch: UInt64, now: Int64) {
+    package func stored(upTo batch: UInt64, now: BootTime) {
         registryCopy.stored(upTo: batch)
         while let change = ownChanges.first, change.batch <= batch {
             ownChanges.removeFirst()
@@ -28,7 +28,7 @@ extension ShardSet {
         checkAll()
     }
 
-    func flushQuestions(_ peer: ShardPeer, now: Int64) {
+    func flushQuestions(_ peer: ShardPeer, now: BootTime) {
         if !peer.toAsk.isEmpty {
             // The placement may have changed since these shards were queued, and only an owner may ask.
             let requests = peer.toAsk.filter { shards[Int($0)].isLeading }.map {
@@ -121,7 +121,7 @@ extension ShardSet {
         toEvaluate.append(shard)
     }
 
-    func evaluateAll(batch: UInt64, now: Int64) {
+    func evaluateAll(batch: UInt64, now: BootTime) {
         guard !toEvaluate.isEmpty else { return }
         let queued = toEvaluate
         toEvaluate = []
@@ -133,7 +133,7 @@ extension ShardSet {
         if !writes.isEmpty { effects.append(.store(writes)) }
     }
 
-    private func advanceFailover(_ shard: HeldShard, batch: UInt64, now: Int64, writes: inout [StoreWrite]) {
+    private func advanceFailover(_ shard: HeldShard, batch: UInt64, now: BootTime, writes: inout [StoreWrite]) {
         switch shard.stage {
         case .promising:
             guard shard.mayOpenAtOnce(mutant: settings.mutant) else { return }
@@ -169,7 +169,7 @@ extension ShardSet {
     /// before the turn ends.
     package func noteAdopted(_ number: UInt16) { shards[Int(number)].isAdopted = true }
 
-    private func fetch(_ shard: HeldShard, from member: ShardMember, now: Int64) {
+    private func fetch(_ shard: HeldShard, from member: ShardMember, now: BootTime) {
         let peer = member.peer
         guard shard.stage != .fetching || shard.source !== peer else { return }
         abandonRenewal(shard)
@@ -188,7 +188,7 @@ extension ShardSet {
     var fetchMilliseconds: Int64 { settings.promiseRetryMilliseconds * 5 }
 
     /// Writes the new owner's first change, which has no rows. From here on this node's replica is authoritative.
-    private func open(_ shard: HeldShard, batch: UInt64, now: Int64, writes: inout [StoreWrite]) {
+    private func open(_ shard: HeldShard, batch: UInt64, now: BootTime, writes: inout [StoreWrite]) {
         let epoch = shard.epoch
         assert(shard.promised == epoch && shard.table.watermark.epoch < epoch, "an epoch is opened twice")
         shard.openEpoch(batch: batch, uncommittedMax: settings.uncommittedMax)
@@ -219,7 +219,7 @@ extension ShardSet {
             member.peer.add(
                 ReplicationSection(
                     shard: shard.number, version: watermark, previous: member.watermark,
-                    purge: shard.table.purge, rows: []), due: .min)
+                    purge: shard.table.purge, rows: []), due: .distantPast)
         } else {
             queueRows(shard, member)
         }

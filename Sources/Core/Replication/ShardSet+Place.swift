@@ -1,5 +1,5 @@
 package import CarillonCoreTypes
-import CarillonPrimitives
+package import CarillonPrimitives
 import Wire
 
 /// Applies changes of the placement: this node becomes, or stops being, a shard's owner, replica or learner.
@@ -11,14 +11,14 @@ extension ShardSet {
     /// new epoch without reloading it. `isReplayed` says that the Raft log has not recorded this node's latest start
     /// yet, so the entry may be outdated.
     package func place(
-        _ number: UInt16, _ entry: ShardEntry, keepsServing: Bool = false, isReplayed: Bool = false, batch: UInt64,
-        now: Int64
+        _ number: UInt16, entry: ShardEntry, keepsServing: Bool = false, isReplayed: Bool = false, batch: UInt64,
+        now: BootTime
     ) {
         guard number <= Shard.registry else { return counters.unknownShards += 1 }
         let shard = shards[Int(number)]
         guard entry.epoch >= shard.epoch, entry != shard.entry else { return }
         finishMerge(of: number)
-        if entry.epoch == shard.epoch { return amend(shard, entry, now: now) }
+        if entry.epoch == shard.epoch { return amend(shard, entry: entry, now: now) }
         if keepsServing, mayRenew(shard, into: entry) {
             beginRenewal(shard, now: now)
         } else {
@@ -43,7 +43,7 @@ extension ShardSet {
     }
 
     /// Applies a placement entry whose epoch is unchanged, as when its former replicas have been cleared.
-    private func amend(_ shard: HeldShard, _ entry: ShardEntry, now: Int64) {
+    private func amend(_ shard: HeldShard, entry: ShardEntry, now: BootTime) {
         guard entry.replicas == shard.entry.replicas else { return }
         shard.entry = entry
         shard.trustFreshTable(me: me)
@@ -72,7 +72,7 @@ extension ShardSet {
     }
 
     /// Begins the failover of a shard that was placed on this node.
-    private func beginFailover(_ shard: HeldShard, batch: UInt64, now: Int64) {
+    private func beginFailover(_ shard: HeldShard, batch: UInt64, now: BootTime) {
         let epoch = shard.epoch
         if !shard.wasLed {
             shard.wasLed = true

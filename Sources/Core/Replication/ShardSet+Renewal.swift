@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// Renewal: the owner of a shard goes from one epoch into the next without restarting the shard.
@@ -16,7 +17,7 @@ extension ShardSet {
     }
 
     /// Resets the owner's state for the new epoch, without telling `OwnerCore` to stop serving.
-    func beginRenewal(_ shard: HeldShard, now: Int64) {
+    func beginRenewal(_ shard: HeldShard, now: BootTime) {
         shard.stepDown(to: nil)
         guard shard.renewal == nil else { return }
         shard.renewal = HeldShard.Renewal(until: now + settings.renewalMilliseconds)
@@ -38,7 +39,7 @@ extension ShardSet {
 
     /// Applies the waiting writes of each renewing shard whose new epoch is active, and abandons renewals that exceed
     /// their time or byte limit. It runs before the owner's writes of a turn, so that the older writes come first.
-    func finishRenewals(batch: UInt64, now: Int64) {
+    func finishRenewals(batch: UInt64, now: BootTime) {
         guard !renewing.isEmpty else { return }
         var writes: [ShardWrite] = []
         for shard in renewing {

@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+package import CarillonPrimitives
 package import Wire
 
 /// Dispatches replication messages, and applies and acknowledges changes on a replica.
@@ -6,7 +7,7 @@ extension ShardSet {
     /// Handles a replication message from a peer. `batch` is the node's open batch: rows that are emitted now become
     /// durable with it.
     package func handle(
-        _ message: ReplicationMessage, from node: NodeID, generation: UInt64, batch: UInt64, now: Int64
+        _ message: ReplicationMessage, from node: NodeID, generation: UInt64, batch: UInt64, now: BootTime
     ) {
         let peer = peer(node)
         // The peer has restarted since, and may have lost what this message confirms.
@@ -16,7 +17,7 @@ extension ShardSet {
         case .copies(let stream, let sections):
             takeSections(stream, sections, from: peer)
         case .copied(let stream, let refused):
-            copied(stream, refused, from: peer, now: now)
+            copied(stream, refused: refused, from: peer, now: now)
         case .promise(let requests):
             promise(requests, from: peer)
         case .promised(let responses):

@@ -44,7 +44,7 @@ extension ShardSet {
     }
 
     /// Sends `peer` chunks of its running and queued row transfers, up to the limit on unacknowledged bytes.
-    func pump(_ peer: ShardPeer, now: Int64) {
+    func pump(_ peer: ShardPeer, now: BootTime) {
         for transfer in peer.transfers { sendChunks(of: transfer, to: peer) }
         while let job = peer.jobs.first, hasCredit(peer) {
             let isLarge = shards[Int(job.shard)].table.byteCount > settings.chunkBytes
@@ -53,7 +53,7 @@ extension ShardSet {
                 guard large < settings.shardsSyncingPerPeer else { return }
             }
             peer.jobs.removeFirst()
-            begin(job, peer, now: now)
+            begin(job, peer: peer, now: now)
         }
     }
 
@@ -68,7 +68,7 @@ extension ShardSet {
         return member.state == .syncing && member.job == job.serial
     }
 
-    private func begin(_ job: RowsJob, _ peer: ShardPeer, now: Int64) {
+    private func begin(_ job: RowsJob, peer: ShardPeer, now: BootTime) {
         guard isWanted(job, peer) else { return }
         peer.removeTransfer(of: job.shard)
         let shard = shards[Int(job.shard)]
@@ -77,7 +77,7 @@ extension ShardSet {
         // Tombstones that the peer needs may have been dropped since the job was queued.
         if !job.isWhole, !extends(shard.table, job.from) { (job.isWhole, job.from) = (true, .zero) }
         if job.isWhole { counters.wholeTransfers += 1 }
-        let transfer = RowsTransfer(job, of: shard, settings, now: now)
+        let transfer = RowsTransfer(job, of: shard, settings: settings, now: now)
         peer.transfers.append(transfer)
         retryAt = min(retryAt, now + fetchMilliseconds)
         sendChunks(of: transfer, to: peer)
@@ -102,7 +102,9 @@ extension ShardSet {
     }
 
     /// Handles a peer's acknowledgement of the chunks up to `chunk`.
-    func rowsTaken(_ number: UInt16, epoch: UInt64, chunk: UInt32, to: ShardVersion, from peer: ShardPeer, now: Int64) {
+    func rowsTaken(
+        _ number: UInt16, epoch: UInt64, chunk: UInt32, to: ShardVersion, from peer: ShardPeer, now: BootTime
+    ) {
         let found = peer.transfers.firstIndex {
             $0.job.shard == number && $0.job.epoch == epoch && $0.to == to
         }
@@ -136,15 +138,15 @@ extension ShardSet {
             return bringInSync(shard, member)
         }
         member.beginStreaming()
-        for change in changes { peer.add(change, due: .min) }
+        for change in changes { peer.add(change, due: .distantPast) }
     }
 
     /// Resumes or abandons the transfers to `peer` that have made no progress for `fetchMilliseconds`.
-    func expireTransfers(_ peer: ShardPeer, now: Int64) {
+    func expireTransfers(_ peer: ShardPeer, now: BootTime) {
         for transfer in peer.transfers where now - transfer.waitsSince >= fetchMilliseconds {
             if isWanted(transfer.job, peer), let chunks = transfer.retry(peerRespondedAt: peer.respondedAt, now: now) {
                 effects += chunks.map { .send(.rows($0), to: peer.node) }
-                sendSections([], 0, peer, now: now)
+                sendSections([], byteCount: 0, peer: peer, now: now)
                 continue
             }
             peer.removeTransfer(of: transfer.job.shard)

@@ -1,5 +1,5 @@
 import CarillonCoreTypes
-import CarillonPrimitives
+package import CarillonPrimitives
 import Wire
 
 /// Periodic work on shards: retries, reports to the coordinator, dropping tombstones and comparing digests.
@@ -8,16 +8,18 @@ extension ShardSet {
     private static let sweepMilliseconds: Int64 = 10_000
 
     /// When `tick` and `endTurn` are next due, in milliseconds on the same clock as `now`; nil if nothing is scheduled.
-    package var nextDeadline: Int64? {
-        guard merges.isEmpty else { return .min }
+    package var nextDeadline: BootTime? {
+        guard merges.isEmpty else { return .distantPast }
         var next = min(retryAt, repeatAt, sweepAt, digestAt)
-        for shard in renewing { next = min(next, shard.stage == .active ? .min : shard.renewal?.until ?? .max) }
+        for shard in renewing {
+            next = min(next, shard.stage == .active ? .distantPast : shard.renewal?.until ?? .distantFuture)
+        }
         for peer in peers where !peer.sections.isEmpty { next = min(next, peer.sectionsDue, ownDiskIsLateAt) }
-        return next == .max ? nil : next
+        return next == .distantFuture ? nil : next
     }
 
     /// Runs the work that is due: retries, timeouts, repeated reports, digests and the sweep of tombstones.
-    package func tick(batch: UInt64, now: Int64) {
+    package func tick(batch: UInt64, now: BootTime) {
         advanceMerges(now: now)
         finishRenewals(batch: batch, now: now)
         if now >= retryAt { retry(now: now) }
@@ -29,13 +31,13 @@ extension ShardSet {
             dropRemovedPeers()
         }
         if now >= sweepAt {
-            let isFirst = sweepAt == .min
+            let isFirst = sweepAt == .distantPast
             sweepAt = now + Self.sweepMilliseconds
             if !isFirst { sweepTombstones(batch: batch, now: now) }
         }
         if let sharing { sharingSweep.advance(through: shards, sharing, now: now) }
         if now >= digestAt {
-            let isFirst = digestAt == .min
+            let isFirst = digestAt == .distantPast
             digestAt = now + settings.digestMilliseconds
             if !isFirst { sendDigests() }
         }
@@ -43,8 +45,8 @@ extension ShardSet {
 
     // MARK: Retries
 
-    private func retry(now: Int64) {
-        retryAt = .max
+    private func retry(now: BootTime) {
+        retryAt = .distantFuture
         for peer in peers {
             askAgain(peer, now: now)
             expireTransfers(peer, now: now)
@@ -59,7 +61,7 @@ extension ShardSet {
         }
     }
 
-    private func askAgain(_ peer: ShardPeer, now: Int64) {
+    private func askAgain(_ peer: ShardPeer, now: BootTime) {
         guard peer.mayBeUnknown, now >= peer.askAt else { return }
         peer.toAsk = []
         for shard in led {
@@ -79,19 +81,19 @@ extension ShardSet {
 
     /// Sends an empty message when acknowledgements are overdue, and eventually restarts the stream. A peer detects
     /// loss by a gap in the numbers, so it would not notice that the last message was lost.
-    private func probe(_ peer: ShardPeer, now: Int64) {
+    private func probe(_ peer: ShardPeer, now: BootTime) {
         guard let oldest = peer.messages.first, now - oldest.sentAt >= fetchMilliseconds else { return }
         if now - oldest.sentAt >= fetchMilliseconds * 5 { return loseStream(peer, now: now) }
         guard now - peer.probedAt >= fetchMilliseconds else { return }
         peer.probedAt = now
-        sendSections([], 0, peer, now: now)
+        sendSections([], byteCount: 0, peer: peer, now: now)
     }
 
-    private func expireFetches(now: Int64) {
+    private func expireFetches(now: BootTime) {
         for shard in led where shard.stage == .fetching {
             // The source of a long transfer gets time to resend.
             let isLong: Bool = arrivals[shard.number]?.nextChunk ?? 0 >= settings.longTransferChunks
-            let deadline: Int64 = shard.sourceSince + fetchMilliseconds * (isLong ? 3 : 1)
+            let deadline: BootTime = shard.sourceSince + fetchMilliseconds * (isLong ? 3 : 1)
             guard now >= deadline else {
                 retryAt = min(retryAt, deadline)
                 continue
@@ -172,7 +174,7 @@ extension ShardSet {
 
     /// Drops tombstones that every replica and learner has stored, and those that have expired. A change without rows
     /// tells the other members to do the same.
-    private func sweepTombstones(batch: UInt64, now: Int64) {
+    private func sweepTombstones(batch: UInt64, now: BootTime) {
         guard settings.mutant != .tombstonesDroppedEarly else { return }
         serial += 1
         var writes: [StoreWrite] = []
@@ -196,8 +198,9 @@ extension ShardSet {
         if !writes.isEmpty { effects.append(.store(writes)) }
     }
 
-    private func change(_ shard: HeldShard, purge: ShardVersion, batch: UInt64, now: Int64, writes: inout [StoreWrite])
-    {
+    private func change(
+        _ shard: HeldShard, purge: ShardVersion, batch: UInt64, now: BootTime, writes: inout [StoreWrite]
+    ) {
         var sections: [ReplicationSection] = []
         begin(shard, batch: batch, sections: &sections, now: now)
         sections[0].purge = purge

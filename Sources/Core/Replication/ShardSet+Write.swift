@@ -1,5 +1,5 @@
 package import CarillonCoreTypes
-import CarillonPrimitives
+package import CarillonPrimitives
 import Wire
 
 /// Applies the owner's changes and streams them to the other members.
@@ -7,7 +7,7 @@ extension ShardSet {
     /// Applies, stores and replicates a turn's writes. Writes to a shard that is changing its epoch wait, and writes to
     /// a shard not served here are dropped and counted. Call it once per turn, since each call uses one version per
     /// shard.
-    package func write(_ writes: [ShardWrite], batch: UInt64, now: Int64) {
+    package func write(_ writes: [ShardWrite], batch: UInt64, now: BootTime) {
         serial += 1
         var sections: [ReplicationSection] = []
         sections.reserveCapacity(min(writes.count, shards.count))
@@ -40,7 +40,7 @@ extension ShardSet {
     }
 
     /// Assigns the shard's next version, and appends an empty `ReplicationSection` for that change to `sections`.
-    func begin(_ shard: HeldShard, batch: UInt64, sections: inout [ReplicationSection], now: Int64) {
+    func begin(_ shard: HeldShard, batch: UInt64, sections: inout [ReplicationSection], now: BootTime) {
         let previous = shard.table.watermark
         assert(shard.entry.owner == me && shard.isOpen(in: previous.epoch), "only an epoch's owner assigns versions")
         let version = ShardVersion(epoch: previous.epoch, count: previous.count + 1)
@@ -55,15 +55,17 @@ extension ShardSet {
             ReplicationSection(shard: shard.number, version: version, previous: previous, purge: purge, rows: []))
     }
 
-    /// When this node's oldest pending write counts as slow, in milliseconds since boot; `.max` if there is none.
-    /// Changes that were held back for batching are then sent at once, so that other replicas can commit them.
-    var ownDiskIsLateAt: Int64 { ownChanges.first.map { $0.madeAt + settings.ownDiskMilliseconds } ?? .max }
+    /// When this node's oldest pending write counts as slow; `.distantFuture` if there is none. Changes that were held
+    /// back for batching are then sent at once, so that other replicas can commit them.
+    var ownDiskIsLateAt: BootTime {
+        ownChanges.first.map { $0.madeAt + settings.ownDiskMilliseconds } ?? .distantFuture
+    }
 
     /// Applies a change and queues it for the members. If the write quorum is two, only the replica that is likely to
     /// acknowledge first gets it at once. The other, *spare* replicas get changes in batches, which saves packets and
     /// flushes, and complete the quorum if the first is silent. Changes of the device registry always go at once,
     /// because every node needs them to find devices.
-    func finish(_ section: ReplicationSection, rows: inout [StoreWrite], now: Int64) {
+    func finish(_ section: ReplicationSection, rows: inout [StoreWrite], now: BootTime) {
         let shard = shards[Int(section.shard)]
         apply(section, rows: &rows)
         let first = shard.replicasNeeded == 2 ? shard.members.promptestReplica(now: now) : nil
@@ -113,23 +115,23 @@ extension ShardSet {
     // MARK: Streams
 
     /// Sends the changes that are queued for `peer`, in messages of about `messageBytes`.
-    func flushSections(_ peer: ShardPeer, now: Int64) {
+    func flushSections(_ peer: ShardPeer, now: BootTime) {
         guard !peer.sections.isEmpty else { return }
         let sections = peer.takeSections()
         var (first, byteCount) = (0, 0)
         for index in sections.indices {
             let size = sections[index].messageBytes
             if byteCount + size > settings.messageBytes, index > first {
-                sendSections(Array(sections[first..<index]), byteCount, peer, now: now)
+                sendSections(Array(sections[first..<index]), byteCount: byteCount, peer: peer, now: now)
                 (first, byteCount) = (index, 0)
             }
             byteCount += size
         }
-        sendSections(Array(sections[first...]), byteCount, peer, now: now)
+        sendSections(Array(sections[first...]), byteCount: byteCount, peer: peer, now: now)
         if peer.bytesUnderWay > settings.replicationBytesMax || peer.isStreamWornOut { loseStream(peer, now: now) }
     }
 
-    func sendSections(_ sections: [ReplicationSection], _ byteCount: Int, _ peer: ShardPeer, now: Int64) {
+    func sendSections(_ sections: [ReplicationSection], byteCount: Int, peer: ShardPeer, now: BootTime) {
         peer.stream += 1
         let stream = peer.stream
         for section in sections {
@@ -145,7 +147,7 @@ extension ShardSet {
 
     /// Restarts the stream after a message was lost or the peer stopped responding. The peer must report its watermark
     /// again for every shard with unacknowledged changes.
-    func loseStream(_ peer: ShardPeer, now: Int64) {
+    func loseStream(_ peer: ShardPeer, now: BootTime) {
         counters.streamsLost += 1
         for sent in peer.sentSections.all {
             let shard = shards[Int(sent.shard)]
@@ -164,7 +166,7 @@ extension ShardSet {
 
     /// Restarts the stream above `stream`, a number that the peer acknowledged but this run never sent. Anyone with
     /// this node's mesh key can cause that, and the peer would otherwise ignore all further changes.
-    private func beginAbove(_ stream: UInt64, _ peer: ShardPeer, now: Int64) {
+    private func beginAbove(_ stream: UInt64, peer: ShardPeer, now: BootTime) {
         peer.stream = (stream >> 32) << 32
         forgetProgress(of: peer)
         peer.mayBeUnknown = true
@@ -172,8 +174,8 @@ extension ShardSet {
     }
 
     /// Handles a peer's cumulative acknowledgement of the messages up to `stream`.
-    func copied(_ stream: UInt64, _ refused: [SectionRefusal], from peer: ShardPeer, now: Int64) {
-        if ShardPeer.isNewer(stream, than: peer.stream) { return beginAbove(stream, peer, now: now) }
+    func copied(_ stream: UInt64, refused: [SectionRefusal], from peer: ShardPeer, now: BootTime) {
+        if ShardPeer.isNewer(stream, than: peer.stream) { return beginAbove(stream, peer: peer, now: now) }
         guard stream >> 32 == peer.stream >> 32, stream <= peer.stream else { return }
         // A message count of 0 means that the peer found a gap in the stream.
         guard stream & 0xffff_ffff != 0 else { return loseStream(peer, now: now) }

@@ -1,5 +1,5 @@
 package import CarillonCoreTypes
-import CarillonPrimitives
+package import CarillonPrimitives
 package import Wire
 
 /// Replicates a node's shards: it keeps their tables and this node's role for each.
@@ -31,7 +31,7 @@ package final class ShardSet {
         var shard: UInt16
         var epoch: UInt64
         var count: UInt64
-        var madeAt: Int64
+        var madeAt: BootTime
     }
 
     let settings: ShardSettings
@@ -67,12 +67,12 @@ package final class ShardSet {
     var openProgress = Progress()
     /// A counter that supplies unique values for `sectionTurn`, `refusalTurn` and the serials of jobs.
     var serial: UInt64 = 0
-    var retryAt: Int64 = .min
-    var repeatAt: Int64 = .min
-    var sweepAt: Int64 = .min
+    var retryAt: BootTime = .distantPast
+    var repeatAt: BootTime = .distantPast
+    var sweepAt: BootTime = .distantPast
     /// The shard at which the sweep of tombstones resumes.
     var sweepPlace = 0
-    var digestAt: Int64 = .min
+    var digestAt: BootTime = .distantPast
     /// Event counts since the node started.
     package internal(set) var counters = ShardCounters()
 
@@ -133,7 +133,7 @@ package final class ShardSet {
 
     /// Notes that a peer has restarted (with a higher generation) or can be reached again, and sends it the changes
     /// that it lacks. Generations below the known one are ignored.
-    package func peerChanged(_ node: NodeID, generation: UInt64, now: Int64) {
+    package func peerChanged(_ node: NodeID, generation: UInt64, now: BootTime) {
         let peer = peer(node)
         guard generation >= peer.generation else { return }
         if generation > peer.generation {
@@ -180,7 +180,7 @@ package final class ShardSet {
 
     /// Advances the failovers and sends each peer the messages that are due. Must be called at the end of each turn,
     /// with the batch that the turn's rows belong to.
-    package func endTurn(batch: UInt64, now: Int64) {
+    package func endTurn(batch: UInt64, now: BootTime) {
         evaluateAll(batch: batch, now: now)
         checkAll()
         for peer in peers {

@@ -137,8 +137,8 @@ public final class ProviderService: Sendable {
     /// Sets the lease. Sending stops as soon as it ends: queued items stay queued, and connections with unsent requests
     /// are closed so that those cannot arrive late.
     public func lease(_ lease: SendingLease) {
-        budget.withBudget { $0.use(lease, now: Clock.bootMilliseconds()) }
-        fcm.budget.withBudget { $0.use(lease, now: Clock.bootMilliseconds()) }
+        budget.withBudget { $0.use(lease, now: .now()) }
+        fcm.budget.withBudget { $0.use(lease, now: .now()) }
         fence.set(lease)
         for loop in allLoops { loop.thread.wakeup.signal() }
     }
@@ -203,7 +203,9 @@ public final class ProviderService: Sendable {
             Self.sum(parts[context.index] ?? [], context, among: contexts.count, boot)
         }
         for app in statistics.apps.indices {
-            statistics.apps[app].budget = budget.withBudget { $0.usage(of: UInt16(app), now: boot) }
+            statistics.apps[app].budget = budget.withBudget {
+                $0.usage(of: UInt16(app), now: BootTime(milliseconds: boot))
+            }
         }
         return statistics
     }
@@ -227,7 +229,7 @@ public final class ProviderService: Sendable {
             return phase == .running
         }
         guard wasRunning else { return }
-        let deadline = Clock.bootMilliseconds() + max(0, deadlineMilliseconds)
+        let deadline = BootTime.now() + max(0, deadlineMilliseconds)
         let running: [SendLoop] = loops + fcm.stop()
         for loop in running { loop.stop(deadlineMilliseconds: deadline) }
         for loop in running { loop.wait() }

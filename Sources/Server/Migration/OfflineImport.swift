@@ -79,8 +79,8 @@ final class OfflineImport {
             if isDone() { return }
             guard effects.isEmpty else { continue }
             now = Moment(
-                wallMilliseconds: now.wallMilliseconds + Self.turnMilliseconds,
-                bootMilliseconds: now.bootMilliseconds + Self.turnMilliseconds)
+                wallMilliseconds: now.wall.milliseconds + Self.turnMilliseconds,
+                bootMilliseconds: now.boot.milliseconds + Self.turnMilliseconds)
             core.handle(.tick, now: now)
         }
         throw Fault(.internalTrouble, "the import did not finish")

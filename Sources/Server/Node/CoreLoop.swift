@@ -124,7 +124,7 @@ actor CoreLoop {
         wait()
         let now: Moment = Moment.now()
         io.prepareTurn(now: now)
-        let restEnd: Int64? = pipeline.turn(&io, now: now)
+        let restEnd: Int64? = pipeline.turn(&io, now: now)?.milliseconds
         io.maintain(now: now)
         for request in io.takeReloads() { reload(for: request.origin, isTrial: request.isTrial) }
         if let restEnd { Clock.sleep(milliseconds: restEnd - Clock.bootMilliseconds()) }
@@ -133,10 +133,10 @@ actor CoreLoop {
     /// Sleeps until there is input or the next turn is due.
     private func wait() {
         let now: Moment = Moment.now()
-        var next: Int64 = pipeline.nextTurn(now: now.bootMilliseconds)
+        var next: BootTime = pipeline.nextTurn(now: now.boot)
         // A finishing loop ends after a turn without work, so start that turn soon.
-        if case .finishing = phase { next = min(next, now.bootMilliseconds + 1) }
-        io.wait(milliseconds: next - now.bootMilliseconds, now: now)
+        if case .finishing = phase { next = min(next, now.boot + 1) }
+        io.wait(milliseconds: next - now.boot, now: now)
     }
 
     // MARK: Stopping

@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import CarillonRandomness
 import Testing
 
@@ -9,7 +11,7 @@ import Testing
     private func repeats(_ schedule: BroadcastSchedule, isEnd: Bool) -> [Int64] {
         var (schedule, times) = (schedule, [Int64]())
         while let time = schedule.dueAt {
-            times.append(time)
+            times.append(time.milliseconds)
             schedule.noteRepeat(isEnd: isEnd, now: time)
         }
         return times
@@ -18,18 +20,18 @@ import Testing
     @Test(arguments: [(2 * second, [11 * second]), (7 * second, [])])
     func anUpdateIsRepeatedOnceIfAStartMayStillArrive(time: Int64, expected: [Int64]) {
         var schedule = BroadcastSchedule()
-        schedule.noteStart(expiresAt: hour, isOutdated: false, now: 0)
+        schedule.noteStart(expiresAt: BootTime(milliseconds: hour), isOutdated: false, now: 0)
         #expect(schedule.dueAt == nil)
-        schedule.noteBroadcast(isEnd: false, now: time)
+        schedule.noteBroadcast(isEnd: false, now: BootTime(milliseconds: time))
         #expect(repeats(schedule, isEnd: false) == expected)
     }
 
     @Test func anEndIsRepeatedUntilTheStartsHaveExpired() {
         var schedule = BroadcastSchedule()
-        schedule.noteStart(expiresAt: 30 * minute, isOutdated: false, now: 0)
-        schedule.noteBroadcast(isEnd: true, now: 20 * minute)
+        schedule.noteStart(expiresAt: BootTime(milliseconds: 30 * minute), isOutdated: false, now: 0)
+        schedule.noteBroadcast(isEnd: true, now: BootTime(milliseconds: 20 * minute))
         #expect(repeats(schedule, isEnd: true) == [24 * minute, 28 * minute, 30 * minute + 6 * second])
-        schedule.noteBroadcast(isEnd: true, now: 31 * minute)
+        schedule.noteBroadcast(isEnd: true, now: BootTime(milliseconds: 31 * minute))
         #expect(schedule.dueAt == nil)
     }
 
@@ -44,13 +46,15 @@ import Testing
         let answers = Dictionary(grouping: fans, by: \.accepted)
         var (schedule, broadcasts) = (BroadcastSchedule(), [goal])
         for time in 0..<50 * second {
-            if time == goal { schedule.noteBroadcast(isEnd: false, now: time) }
+            if time == goal { schedule.noteBroadcast(isEnd: false, now: BootTime(milliseconds: time)) }
             for fan in answers[time] ?? [] {
-                schedule.noteStart(expiresAt: hour, isOutdated: time >= goal && !fan.hasGoal, now: time)
+                schedule.noteStart(
+                    expiresAt: BootTime(milliseconds: hour), isOutdated: time >= goal && !fan.hasGoal,
+                    now: BootTime(milliseconds: time))
             }
-            guard schedule.dueAt == time else { continue }
+            guard schedule.dueAt?.milliseconds == time else { continue }
             broadcasts.append(time)
-            schedule.noteRepeat(isEnd: false, now: time)
+            schedule.noteRepeat(isEnd: false, now: BootTime(milliseconds: time))
         }
         let wrong = fans.count { fan in
             !fan.hasGoal && !broadcasts.contains { (fan.arrived...max(goal, fan.arrived) + 10 * second).contains($0) }

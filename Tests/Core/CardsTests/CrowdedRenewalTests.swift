@@ -1,4 +1,6 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -8,7 +10,9 @@ import Wire
 @Suite struct CrowdedRenewalTests {
     private let renewed = CardDecision.start(.renewal(attempt: 1), .renewing)
     private let old = CardRules.showing.with {
-        ($0.wanted.policy, $0.card.sentAt, $0.seen.room) = (.renewing, now - 450 * minute, .contested)
+        ($0.wanted.policy, $0.card.sentAt, $0.seen.room) = (
+            .renewing, now - 450 * minute, .contested
+        )
         $0.list([1: .running])
     }
 
@@ -25,14 +29,19 @@ import Wire
 
     @Test func aDroppedRenewalIsRepeatedWhenTheOldCardStops() {
         let dropped = old.with {
-            $0.apply(.offered(Card(sentAt: now - 2 * minute, generation: 2), .renewal(attempt: 1)))
+            $0.apply(
+                .offered(Card(sentAt: now - 2 * minute, generation: 2), .renewal(attempt: 1)))
             $0.card.attempts = 3
         }
         let row = Table(usual: dropped) { $0.decideRenewal(of: $0.card, on: $0.phone).action }
         let nextAttempt = CardDecision.Action.wait(until: now + 38 * minute)
         row("not before", .wait(until: now + 31 * minute))
-        row("then", .start(.repeated, isQuiet: true)) { ($0.now, $0.seen.room) = (now + 31 * minute, .cleared) }
-        row("unless an attempt comes first", .wait(until: now + 18 * minute)) { $0.card.attempts = 2 }
+        row("then", .start(.repeated, isQuiet: true)) {
+            ($0.now, $0.seen.room) = (now + 31 * minute, .cleared)
+        }
+        row("unless an attempt comes first", .wait(until: now + 18 * minute)) {
+            $0.card.attempts = 2
+        }
         row("or the phone was not full", nextAttempt) { $0.seen.room = .crowded }
         row("or it has arrived", nextAttempt) { $0.list([1: .running, 2: .running]) }
         row("or no card runs", nextAttempt) { $0.list([:]) }
@@ -67,7 +76,8 @@ import Wire
         row("with a token", false)
         row("without one", true) { $0.seen.tokenSince = nil }
         let channel = Table(
-            usual: old.with { $0.card = Card(sentAt: now, generation: 2, isOnChannel: true) }, ask: row.ask)
+            usual: old.with { $0.card = Card(sentAt: now, generation: 2, isOnChannel: true) },
+            ask: row.ask)
         channel("a young activity", true)
         channel("an old one", false) { $0.wanted.dueAt = 0 }
         channel("a mute", true) { ($0.wanted.dueAt, $0.card.isMuted) = (0, true) }
@@ -84,7 +94,9 @@ import Wire
         row("a full phone", .phoneFull) { $0.seen.room = .full }
         row("after three repeats", .startLost) { ($0.seen.room, $0.card.repeats) = (.full, 3) }
         row("with no old card", .startLost) { ($0.seen.room, $0.seen.cards) = (.full, []) }
-        decisions(missing)("at the hourly limit", .wait(.shown, until: now + 5 * minute)) { $0.wanted.isLimited = true }
+        decisions(missing)("at the hourly limit", .wait(.shown, until: now + 5 * minute)) {
+            $0.wanted.isLimited = true
+        }
     }
 
     @Test func aSuccessorOnAFullPhoneWaitsForTheEnd() {
@@ -94,7 +106,9 @@ import Wire
             }
         ) { $0.freeingOwnRoom(.renewing) }
         row("not for an old one", nil)
-        row("that a new owner sends again", .wait(.renewing, until: now + 3 * second)) { $0.wanted.loadedAt = now }
+        row("that a new owner sends again", .wait(.renewing, until: now + 3 * second)) {
+            $0.wanted.loadedAt = now
+        }
         row("not for a fast clock", nil) { $0.since = now + hour }
         row("no second end", nil) { ($0.phase, $0.seen.tokenSince) = (.withdrawn, now) }
         row("a channel gets none", .wait(.phoneFull)) { $0.card.isOnChannel = true }

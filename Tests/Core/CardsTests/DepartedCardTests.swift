@@ -1,4 +1,6 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -21,7 +23,9 @@ import Wire
         row("not at the last generation", .wait(.unfollowed)) { $0.card.generation = .max - 1 }
         let lost = decisions(left.with { ($0.card.generation, $0.card.isMuted) = (2, true) })
         lost("a lost start is repeated", .start(.repeated, .startLost))
-        lost("after a pause", .wait(.startLost, until: now + 5 * second)) { $0.seen.reportedAt = now }
+        lost("after a pause", .wait(.startLost, until: now + 5 * second)) {
+            $0.seen.reportedAt = now
+        }
         lost("not on the producer's channel", .wait(.unfollowed)) { $0.wanted.choosesChannel = false }
     }
 
@@ -52,18 +56,24 @@ import Wire
     @Test func aLaterStartAfterASignOut() {
         let row = decisions(
             .showing.with {
-                ($0.since, $0.wanted.dueAt, $0.wanted.startToken) = (now, now, .init(registeredAt: now - 1))
+                ($0.since, $0.wanted.dueAt, $0.wanted.startToken) = (
+                    now, now, .init(registeredAt: now - 1)
+                )
             })
         row("believes the registry", .start(.first, .starting)) { $0.apply(.signedOut) }
         row("unless the token has left", .wait(.signedOut)) { $0.apply(.tokenSignedOut) }
         let away = decisions(row.usual.with { $0.apply(.tokenSignedOut) })
-        away("a new registration", .start(.first, .starting)) { $0.wanted.startToken?.registeredAt = now }
+        away("a new registration", .start(.first, .starting)) {
+            $0.wanted.startToken?.registeredAt = now
+        }
         away("outside the audience", .wait(.signedOut)) { $0.wanted.audience = .never }
         away("switched off", .wait(.activitiesOff)) { $0.wanted.activitiesEnabled = false }
     }
 
     @Test func alertsFallBackBesideTheTokenOfAStoppedCard() {
-        let row = Table(usual: withdrawn.with { ($0.since, $0.seen.reportedAt) = (now, now) }) { $0.getsFallback }
+        let row = Table(usual: withdrawn.with { ($0.since, $0.seen.reportedAt) = (now, now) }) {
+            $0.getsFallback
+        }
         row("that the list lacks", true)
         row("not if it runs", false) { $0.list([1: .running]) }
         row("not by a partial list", false) { $0.seen.isComplete = false }
@@ -100,7 +110,7 @@ import Wire
     }
 
     @Test func aRestartAppliesToAnOlderInheritedCard() {
-        func heir(_ phase: CardPhase, at time: Int64, fate: Card.Fate = .restarted) -> Card.Fate? {
+        func heir(_ phase: CardPhase, at time: WallTime, fate: Card.Fate = .restarted) -> Card.Fate? {
             var record = CardRecord(.withdrawn, since: 5, card: Card().retired(as: fate))
             let former = CardRecord(phase, since: time, card: Card(sentAt: time, generation: 1))
             _ = record.apply(.inherited(former, keepsCard: true), now: now)

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -36,8 +37,12 @@ import Wire
 
     @Test func anEventJustAfterAReinstall() {
         let row = events(.onChannel.with { $0.apply(.movedAway) })
-        row("the former installation had the card", true) { $0.wanted.startToken?.registeredAt = now }
-        let crossed: (inout CardRules) -> Void = { $0.wanted.startToken?.registeredAt = now - hour + second }
+        row("the former installation had the card", true) {
+            $0.wanted.startToken?.registeredAt = now
+        }
+        let crossed: (inout CardRules) -> Void = {
+            $0.wanted.startToken?.registeredAt = now - hour + second
+        }
         row("not if its start may have reached the new one", false, given: crossed)
         row("unless the new one lists no card", true) { $0 = $0.with(crossed).with { $0.list([:]) } }
     }
@@ -45,14 +50,18 @@ import Wire
     @Test func anEventForAPhoneThatWasStarted() {
         let row = events(.started)
         row("while its token may come", true)
-        row("which then came too late for the alert", true) { ($0.seen.tokenSince, $0.seen.hasLateToken) = (now, true) }
+        row("which then came too late for the alert", true) {
+            ($0.seen.tokenSince, $0.seen.hasLateToken) = (now, true)
+        }
         row("unless an older card may have had it", false) {
             ($0.seen.tokenSince, $0.seen.hasLateToken, $0.card.generation) = (now, true, 2)
         }
         row("while the end for a restart is deferred", true) { $0.apply(.endedForSuccessor) }
         row("not once the phone has listed it as swiped", false) { $0.list([1: .dismissed]) }
         row("once that is overdue", true) { $0.phase = .sent(.overdue) }
-        row("and eight hours later", true) { ($0.phase, $0.now) = (.sent(.overdue), now + 8 * hour) }
+        row("and eight hours later", true) {
+            ($0.phase, $0.now) = (.sent(.overdue), now + 8 * hour)
+        }
         row("if the start is lost", true) { $0.list([:]) }
         row("during a renewal", true) { $0.card.attempts = 1 }
         row("if it runs without its token", true) {
@@ -65,12 +74,16 @@ import Wire
         let token = events(.showing)
         token("not within its token's eight hours", false) { $0.now += 7 * hour - 1 }
         token("after them", true) { $0.now += 7 * hour }
-        token("unless the app may have renewed it", false) { ($0.now, $0.wanted.policy) = (now + 7 * hour, nil) }
+        token("unless the app may have renewed it", false) {
+            ($0.now, $0.wanted.policy) = (now + 7 * hour, nil)
+        }
 
         let channel = events(.onChannel.with { $0.list([:]) })
         channel("not if a channel's start is lost", false) { $0.phase = .sent(.unknown) }
         channel("nor if its predecessor is on a channel", false) { $0.card.isOnChannel = false }
-        channel("at a channel's time limit", true) { ($0.seen, $0.now) = (Seen(), now + 7 * hour) }
+        channel("at a channel's time limit", true) {
+            ($0.seen, $0.now) = (Seen(), now + 7 * hour)
+        }
     }
 
     @Test(arguments: [CardRules.FailedStart.blocked, .refused(wasRecalled: false)])
@@ -90,7 +103,9 @@ import Wire
 
     @Test func aDeviceThatJoinedDuringASplitHearsNoStart() {
         let late = CardRules.withoutCard.with {
-            ($0.wanted.isByTopic, $0.wanted.hasFallback, $0.wanted.dueAt) = (true, true, now - hour)
+            ($0.wanted.isByTopic, $0.wanted.hasFallback, $0.wanted.dueAt) = (
+                true, true, now - hour
+            )
             ($0.wanted.isFirstPass, $0.wanted.joinedDuringSplit) = (true, true)
         }
         decisions(late)("its start is quiet", .start(.first, .starting))

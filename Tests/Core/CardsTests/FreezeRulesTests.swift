@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
 import LiveActivity
 import Testing
 import Wire

@@ -12,13 +12,14 @@ import Wire
         var signedOut: [DeviceName] = []
 
         func hasStartToken(_ name: DeviceName) -> Bool { registered.contains(name) }
-        func hasEndedCards(of name: DeviceName, since time: Int64) -> Bool { signedOut.contains(name) }
+        func hasEndedCards(of name: DeviceName, since time: WallTime) -> Bool { signedOut.contains(name) }
     }
 
     let showing = CardRules.showing.sent
     let moved = CardRules.showing.with { $0.apply(.movedAway) }.sent
     let swiped = CardRules.showing.with { $0.apply(.reportedClosed(.dismissed)) }.sent
-    let renewed = CardRules.showing.with { ($0.card.sentAt, $0.card.generation) = (now, 2) }.sent
+    let renewed = CardRules.showing.with { ($0.card.sentAt, $0.card.generation) = (now, 2) }
+        .sent
 
     func name(_ text: String) -> DeviceName {
         let parts = text.split(separator: "/", omittingEmptySubsequences: false).map { Array($0.utf8) }

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import CarillonRandomness
 import Testing
 import Wire
@@ -8,7 +9,7 @@ import Wire
 /// The invariants that `CardRecord` states hold after any events, and each record that they lead to can be stored.
 @Suite struct InvariantTests {
     func events(after record: CardRecord, former: CardRecord) -> [CardEvent] {
-        let new = Card(generation: (record.card?.generation ?? 0) + 1, isOnChannel: record.since % 3 == 0)
+        let new = Card(generation: (record.card?.generation ?? 0) + 1, isOnChannel: record.since.milliseconds % 3 == 0)
         let answers: [StartAnswer] = [
             .accepted, .unknown, .refused(reason: "why"), .givenBack(former: former.card, reason: nil),
         ]
@@ -31,7 +32,7 @@ import Wire
         var (record, former) = (CardRecord(), CardRecord())
         for time: Int64 in 0..<5_000 {
             let (before, event) = (record, events(after: record, former: former).randomElement(using: &random)!)
-            let effects = record.apply(event, now: time)
+            let effects = record.apply(event, now: WallTime(milliseconds: time))
             if time % 7 == 0 { former = before }
             #expect(record == before || !effects.isDisjoint(with: [.store, .storeCard]), "\(event) is not stored")
             #expect(record.card == before.card || effects.contains(.storeCard) || event == .erased)

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -11,7 +12,7 @@ import Wire
         $0.seen.missingSince = now - 2 * second
     }
 
-    private func remembered(after decision: CardDecision) -> Table<Int64?> {
+    private func remembered(after decision: CardDecision) -> Table<WallTime?> {
         Table(usual: justMissed) { $0.missingSince(after: decision) }
     }
 
@@ -28,7 +29,9 @@ import Wire
         near("within ten minutes", now - 2 * second)
         near("not for a closed card", nil) { $0.phase = .closed(.dismissed) }
         remembered(after: .wait(.startLost, until: now + 10 * minute))("not later", nil)
-        remembered(after: .wait(.startLost))("not without a time", nil) { $0.seen.missingSince = now - minute }
+        remembered(after: .wait(.startLost))("not without a time", nil) {
+            $0.seen.missingSince = now - minute
+        }
         remembered(after: .start(.repeated, .startLost))("until it has left", now - 2 * second)
         remembered(after: .start(.replacement, .replacing))("not after another start", nil)
 
@@ -38,7 +41,9 @@ import Wire
     }
 
     @Test func theTimeOfARepeat() {
-        let recent = justMissed.with { ($0.card.sentAt, $0.since) = (now - 10 * minute, now - 10 * minute) }
+        let recent = justMissed.with {
+            ($0.card.sentAt, $0.since) = (now - 10 * minute, now - 10 * minute)
+        }
         let (soon, paused) = (now + 3 * second, now + 5 * minute)
         let row = Table(usual: recent) { $0.repeatTime(of: $0.card, .missing(.doubtful)) }
         row("the third", soon) { $0.card.repeats = 2 }

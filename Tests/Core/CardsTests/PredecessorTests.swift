@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -6,7 +7,8 @@ import Wire
 
 /// A card beside those that came before it: its predecessor, a guest's, and those of a forgotten activity.
 @Suite struct PredecessorTests {
-    let successor = Card(sentAt: now - 2 * minute, expiresAt: now, generation: 2)
+    let successor = Card(
+        sentAt: now - 2 * minute, expiresAt: now, generation: 2)
 
     func replacing(_ usual: CardRules) -> CardRules {
         usual.with {
@@ -55,11 +57,13 @@ import Wire
     @Test func aCardWhoseSuccessorsAreDroppedStopsAtItsOwnTimeLimit() {
         var card = Card(sentAt: now, generation: 3)
         for (delay, purpose) in [(hour, StartPurpose.replacement), (2 * hour, .repeated), (3 * hour, .repeated)] {
-            card = Card(sentAt: now + delay, generation: card.generation + 1).following(card, for: purpose)
+            card = Card(sentAt: now + delay, generation: card.generation + 1).following(
+                card, for: purpose)
             let listed = RunningCard(generation: 3, listedAt: card.sentAt + second, hasSuccessor: false)
             let stopped = [0, minute].map {
                 listed.fate(
-                    by: CardRecord(.showing(.token), card: card), beganAt: now - 20 * hour, now: now + 8 * hour + $0)
+                    by: CardRecord(.showing(.token), card: card), beganAt: now - 20 * hour,
+                    now: now + 8 * hour + $0)
                     == .stopped
             }
             #expect(stopped == [false, true])
@@ -92,7 +96,8 @@ import Wire
     @Test(arguments: [false, true]) func aPageKeepsWhenEachWaitBegan(withWaits: Bool) {
         var ledger = StartLedger(app: 0, instance: 1)
         for (index, status) in [
-            StoredStatus(state: .pending, since: now - 90_500), StoredStatus(state: .joined, since: now - minute),
+            StoredStatus(state: .pending, since: now - 90_500),
+            StoredStatus(state: .joined, since: now - minute),
             StoredStatus(state: .dismissed, since: now),
         ].enumerated() {
             DeviceName(app: 0, user: [], device: [UInt8(index)]).withParts {
@@ -108,7 +113,8 @@ import Wire
         let times = [now, now - 1, now - minute, now - 900 * minute]
         for (index, state) in [StartState.channel, .dismissed, .ended, .signedOut].enumerated() {
             DeviceName(app: 0, user: [], device: [UInt8(index)]).withParts {
-                ledger.append(user: $0, device: $1, StoredStatus(state: state, since: times[index]))
+                ledger.append(
+                    user: $0, device: $1, StoredStatus(state: state, since: times[index]))
             }
         }
         let row = StartPageRows.encodeStates(0..<4, of: ledger, withStops: withStops)
@@ -118,7 +124,9 @@ import Wire
     @Test func aRenewedCardThatHasRunOutIsNoSwipeInAnyPhase() {
         let row = decisions(.showing.with { ($0.wanted.policy, $0.card.generation) = (.renewing, 2) })
         row("reported as ended", .record(.listedRunning(hasToken: true), .shown)) {
-            ($0.card.sentAt, $0.phase, $0.since) = (now - 3 * hour, .closed(.ended), now - 2 * minute)
+            ($0.card.sentAt, $0.phase, $0.since) = (
+                now - 3 * hour, .closed(.ended), now - 2 * minute
+            )
             $0.list([1: .vanished, 2: .running])
         }
     }

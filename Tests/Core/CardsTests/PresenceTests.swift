@@ -1,4 +1,6 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -46,7 +48,8 @@ import Wire
     }
 
     @Test func theLastTenMinutesCountAsTheTimeLimit() {
-        let old = Table(usual: row.usual.with { $0.card.sentAt = now - 470 * minute }, ask: row.ask)
+        let old = Table(
+            usual: row.usual.with { $0.card.sentAt = now - 470 * minute }, ask: row.ask)
         old("ended", .gone(atTimeLimit: true)) { $0.list([2: .ended], ago: 0) }
         old("just before", .closed(.ended, generation: 2)) { $0.list([2: .ended], ago: 1) }
         old("vanished", .gone(atTimeLimit: true)) { $0.list([2: .vanished], ago: 0) }
@@ -59,10 +62,12 @@ import Wire
 
     @Test func aRenewedCardThatHasVanished() {
         let renewed = Table(usual: row.usual.with { $0.list([1: .vanished, 2: .running], ago: 0) }) {
-            PhoneState($0.sent, $0.seen, renewalAge: 450 * minute, now: now).presence
+            PhoneState($0.sent, seen: $0.seen, renewalAge: 450 * minute, now: now).presence
         }
         renewed("has reached its time limit", .running) { $0.card.sentAt = now - 20 * minute }
-        renewed("was swiped before that", .closed(.dismissed, generation: 1)) { $0.card.sentAt = now - 19 * minute }
+        renewed("was swiped before that", .closed(.dismissed, generation: 1)) {
+            $0.card.sentAt = now - 19 * minute
+        }
     }
 
     @Test func aListWithoutTheCard() {
@@ -74,9 +79,15 @@ import Wire
         empty("an adopted token needs its card", .missing(.certain)) {
             ($0.card.generation, $0.seen.tokenSince) = (0, 0)
         }
-        empty("or a token may have overtaken it", .unknown) { $0.seen.tokenSince = now - 70 * second + 1 }
-        empty("an older token shows nothing", .missing(.certain)) { $0.seen.tokenSince = now - 70 * second }
-        empty("nor a predecessor's", .missing(.certain)) { ($0.seen.tokenSince, $0.card.attempts) = (now, 1) }
+        empty("or a token may have overtaken it", .unknown) {
+            $0.seen.tokenSince = now - 70 * second + 1
+        }
+        empty("an older token shows nothing", .missing(.certain)) {
+            $0.seen.tokenSince = now - 70 * second
+        }
+        empty("nor a predecessor's", .missing(.certain)) {
+            ($0.seen.tokenSince, $0.card.attempts) = (now, 1)
+        }
         empty("nor a start's own subscriber", .missing(.certain)) {
             ($0.seen.tokenSince, $0.seen.phone) = (now, .android)
         }
@@ -87,7 +98,9 @@ import Wire
         lost("is doubtful", .missing(.doubtful))
         lost("is outdated if a list has confirmed the card", .missing(.outdated)) { $0.card.confirmed = 2 }
         lost("also on a channel", .missing(.outdated)) { ($0.phase, $0.since) = (.showing(.channel), now) }
-        lost("is certain after the card's token", .missing(.certain)) { $0.seen.tokenSince = now - hour }
+        lost("is certain after the card's token", .missing(.certain)) {
+            $0.seen.tokenSince = now - hour
+        }
         lost("even if that was lost", .missing(.certain)) { $0.phase = .showing(.token) }
         lost("but not after its predecessor's", .missing(.doubtful)) {
             ($0.seen.tokenSince, $0.card.attempts) = (now - hour, 1)

@@ -1,4 +1,6 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -11,7 +13,7 @@ import Wire
             (.sent(.overdue), .sent, 1), (.sent(.overdue), [], 2), (.sent(.accepted), .sent, 2),
         ]
         for (phase, marks, time) in rows {
-            #expect(CardRecord(phase, marks: marks, since: 2, card: Card(sentAt: 1)).lastSignAt == time)
+            #expect(CardRecord(phase, marks: marks, since: 2, card: Card(sentAt: 1)).lastSignAt.milliseconds == time)
         }
     }
 
@@ -71,7 +73,9 @@ import Wire
 
     @Test func aListWithoutTheAppsOwnCard() {
         let own = CardRules.showing.with {
-            ($0.card.generation, $0.seen.tokenSince, $0.seen.reportedAt) = (0, now, now)
+            ($0.card.generation, $0.seen.tokenSince, $0.seen.reportedAt) = (
+                0, now, now
+            )
         }
         let row = Table(usual: own) { $0.phone.presence }
         row("may have crossed its token", .unknown)

@@ -1,4 +1,6 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -27,7 +29,9 @@ import Wire
             let isRetired = phase == .withdrawn || phase.isRevoked
             let before = CardRecord(phase, card: isRetired ? first.retired(as: .withdrawn) : first)
             var record = before
-            let done = record.apply(event, now: now).subtracting([.endRetiredToken, .reportDismissal])
+            let done = record.apply(event, now: now).subtracting([
+                .endRetiredToken, .reportDismissal,
+            ])
             let isRight =
                 accepted.contains(phase)
                 ? record.phase == next ?? phase && done == effects : record == before && done.isEmpty
@@ -88,19 +92,24 @@ import Wire
             .init(.withdrawn, marks: CardMarks(rawValue: 255), card: retired), .chosen,
             .init(.sending, marks: kept, since: now, card: retired), [.store, .endRetiredToken])
         row(.init(), .chosen, .init(.sending, since: now), .store)
-        row(.init(), .adopted(nil), .init(.showing(.token), marks: .tokenReported, since: now), .store)
+        row(
+            .init(), .adopted(nil), .init(.showing(.token), marks: .tokenReported, since: now),
+            .store)
         row(.init(), .fallbackSent, .init(marks: .hadFallback, since: now), .store)
         row(
             .init(.sending), .offered(Card(isOnChannel: true), .first),
             .init(.sending, marks: [.sent, .onChannel], since: now), .store)
         row(
             .init(.sending, card: retired), .offered(Card(generation: 3), .first),
-            .init(.sending, marks: .sent, since: now, card: Card(generation: 3, floor: 3)), [.store, .storeCard])
+            .init(.sending, marks: .sent, since: now, card: Card(generation: 3, floor: 3)),
+            [.store, .storeCard])
         row(
             .init(.sending, card: first), .offered(Card(generation: 2), .first),
-            .init(.sending, marks: .sent, since: now, card: Card(generation: 2)), [.store, .storeCard])
+            .init(.sending, marks: .sent, since: now, card: Card(generation: 2)),
+            [.store, .storeCard])
         row(
-            .init(.sending, card: first), .offered(Card(), .first), .init(.sending, marks: .sent, since: now),
+            .init(.sending, card: first), .offered(Card(), .first),
+            .init(.sending, marks: .sent, since: now),
             [.store, .storeCard])
     }
 
@@ -119,7 +128,9 @@ import Wire
             (.closed(.dismissed), .sent, .accepted, .closed(.dismissed), [.sent, .accepted], []),
         ]
         for (phase, marks, answer, next, nextMarks, effects) in rows {
-            let (before, after) = (CardRecord(phase, marks: marks), CardRecord(next, marks: nextMarks, since: now))
+            let (before, after) = (
+                CardRecord(phase, marks: marks), CardRecord(next, marks: nextMarks, since: now)
+            )
             row(before, .answered(answer, .first, subscribes: true), after, [.store, effects])
             row(before, .answered(answer, .first, subscribes: false), after, [.store, .awaitToken, effects])
         }
@@ -160,7 +171,8 @@ import Wire
         row(broadcast, answered(.unknown), broadcast, [])
         row(
             broadcast, answered(.accepted),
-            .init(.showing(.channel), marks: [.accepted, .onChannel], since: now, card: arrived),
+            .init(
+                .showing(.channel), marks: [.accepted, .onChannel], since: now, card: arrived),
             [.store, .storeCard])
 
         let (back, restored): (CardEffects, CardPhase) = ([.storeCard, .flush], .showing(.token))
@@ -175,7 +187,8 @@ import Wire
 
     @Test func signsOfTheCard() {
         let (new, arrived) = (Card(generation: 3, confirmed: 1, attempts: 2), Card(generation: 3, confirmed: 3))
-        let joined = CardRecord(.showing(.token), marks: .tokenReported, since: now, card: arrived)
+        let joined = CardRecord(
+            .showing(.token), marks: .tokenReported, since: now, card: arrived)
         row(
             .init(.showing(.channel), marks: .onChannel, card: new), .successorRegistered(generation: nil), joined,
             [.store, .storeCard, .flush])
@@ -185,7 +198,8 @@ import Wire
         row(.init(.closed(.ended)), .tokenRegistered(generation: nil, isCertain: true), .init(.closed(.ended)), [])
         row(
             .init(.sent(.accepted), card: new), .subscribed,
-            .init(.showing(.token), marks: .subscribedByStart, since: now, card: arrived), [.store, .storeCard])
+            .init(.showing(.token), marks: .subscribedByStart, since: now, card: arrived),
+            [.store, .storeCard])
         row(joined, .subscribed, joined, [])
         row(.init(.signedOut, card: new), .subscribed, .init(.signedOut, card: new), [])
 
@@ -218,16 +232,23 @@ import Wire
         row(.init(.showing(.token)), .listedClosed(.dismissed, endsToken: false), dismissed, [taken, .reportDismissal])
         row(dismissed, .reportedClosed(.ended), dismissed, [])
         row(dismissed, .listedClosed(.dismissed, endsToken: false), dismissed, taken)
-        row(.init(.showing(.token)), .listedClosed(.ended, endsToken: false), .init(.closed(.ended), since: now), taken)
         row(
-            .init(.sending, card: retired), .reportedClosed(.ended), .init(.withdrawn, since: now, card: retired),
+            .init(.showing(.token)), .listedClosed(.ended, endsToken: false),
+            .init(.closed(.ended), since: now), taken)
+        row(
+            .init(.sending, card: retired), .reportedClosed(.ended),
+            .init(.withdrawn, since: now, card: retired),
             .store)
-        row(.init(.showing(.token)), .tokenSignedOut, .init(.signedOut, since: now), [.store, .flush])
         row(
-            .init(.showing(.token)), .movedAway, .init(.closed(.ended), since: now), [.unsubscribe, .store, .storeCard])
+            .init(.showing(.token)), .tokenSignedOut, .init(.signedOut, since: now),
+            [.store, .flush])
+        row(
+            .init(.showing(.token)), .movedAway, .init(.closed(.ended), since: now),
+            [.unsubscribe, .store, .storeCard])
 
         let (revoked, ended) = (
-            CardRecord(.revoked(.user), since: now, card: retired), taken.union([.endToken, .storeCard])
+            CardRecord(.revoked(.user), since: now, card: retired),
+            taken.union([.endToken, .storeCard])
         )
         row(.init(.showing(.token), card: busy), .revoked(.user), revoked, ended)
         row(revoked, .revoked(.device), revoked, ended)
@@ -237,10 +258,16 @@ import Wire
 
         let again: CardEffects = [.storeCard, .review]
         row(.init(.showing(.token), card: busy), .restarted, .init(.showing(.token), card: restarted), again)
-        row(.init(.closed(.dismissed), card: busy), .restarted, .init(.withdrawn, since: now, card: restarted), again)
+        row(
+            .init(.closed(.dismissed), card: busy), .restarted,
+            .init(.withdrawn, since: now, card: restarted), again)
         row(.init(.revoked(.user), card: retired), .restarted, .init(.withdrawn, card: restarted), again)
         row(
-            .init(card: first), .clockCorrected, .init(card: card { ($0.sentAt, $0.expiresAt) = (now, now + 2) }),
+            .init(card: first), .clockCorrected,
+            .init(
+                card: card {
+                    ($0.sentAt, $0.expiresAt) = (now, now + 2)
+                }),
             .storeCard)
     }
 

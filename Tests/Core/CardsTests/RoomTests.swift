@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -17,7 +18,9 @@ import Wire
 
     /// Its renewal is due, and it is one of the five.
     private func old(_ usual: CardRules) -> CardRules {
-        full(usual.with { ($0.wanted.policy, $0.card.sentAt) = (.renewing, now - 6 * hour) }, [1: .running])
+        full(
+            usual.with { ($0.wanted.policy, $0.card.sentAt) = (.renewing, now - 6 * hour) },
+            [1: .running])
     }
 
     @Test func aFirstStartWaitsForRoom() {
@@ -35,7 +38,9 @@ import Wire
             ($0.seen.room, $0.seen.reportedAt) = (.ample, now - second)
         }
         waiting("room, but switched off", .wait(.activitiesOff)) {
-            ($0.seen.room, $0.seen.reportedAt, $0.wanted.activitiesEnabled) = (.ample, now - second, false)
+            ($0.seen.room, $0.seen.reportedAt, $0.wanted.activitiesEnabled) = (
+                .ample, now - second, false
+            )
             $0.card = Card(generation: 1).retired(as: .withdrawn)
         }
         waiting("room, but over the hourly limit", .wait(.limited, until: now + 5 * minute)) {
@@ -72,7 +77,11 @@ import Wire
     }
 
     @Test func theAlertOfADroppedStartFallsBackWhileItIsNews() {
-        let row = Table(usual: .started.with { ($0.wanted.hasFallback, $0.wanted.dueAt) = (true, now - minute) }) {
+        let row = Table(
+            usual: .started.with {
+                ($0.wanted.hasFallback, $0.wanted.dueAt) = (true, now - minute)
+            }
+        ) {
             $0.decideFallback(for: .dropped)
         }
         row("recent", true)
@@ -82,7 +91,11 @@ import Wire
         row("muted", false) { $0.wanted.isMuted = true }
         row("heard", false) { $0.apply(.fallbackSent) }
 
-        let early = row.usual.with { ($0.card.sentAt, $0.seen.reportedAt) = (now - 16 * second, now - 14 * second) }
+        let early = row.usual.with {
+            ($0.card.sentAt, $0.seen.reportedAt) = (
+                now - 16 * second, now - 14 * second
+            )
+        }
         let crossed = Table(usual: early, ask: row.ask)
         crossed("the phone has not corrected its list", true)
         crossed("it could not, during a failover", false) { $0.wanted.loadedAt = now }
@@ -93,7 +106,8 @@ import Wire
         let row = decisions(old(.showing))
         row("due", waits)
         row("its dropped successor is not repeated", waits) {
-            $0.apply(.offered(Card(sentAt: now - 2 * minute, generation: 2), .renewal(attempt: 1)))
+            $0.apply(
+                .offered(Card(sentAt: now - 2 * minute, generation: 2), .renewal(attempt: 1)))
         }
         row("the time limit has made room", .start(.renewal(attempt: 1), .renewing)) {
             $0.list([1: nil])
@@ -107,8 +121,12 @@ import Wire
     @Test func aTokenCardIsEndedForItsRestart() {
         let row = decisions(old(.showing).with { $0.apply(.restarted) })
         row("restarted", .record(.endedForSuccessor, .renewing))
-        row("over the hourly limit", .wait(.limited, until: now + 5 * minute)) { $0.wanted.isLimited = true }
-        row("no successor can be sent", .wait(.renewing, until: now + 5 * minute)) { $0.wanted.mayStartAgain = false }
+        row("over the hourly limit", .wait(.limited, until: now + 5 * minute)) {
+            $0.wanted.isLimited = true
+        }
+        row("no successor can be sent", .wait(.renewing, until: now + 5 * minute)) {
+            $0.wanted.mayStartAgain = false
+        }
         row("not among the five", waits) { $0.list([1: nil]) }
 
         let ended = decisions(
@@ -127,7 +145,8 @@ import Wire
 
     @Test func onlyTheAppRemovesACardWithoutAToken() {
         let restarted = full(.started, [1: .running]).with {
-            $0.sent = CardRecord($0.phase, marks: [.sent, .accepted], since: $0.since, card: $0.card)
+            $0.sent = CardRecord(
+                $0.phase, marks: [.sent, .accepted], since: $0.since, card: $0.card)
             $0.apply(.listedRunning(hasToken: false))
             $0.apply(.restarted)
         }
@@ -145,7 +164,9 @@ import Wire
         #expect(restarted.decideRemoval(ofCard: 1, isForeign: false) == .replaced)
         let ended = restarted.with { $0.apply(.revoked(.device)) }
         let listed = RunningCard(generation: 1, listedAt: ended.since, hasSuccessor: false)
-        #expect(listed.fate(by: ended.sent, beganAt: now - hour, now: now) == .running)
+        #expect(
+            listed.fate(by: ended.sent, beganAt: now - hour, now: now)
+                == .running)
     }
 
     @Test func onlyTheAppRemovesAChannelCard() {
@@ -165,7 +186,9 @@ import Wire
 
     @Test func aChannelCardMakesRoomForTheRepeatOfItsDroppedSuccessor() {
         let dropped = full(.onChannel, [1: .running]).with {
-            ($0.card.generation, $0.card.sentAt, $0.seen.reportedAt) = (2, now - 5 * second, now - second)
+            ($0.card.generation, $0.card.sentAt, $0.seen.reportedAt) = (
+                2, now - 5 * second, now - second
+            )
         }
         let row = Table(usual: dropped) { $0.decideRemoval(ofCard: 1, isForeign: false) }
         row("right after the start", .replaced)
@@ -173,19 +196,29 @@ import Wire
         row("the list is older than the start", nil) { $0.seen.reportedAt = now - minute }
         row("with room", nil) { $0.seen.room = .ample }
         row("over the hourly limit", nil) { $0.wanted.isLimited = true }
-        row("the successor was a renewal", nil) { ($0.wanted.policy, $0.wanted.dueAt) = (.renewing, now - 6 * hour) }
+        row("the successor was a renewal", nil) {
+            ($0.wanted.policy, $0.wanted.dueAt) = (.renewing, now - 6 * hour)
+        }
         row("the repeat has to pause", nil) { ($0.card.generation, $0.card.repeats) = (5, 3) }
         let paused = dropped.with { ($0.card.generation, $0.card.repeats) = (5, 3) }
-        row("its pause ends in 16 s", .replaced) { $0 = paused.with { $0.card.sentAt = now - 884 * second } }
-        row("its pause ends in 17 s", nil) { $0 = paused.with { $0.card.sentAt = now - 883 * second } }
+        row("its pause ends in 16 s", .replaced) {
+            $0 = paused.with { $0.card.sentAt = now - 884 * second }
+        }
+        row("its pause ends in 17 s", nil) {
+            $0 = paused.with { $0.card.sentAt = now - 883 * second }
+        }
     }
 
     @Test func aMissingCardKeepsItsPlaceInTheLine() {
         let row = Table(usual: .started.with { $0.list([:], ago: second) }) { $0.missingSince(after: $0.decide()) }
         row("from the first list that lacks it", now - second)
-        row("not from a later one", now - 3 * second) { $0.seen.missingSince = now - 3 * second }
+        row("not from a later one", now - 3 * second) {
+            $0.seen.missingSince = now - 3 * second
+        }
         row("while only room is lacking", now - minute) {
-            $0 = full(.onChannel, [1: .running]).with { ($0.card.generation, $0.seen.missingSince) = (2, now - minute) }
+            $0 = full(.onChannel, [1: .running]).with {
+                ($0.card.generation, $0.seen.missingSince) = (2, now - minute)
+            }
         }
         row("not once it is listed", nil) { $0.list([1: .running]) }
     }
@@ -198,29 +231,47 @@ import Wire
         row("running", false)
         row("at eight hours", false) { $0.now += 7 * hour }
         row("a minute later", true) { $0.now += 7 * hour + minute }
-        row("listed even later", false) { ($0.now, $0.seen.reportedAt) = (now + 8 * hour, now + 8 * hour) }
+        row("listed even later", false) {
+            ($0.now, $0.seen.reportedAt) = (
+                now + 8 * hour, now + 8 * hour
+            )
+        }
         row("five minutes after that list", true) {
-            ($0.now, $0.seen.reportedAt) = (now + 8 * hour + 5 * minute, now + 8 * hour)
+            ($0.now, $0.seen.reportedAt) = (
+                now + 8 * hour + 5 * minute, now + 8 * hour
+            )
         }
         row("listed beside its successor", true) {
             $0.list([1: .running, 2: .running])
             ($0.card.generation, $0.seen.reportedAt) = (2, now - 5 * minute)
         }
-        row("its successor was dropped", false) { ($0.card.generation, $0.seen.reportedAt) = (2, now - 5 * minute) }
+        row("its successor was dropped", false) {
+            ($0.card.generation, $0.seen.reportedAt) = (2, now - 5 * minute)
+        }
         row("a restart since that list does not remove it from a channel", false) {
-            ($0.card.generation, $0.card.isOnChannel, $0.seen.reportedAt) = (2, true, now - 5 * minute)
+            ($0.card.generation, $0.card.isOnChannel, $0.seen.reportedAt) = (
+                2, true, now - 5 * minute
+            )
             $0.apply(.restarted)
         }
         row("and it can be eight hours old", true) {
-            ($0.card.generation, $0.seen.reportedAt, $0.now) = (2, now - 5 * minute, now + 7 * hour + minute)
+            ($0.card.generation, $0.seen.reportedAt, $0.now) = (
+                2, now - 5 * minute, now + 7 * hour + minute
+            )
         }
         row("it came after its start was repeated", false) {
-            ($0.card.generation, $0.card.repeats, $0.seen.reportedAt, $0.now) = (2, 1, now - 5 * minute, now + 7 * hour)
+            ($0.card.generation, $0.card.repeats, $0.seen.reportedAt, $0.now) = (
+                2, 1, now - 5 * minute, now + 7 * hour
+            )
         }
-        row("listed before it", false) { ($0.card.generation, $0.seen.reportedAt) = (2, now - 2 * hour) }
+        row("listed before it", false) {
+            ($0.card.generation, $0.seen.reportedAt) = (2, now - 2 * hour)
+        }
         row("ended", true) { $0.apply(.revoked(.device)) }
         row("the end is under way", false) { ($0.phase, $0.since) = (.withdrawn, now) }
-        row("listed after its end", false) { ($0.phase, $0.seen.reportedAt) = (.withdrawn, now) }
+        row("listed after its end", false) {
+            ($0.phase, $0.seen.reportedAt) = (.withdrawn, now)
+        }
         row("on a channel", false) { ($0.phase, $0.card.isOnChannel) = (.withdrawn, true) }
         row("ended for its successor", false) { $0.apply(.endedForSuccessor) }
     }

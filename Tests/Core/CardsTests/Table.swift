@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -7,7 +8,7 @@ import Wire
 let second: Int64 = 1_000
 let minute: Int64 = 60 * second
 let hour: Int64 = 60 * minute
-let now: Int64 = 1_000 * hour
+let now = WallTime(milliseconds: 1_000 * hour)
 
 /// A table of rules. Each row changes a few facts of a usual case, and says what the rules then answer.
 struct Table<Answer: Equatable> {
@@ -45,7 +46,8 @@ extension CardRules {
     static let withoutCard = CardRules(
         wanted: Wanted(
             policy: .identifying, lateStartMilliseconds: minute, dueAt: CardsTests.now - second,
-            startToken: Wanted.StartToken(registeredAt: CardsTests.now - 100 * hour), hasSignedOut: false,
+            startToken: Wanted.StartToken(registeredAt: CardsTests.now - 100 * hour),
+            hasSignedOut: false,
             mayStartAgain: true),
         sent: CardRecord(), seen: Seen(), now: CardsTests.now)
 
@@ -53,11 +55,15 @@ extension CardRules {
     static let started = withoutCard.with {
         let time = $0.now - hour
         $0.wanted.dueAt = time
-        $0.sent = CardRecord(.sent(.accepted), since: time, card: Card(sentAt: time, expiresAt: time, generation: 1))
+        $0.sent = CardRecord(
+            .sent(.accepted), since: time,
+            card: Card(sentAt: time, expiresAt: time, generation: 1))
     }
 
     /// Its update token came at once.
-    static let showing = started.with { ($0.phase, $0.seen.tokenSince) = (.showing(.token), $0.now - hour) }
+    static let showing = started.with {
+        ($0.phase, $0.seen.tokenSince) = (.showing(.token), $0.now - hour)
+    }
     static let onChannel = started.with { ($0.phase, $0.card.isOnChannel) = (.showing(.channel), true) }
 
     func with(_ change: (inout CardRules) -> Void) -> CardRules {
@@ -71,9 +77,11 @@ extension CardRules {
         set { sent = CardRecord(newValue, marks: sent.marks, since: sent.since, card: sent.card) }
     }
 
-    var since: Int64 {
+    var since: WallTime {
         get { sent.since }
-        set { sent = CardRecord(sent.phase, marks: sent.marks, since: newValue, card: sent.card) }
+        set {
+            sent = CardRecord(sent.phase, marks: sent.marks, since: newValue, card: sent.card)
+        }
     }
 
     var card: Card {

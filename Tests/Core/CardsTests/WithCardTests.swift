@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -26,7 +27,11 @@ import Wire
             $0.list([1: .running])
         }
         row("eight hours after it could arrive", .wait(.timeLimit)) { $0.now += 7 * hour }
-        row("just before", .wait(.awaitingPhone)) { ($0.now, $0.card.expiresAt) = (now + 7 * hour, now - hour + 1) }
+        row("just before", .wait(.awaitingPhone)) {
+            ($0.now, $0.card.expiresAt) = (
+                now + 7 * hour, now - hour + 1
+            )
+        }
 
         let token = decisions(.showing.with { $0.now += 7 * hour })
         token("eight hours after its token", .wait(.timeLimit)) { $0.card.expiresAt = now }
@@ -84,8 +89,14 @@ import Wire
         let row = decisions(.started.with { $0.list([:]) })
         row("after a list without it", repeated)
         row("five seconds after the list", repeated) { $0.list([:], ago: 5 * second) }
-        row("in a whole second", .wait(.startLost, until: now + second)) { $0.list([:], ago: 5 * second - 1) }
-        row("after the first such list", repeated) { ($0.seen.reportedAt, $0.seen.missingSince) = (now, now - minute) }
+        row("in a whole second", .wait(.startLost, until: now + second)) {
+            $0.list([:], ago: 5 * second - 1)
+        }
+        row("after the first such list", repeated) {
+            ($0.seen.reportedAt, $0.seen.missingSince) = (
+                now, now - minute
+            )
+        }
         row("while the list is fresh", repeated) { $0.list([:], ago: 10 * minute - 1) }
         row("not later", .wait(.startLost)) { $0.list([:], ago: 10 * minute) }
         row("not for a closed start", .wait(.startLost)) { $0.wanted.isClosed = true }
@@ -93,16 +104,29 @@ import Wire
         row("and a repeat is none", .wait(.startLost)) {
             ($0.wanted.isClosed, $0.card.generation, $0.card.repeats) = (true, 2, 1)
         }
-        row("while the phone would remember it", repeated) { $0.card.sentAt = now - minute - 24 * hour + 1 }
+        row("while the phone would remember it", repeated) {
+            $0.card.sentAt = now - minute - 24 * hour + 1
+        }
         row("not after a day", .wait(.startLost)) { $0.card.sentAt = now - minute - 24 * hour }
-        row("unless cards are renewed", repeated) { ($0.card.sentAt, $0.wanted.policy) = (now - 30 * hour, .renewing) }
+        row("unless cards are renewed", repeated) {
+            ($0.card.sentAt, $0.wanted.policy) = (now - 30 * hour, .renewing)
+        }
         row("not at the last generation", .wait(.startLost)) { $0.card.generation = .max - 1 }
-        row("within the hourly limit", .wait(.limited, until: now + 5 * minute)) { $0.wanted.isLimited = true }
+        row("within the hourly limit", .wait(.limited, until: now + 5 * minute)) {
+            $0.wanted.isLimited = true
+        }
 
-        let recent = decisions(.started.with { $0.card.sentAt = now - 10 * second }.with { $0.list([:], ago: 9_000) })
-        recent("15 seconds after its start", .wait(.startLost, until: now + 5 * second)) { $0.card.repeats = 2 }
+        let recent = decisions(
+            .started.with { $0.card.sentAt = now - 10 * second }.with {
+                $0.list([:], ago: 9_000)
+            })
+        recent("15 seconds after its start", .wait(.startLost, until: now + 5 * second)) {
+            $0.card.repeats = 2
+        }
         recent("the fourth time after 15 minutes", .wait(.startLost, until: now + 5 * minute)) {
-            ($0.card.repeats, $0.card.sentAt, $0.since) = (3, now - 10 * minute, now - 10 * minute)
+            ($0.card.repeats, $0.card.sentAt, $0.since) = (
+                3, now - 10 * minute, now - 10 * minute
+            )
         }
         recent("if the list is still fresh by then", .wait(.startLost)) { ($0.card.repeats, $0.since) = (3, now) }
     }
@@ -112,7 +136,8 @@ import Wire
             ($0.card.sentAt, $0.seen.room) = (now - 10 * second, .full)
             $0.list([:], ago: 9 * second)
         }
-        decisions(raced)("while the start may still arrive", .wait(.phoneFull, until: now + 5 * second))
+        decisions(raced)(
+            "while the start may still arrive", .wait(.phoneFull, until: now + 5 * second))
         #expect(raced.getsFallback)
     }
 
@@ -129,7 +154,9 @@ import Wire
             ($0.phase, $0.seen.tokenSince) = (.showing(.token), now - hour)
         }
         row("a subscriber proves no earlier card", .wait(.shown)) {
-            ($0.phase, $0.seen.tokenSince, $0.seen.phone) = (.showing(.token), now - hour, .android)
+            ($0.phase, $0.seen.tokenSince, $0.seen.phone) = (
+                .showing(.token), now - hour, .android
+            )
         }
         row("a fresh list still has it repeated", repeated) { $0.list([:]) }
     }
@@ -161,7 +188,9 @@ import Wire
         row("to unmute it", replaced) { ($0.card.isMuted, $0.wanted.isMuted) = (true, false) }
         row("only once", .wait(.shown)) { $0.card.isMuted = true }
         row("not on the producer's channel", .wait(.shown)) { $0.wanted.choosesChannel = false }
-        row("not with a token", .wait(.shown)) { ($0.card.isOnChannel, $0.seen.tokenSince) = (false, now) }
+        row("not with a token", .wait(.shown)) {
+            ($0.card.isOnChannel, $0.seen.tokenSince) = (false, now)
+        }
         row("not if the app lists no cards", .wait(.shown)) { $0.seen = Seen() }
     }
 
@@ -188,7 +217,9 @@ import Wire
             ($0.card.attempts, $0.card.sentAt) = (3, due)
         }
         silent("of five seconds at least", .wait(.renewing, until: due + 5 * second)) {
-            ($0.card.attempts, $0.card.sentAt, $0.wanted.policy) = (1, due, CardPolicy(renewAfterMilliseconds: minute))
+            ($0.card.attempts, $0.card.sentAt, $0.wanted.policy) = (
+                1, due, CardPolicy(renewAfterMilliseconds: minute)
+            )
         }
     }
 
@@ -242,7 +273,9 @@ import Wire
         row("without identity", .wait(.endedByApp)) { ($0.wanted.audience, $0.sent) = (.left, .init(.closed(.ended))) }
 
         let old = decisions(
-            row.usual.with { ($0.card.sentAt, $0.since) = (now - 9 * hour, now) }.with { $0.list([1: .ended]) })
+            row.usual.with { ($0.card.sentAt, $0.since) = (now - 9 * hour, now) }.with {
+                $0.list([1: .ended])
+            })
         old("reached the time limit", .wait(.timeLimit))
         old("returns with renewal", lost) { $0.wanted.policy = .renewing }
     }
@@ -273,6 +306,8 @@ import Wire
             $0.wanted.isLimited = false
             $0.seen.missingSince = $0.missingSince(after: $0.decide())
         }
-        row("but not hours later", .wait(.startLost)) { ($0.wanted.isLimited, $0.now) = (false, now + 2 * hour) }
+        row("but not hours later", .wait(.startLost)) {
+            ($0.wanted.isLimited, $0.now) = (false, now + 2 * hour)
+        }
     }
 }

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -20,8 +21,12 @@ import Wire
             ($0.wanted.stage, $0.wanted.dueAt) = (.scheduled, now + hour)
         }
         row("after the end", .wait(.activityEnded)) { $0.wanted.stage = .ended }
-        row("a start is being sent", .wait(.starting, until: now + second)) { $0.phase = .sending }
-        row("a lane has a start", .wait(.starting, until: now + second)) { $0.isStartInLane = true }
+        row("a start is being sent", .wait(.starting, until: now + second)) {
+            $0.phase = .sending
+        }
+        row("a lane has a start", .wait(.starting, until: now + second)) {
+            $0.isStartInLane = true
+        }
         row("the user's cards were ended", .wait(.endedByProducer)) { $0.wanted.isUserRevoked = true }
         row("this card was ended", .wait(.endedByProducer)) { $0.apply(.revoked(.device)) }
         row("this card was restarted since", quiet) {
@@ -38,7 +43,9 @@ import Wire
     @Test func aPausedStartIsRetried() {
         let row = decisions(.withoutCard.with { $0.wanted.stage = .paused })
         row("after five minutes", .wait(.starting, until: now + 5 * minute))
-        row("also with renewal", .wait(.starting, until: now + 5 * minute)) { $0.wanted.policy = .renewing }
+        row("also with renewal", .wait(.starting, until: now + 5 * minute)) {
+            $0.wanted.policy = .renewing
+        }
         row("sooner with a quick renewal", .wait(.starting, until: now + minute)) {
             $0.wanted.policy = CardPolicy(renewAfterMilliseconds: 32 * minute)
         }
@@ -59,7 +66,9 @@ import Wire
         row("the hourly limit", .fail(.limited, .limited)) { $0.wanted.isLimited = true }
 
         let again = decisions(.withoutCard.with { ($0.phase, $0.wanted.isLimited) = (.failed(.limited), true) })
-        again("a known obstacle is not recorded again", .wait(.limited, until: now + 5 * minute)) { $0.list([:]) }
+        again(
+            "a known obstacle is not recorded again", .wait(.limited, until: now + 5 * minute)
+        ) { $0.list([:]) }
         again("but a later request records it", .fail(.limited, .limited)) { $0.wanted.isFirstPass = true }
         again("and so does another obstacle", .fail(.refused(reason: "token-limit"), .refused)) {
             $0.list([:])
@@ -79,9 +88,13 @@ import Wire
         row("on a node with the right key", quiet) { $0.wanted.hasGainedKey = true }
 
         let listing = decisions(.withoutCard.with { $0.list([:]) })
-        listing("that lists its cards, within eight hours", quiet) { $0.wanted.dueAt = now - 8 * hour + 1 }
+        listing("that lists its cards, within eight hours", quiet) {
+            $0.wanted.dueAt = now - 8 * hour + 1
+        }
         listing("after them", .wait(.tooLate)) { $0.wanted.dueAt = now - 8 * hour }
-        listing("with renewal", quiet) { ($0.wanted.dueAt, $0.wanted.policy) = (now - 8 * hour, .renewing) }
+        listing("with renewal", quiet) {
+            ($0.wanted.dueAt, $0.wanted.policy) = (now - 8 * hour, .renewing)
+        }
     }
 
     @Test func aFailedStartIsTriedAgain() {
@@ -90,8 +103,12 @@ import Wire
         }
         let row = decisions(refused)
         row("not without a cause", .wait(.refused))
-        row("for a later request", alerting) { ($0.wanted.isFirstPass, $0.wanted.dueAt) = (true, now - 499) }
-        row("not for the same one", .wait(.refused)) { ($0.wanted.isFirstPass, $0.wanted.dueAt) = (true, now - 500) }
+        row("for a later request", alerting) {
+            ($0.wanted.isFirstPass, $0.wanted.dueAt) = (true, now - 499)
+        }
+        row("not for the same one", .wait(.refused)) {
+            ($0.wanted.isFirstPass, $0.wanted.dueAt) = (true, now - 500)
+        }
         row("not outside its first pass", .wait(.refused)) { $0.wanted.dueAt = now - 499 }
         row("with the right key", alerting) { $0.wanted.hasGainedKey = true }
         row("below the limit that it met", alerting) { $0.phase = .failed(.refused(reason: "token-limit")) }
@@ -99,8 +116,12 @@ import Wire
             ($0.phase, $0.wanted.reachedLimit) = (.failed(.refused(reason: "token-limit")), .activityTokens)
         }
         row("with a new token", alerting) { $0.wanted.startToken?.registeredAt = now - 499 }
-        row("not with the same", .wait(.refused)) { $0.wanted.startToken?.registeredAt = now - 500 }
-        row("not with a dead one", .wait(.refused)) { $0.wanted.startToken = .init(registeredAt: now, fault: .dead) }
+        row("not with the same", .wait(.refused)) {
+            $0.wanted.startToken?.registeredAt = now - 500
+        }
+        row("not with a dead one", .wait(.refused)) {
+            $0.wanted.startToken = .init(registeredAt: now, fault: .dead)
+        }
         row("with a first token", alerting) { $0.phase = .failed(.noStartToken) }
         row("not a minute later", .wait(.noStartToken)) {
             ($0.phase, $0.since) = (.failed(.noStartToken), now - minute)
@@ -128,8 +149,12 @@ import Wire
     @Test func whoHearsTheAlert() {
         let row = decisions(.withoutCard)
         row("not a muted phone", quiet) { $0.wanted.isMuted = true }
-        row("a follower within two seconds", alerting) { ($0.wanted.isByTopic, $0.wanted.dueAt) = (true, now - 1_999) }
-        row("no later one", quiet) { ($0.wanted.isByTopic, $0.wanted.dueAt) = (true, now - 2_000) }
+        row("a follower within two seconds", alerting) {
+            ($0.wanted.isByTopic, $0.wanted.dueAt) = (true, now - 1_999)
+        }
+        row("no later one", quiet) {
+            ($0.wanted.isByTopic, $0.wanted.dueAt) = (true, now - 2_000)
+        }
         row("not after a fallback", quiet) { ($0.wanted.hasFallback, $0.sent) = (true, .init(marks: .hadFallback)) }
         row("nor after one under a former name", quiet) {
             ($0.wanted.hasFallback, $0.seen.hadFallbackBefore) = (true, true)
@@ -159,7 +184,9 @@ import Wire
         signedOut("with a later one", quiet) { $0.wanted.startToken?.registeredAt = now - hour }
 
         let later = decisions(
-            signedOut.usual.with { $0.since = now }.with { $0.wanted.startToken?.registeredAt = now - 1 })
+            signedOut.usual.with { $0.since = now }.with {
+                $0.wanted.startToken?.registeredAt = now - 1
+            })
         later("not if only its update token has changed hands", .wait(.signedOut))
         later("unless the phone reports again", quiet) { $0.list([:], ago: 0) }
         later("after a sign-out that was recorded late", quiet) { $0.wanted.hasSignedOut = true }

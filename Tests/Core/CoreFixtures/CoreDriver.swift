@@ -68,7 +68,7 @@ package struct CoreDriver {
         now = now.advanced(byMilliseconds: pause)
         uncommitted = []
         core = OwnerCore(settings: settings)
-        if isRestored { core.retiresBefore = now.wallMilliseconds }
+        if isRestored { core.retiresBefore = now.wall }
         open(isPartial: !isRestored)
     }
 
@@ -197,7 +197,7 @@ package struct CoreDriver {
         marks: ChannelMarks = [], isSeen: Bool = true
     ) {
         var entry = ChannelEntry(app: 0, policy: policy, state: .live)
-        (entry.channelID, entry.createdAt, entry.marks) = (Array(id.utf8), createdAt, marks)
+        (entry.channelID, entry.createdAt, entry.marks) = (Array(id.utf8), WallTime(milliseconds: createdAt), marks)
         channels[key] = entry
         if isSeen { send(.channelChanged(key: key, entry)) }
     }

@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+import CarillonPrimitives
 package import LiveActivity
 package import Wire
 
@@ -14,7 +15,8 @@ extension PublishInput {
         self.init(
             origin: origin, producer: producer, app: app, key: key, instance: instance, begins: begins, replaces: false,
             eventID: eventID, event: event, important: important, priority: priority, revision: revision,
-            notBeforeMilliseconds: notBeforeMilliseconds, expiresAtMilliseconds: expiresAtMilliseconds,
+            notBeforeMilliseconds: notBeforeMilliseconds.map(WallTime.init(milliseconds:)),
+            expiresAtMilliseconds: expiresAtMilliseconds.map(WallTime.init(milliseconds:)),
             acceptedAtMilliseconds: nil, audience: audience, targets: nil, payload: payload, layout: layout,
             wantsReceipts: wantsReceipts, conflates: conflates, isUnstored: isUnstored, wantsFallback: false,
             isEntry: false, lifecycle: LifecycleOptions(), storedLifecycle: nil, timeline: nil, limits: .none)

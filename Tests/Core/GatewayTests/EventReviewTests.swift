@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import LiveActivity
 import Testing
 import Wire
@@ -35,7 +36,7 @@ import Wire
     ])
     func nullFieldsAreNotRouted(aps: String, warnings: [String]) throws {
         let publish = try event(aps.replacing("START", with: start), user: aps.hasPrefix("START") ? "fan-1" : "")
-        let review = EventReview(publish, app: 0, node.gateway.settings.linters, nowMilliseconds: 0)
+        let review = EventReview(publish, app: 0, linters: node.gateway.settings.linters, nowMilliseconds: 0)
         guard case .accepted(let inspection) = review.verdict else {
             Issue.record("refused")
             return
@@ -76,7 +77,8 @@ import Wire
         let key = "a" + String(repeating: "\u{301}", count: 400)
         let publish = try event(#""event":"update","\#(key)":1"#)
         var ack = Ack(sequence: 1, instance: 1, epoch: 1, version: 1, copies: 1)
-        ack.warnings = EventReview(publish, app: 0, node.gateway.settings.linters, nowMilliseconds: 0).warnings { _ in
+        ack.warnings = EventReview(publish, app: 0, linters: node.gateway.settings.linters, nowMilliseconds: 0).warnings
+        { _ in
             true
         }
         #expect(

@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Codes
 import LiveActivity
 import Testing
@@ -93,7 +95,7 @@ import Wire
         let session = try #require(node.gateway.sessions.newest(user: Array("scores".utf8)))
         node.change { gateway in
             gateway.follow(moved, for: session)
-            for (number, _) in gateway.movedEvents.takeDue(now: 1 << 40, wallMilliseconds: 0) {
+            for (number, _) in gateway.movedEvents.takeDue(now: BootTime(milliseconds: 1 << 40), wallMilliseconds: 0) {
                 gateway.hearStatus(.outcome(sequence: 1, failed), ofMoved: number)
             }
         }
@@ -207,8 +209,8 @@ import Wire
         let responses = try [3, 4].map { node.submit(try event($0)).first ?? "" }
         #expect(responses == ["1/3 ack", "1/4 ack"], "time has passed")
         node.change { gateway in
-            for _ in 0..<3 { _ = gateway.allowance(of: "scores").charge(now: 1 << 40) }
-            #expect(!gateway.allowance(of: "scores").charge(now: 1 << 40))
+            for _ in 0..<3 { _ = gateway.allowance(of: "scores").charge(now: BootTime(milliseconds: 1 << 40)) }
+            #expect(!gateway.allowance(of: "scores").charge(now: BootTime(milliseconds: 1 << 40)))
         }
     }
 

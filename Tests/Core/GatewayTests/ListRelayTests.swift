@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -6,7 +8,7 @@ import Wire
 @Suite struct ListRelayTests {
     private var relay = ListRelay()
 
-    private mutating func add(_ count: Int, app: String = "shop", now: Int64 = 0) {
+    private mutating func add(_ count: Int, app: String = "shop", now: BootTime = 0) {
         for _ in 0..<count { relay.add(Array("{}".utf8), of: [], app: app, now: now) }
     }
 

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -21,7 +22,8 @@ import Wire
 
     /// Asks about what is due, hears that it is still open, and returns its numbers.
     private func ask(_ events: inout MovedEvents, at now: Int64) -> [UInt64] {
-        let numbers = events.takeDue(now: now, wallMilliseconds: now).map(\.number)
+        let numbers = events.takeDue(now: BootTime(milliseconds: now), wallMilliseconds: WallTime(milliseconds: now))
+            .map(\.number)
         for number in numbers { events.answered(number, isFinal: false) }
         return numbers
     }

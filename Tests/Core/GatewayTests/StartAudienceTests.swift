@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import LiveActivity
 import Testing
 import Wire
@@ -21,7 +22,7 @@ import Wire
     }
 
     private func review(_ publish: Publish) -> EventReview {
-        EventReview(publish, app: 0, linters, nowMilliseconds: 1_790_000_000_000)
+        EventReview(publish, app: 0, linters: linters, nowMilliseconds: 1_790_000_000_000)
     }
 
     private func nack(_ publish: Publish) -> Nack? {

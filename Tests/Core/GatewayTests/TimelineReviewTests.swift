@@ -1,4 +1,6 @@
+import CarillonClockLiterals
 import CarillonCoreTypes
+import CarillonPrimitives
 import LiveActivity
 import Testing
 import Wire
@@ -37,7 +39,9 @@ import Wire
     private func review(_ publish: Publish) throws -> EventReview {
         let schemas = try SchemaSet(reading: Array(Self.schema.utf8), place: "")
         let linter = PayloadLinter(inspector: PayloadInspector(), schemas: schemas)
-        return EventReview(publish, app: 0, AppLinters([[.init(linter: linter)]]), nowMilliseconds: Self.now)
+        return EventReview(
+            publish, app: 0, linters: AppLinters([[.init(linter: linter)]]),
+            nowMilliseconds: WallTime(milliseconds: Self.now))
     }
 
     /// The refusal with its field and first finding, or the warnings with their paths.
@@ -184,7 +188,7 @@ import Wire
         var channels = NewChannels()
         for _ in 0...NewChannels.userEventsMax / 17 { channels.add(waiting, for: publish.target.name, now: 0) }
         #expect(!channels.hasRoom(for: []))
-        _ = channels.takeDone(now: NewChannels.timeoutMilliseconds) { _ in true }
+        _ = channels.takeDone(now: BootTime(milliseconds: NewChannels.timeoutMilliseconds)) { _ in true }
         #expect(channels.hasRoom(for: []))
     }
 }

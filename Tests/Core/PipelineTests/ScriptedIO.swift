@@ -47,7 +47,7 @@ final class ScriptedIO: PipelineIO {
     @discardableResult func turn(at time: Int64 = 0) -> Int64? {
         var io = self
         now = Moment(wallMilliseconds: time, bootMilliseconds: time)
-        return pipeline.turn(&io, now: now)
+        return pipeline.turn(&io, now: now)?.milliseconds
     }
 
     func readClocks() -> Moment { now }
@@ -64,7 +64,9 @@ final class ScriptedIO: PipelineIO {
         let taken = min(count, requests)
         for _ in 0..<taken {
             let hello = ProducerMessage.hello(Hello(sequence: 1, client: "test"))
-            pipeline.gateway.receive(.success(hello), from: Connection(number: 1), pipeline.core, now: now) { nil }
+            pipeline.gateway.receive(.success(hello), from: Connection(number: 1), core: pipeline.core, now: now) {
+                nil
+            }
         }
         (requests, nanoseconds) = (requests - taken, nanoseconds + Int64(taken) * cost)
         return ReadStep(cost: taken, hasMore: requests > 0)

@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import CarillonRandomness
 import Testing
 
@@ -18,7 +20,8 @@ import Testing
             if random.next() % 1_000 < perSecond { queued += 1 }
             guard now >= nextAt else { continue }
             let repeated = turns % 2 == 0 ? waiting : 0
-            nextAt = now + spacing.interval(after: queued + repeated, flushingNodes: nodes, now: now)
+            nextAt =
+                now + spacing.interval(after: queued + repeated, flushingNodes: nodes, now: WallTime(milliseconds: now))
             (queued, turns, served) = (0, turns + 1, served + repeated)
         }
         return (turns, served)
@@ -37,7 +40,7 @@ import Testing
     @Test func aCallerOnASlowDiskIsSeldomTried() {
         var (spacing, now, served) = (makeSpacing(10), Int64(0), 0)
         while now < 300_000 {
-            now += 4 + spacing.interval(after: 1, flushingNodes: 0, now: now)
+            now += 4 + spacing.interval(after: 1, flushingNodes: 0, now: WallTime(milliseconds: now))
             served += 1
         }
         #expect(served > 74_000)

@@ -1,5 +1,6 @@
 import CarillonDelivery
 import CarillonKit
+import CarillonPrimitives
 import Foundation
 import LiveActivity
 
@@ -78,7 +79,7 @@ extension Push.Content {
         if story.traits.contains(.refusesDeadTokens), !isBroadcast,
             !handsets.contains(where: { $0.listens(to: address) })
         {
-            return .gone(status: 410, reason: "ExpiredToken", sinceMilliseconds: timeline.now)
+            return .gone(status: 410, reason: "ExpiredToken", sinceMilliseconds: WallTime(milliseconds: timeline.now))
         }
         for handset in handsets where isBroadcast ? handset.listens(to: address) : handset.hasIssued(address) {
             onAccepted(push, handset)

@@ -53,7 +53,7 @@ import Wire
         let principal = Principal(user: user, credential: user, role: user == StoryNode.admin ? .admin : .producer)
         let connection = Connection(number: user == "backend" ? 1 : user == StoryNode.admin ? 3 : 2)
         if pipeline.gateway.greet(principal, on: connection, client: "HTTP", sequence: message.sequence, now: now) {
-            pipeline.gateway.receive(.success(message), from: connection, pipeline.core, now: now) { principal }
+            pipeline.gateway.receive(.success(message), from: connection, core: pipeline.core, now: now) { principal }
         }
         return ReadStep(cost: 1, hasMore: !member.inbox.requests.isEmpty)
     }

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
 import CarillonCoreTypes
 import CarillonDelivery
 import CarillonMembership
@@ -80,9 +81,9 @@ import Wire
         guard let pipeline, pipeline.gateway.phoneQueue.count == 0 else { return }
         pipeline.gateway.phoneQueue = PhoneQueue(gatherMilliseconds: 10)
         let other = PhoneQueue.Entry(request: request, call: Call(caller: .session(0), user: []), since: 0)
-        for time in stride(from: now.bootMilliseconds - 1_000, through: now.bootMilliseconds, by: 50) {
+        for time in stride(from: now.boot.milliseconds - 1_000, through: now.boot.milliseconds, by: 50) {
             for _ in 0..<2 { pipeline.gateway.phoneQueue.add(other, isToken: false) }
-            _ = pipeline.gateway.phoneQueue.takeAll(now: time)
+            _ = pipeline.gateway.phoneQueue.takeAll(now: BootTime(milliseconds: time))
         }
     }
 
@@ -90,7 +91,7 @@ import Wire
 
     /// Stands in for an election timeout.
     func campaign(now: Moment) {
-        core?.log.consensus?.campaign(isPreVote: false, isTransfer: true, now.bootMilliseconds)
+        core?.log.consensus?.campaign(isPreVote: false, isTransfer: true, now.boot)
     }
 
     /// Puts off the periodic scans of all 4,096 shards, which would take most of a story's time. After an erasure,
@@ -98,11 +99,11 @@ import Wire
     func skipScans() {
         guard let core, let shards = core.shards else { return }
         if core.owner.erasureRevision == 0 {
-            shards.sweepAt = .max
-        } else if shards.sweepAt == .max {
+            shards.sweepAt = .distantFuture
+        } else if shards.sweepAt == .distantFuture {
             shards.sweepAt = 0
         }
-        core.coordinator?.nextReconcile = .max
+        core.coordinator?.nextReconcile = .distantFuture
     }
 
     /// Looks at full phones less often once nothing happens, or that would be most of a story's turns.
@@ -117,16 +118,18 @@ import Wire
         guard let owner = core?.owner else { return false }
         owner.context.now = now
         owner.fullPhones.takeTurn()
-        return workDeadline > now.bootMilliseconds + Time.second
+        return workDeadline > now.boot + Time.second
     }
 
-    func resumeScans() { core?.coordinator?.nextReconcile = .min }
+    func resumeScans() { core?.coordinator?.nextReconcile = .distantPast }
 
     /// When an activity, a request or a delayed copy needs a turn, in milliseconds since boot.
-    var workDeadline: Int64 {
-        guard let pipeline, let core else { return .max }
+    var workDeadline: BootTime {
+        guard let pipeline, let core else { return .distantFuture }
         let copies = core.shards?.peers.filter { !$0.sections.isEmpty }.map(\.sectionsDue).min()
-        return min(core.owner.nextDeadline ?? .max, pipeline.gateway.nextDeadline ?? .max, copies ?? .max)
+        return min(
+            core.owner.nextDeadline ?? .distantFuture, pipeline.gateway.nextDeadline ?? .distantFuture,
+            copies ?? .distantFuture)
     }
 
     /// Those of `carillon init`, with renewal.

@@ -235,14 +235,15 @@ import Wire
 
     private func setAlarm() {
         let now = now
-        var deadline = now.bootMilliseconds + Self.sleepMax
+        var deadline = now.boot + Self.sleepMax
         for member in members {
             if hasSettled { member.skipScans() }
             member.slowPolls(quietFor: timeline.now - max(lastInputAt, keepsPaceUntil))
             let isIdle = hasSettled && waiting.isEmpty
-            deadline = min(deadline, member.workDeadline, isIdle ? .max : member.core?.nextDeadline ?? .max)
+            deadline = min(
+                deadline, member.workDeadline, isIdle ? .distantFuture : member.core?.nextDeadline ?? .distantFuture)
         }
-        let time = timeline.now + max(deadline, now.bootMilliseconds + 1) - now.bootMilliseconds
+        let time = timeline.now + max(deadline, now.boot + 1).milliseconds - now.boot.milliseconds
         guard time < alarm || alarm <= timeline.now else { return }
         alarm = time
         timeline.after(time - timeline.now) { [self] in
@@ -264,7 +265,7 @@ import Wire
         guard let pipeline = member.pipeline else { return }
         member.isDue = false
         var io = StoryIO(member: member, pipeline: pipeline, now: now)
-        _ = pipeline.turn(&io, now: now)
+        _ = pipeline.turn(&io, now: now)?.milliseconds
         for output in io.outputs { deliver(output, of: member, pipeline.core) }
     }
 

@@ -21,9 +21,9 @@ import Wire
         for rate: Int64 in [-10_000, 0, 10_000] {
             let clock = SimulatedClock(skewMilliseconds: 500, ratePPM: rate, bootOffset: 77)
             for time: Int64 in [0, 1, 999, 123_456] {
-                let boot = clock.moment(at: time).bootMilliseconds
-                let back = clock.time(ofBoot: boot)
-                #expect(back <= time && clock.moment(at: back).bootMilliseconds >= boot)
+                let boot = clock.moment(at: time).boot
+                let back = clock.time(ofBoot: boot.milliseconds)
+                #expect(back <= time && clock.moment(at: back).boot >= boot)
             }
             #expect(clock.time(ofBoot: .min) == 0)
         }
@@ -33,18 +33,18 @@ import Wire
         for rate: Int64 in [-10_000, 0, 10_000] {
             var clock = SimulatedClock(skewMilliseconds: 9_000, ratePPM: rate, bootOffset: 77)
             let before = clock.moment(at: 60_000)
-            let planned = before.bootMilliseconds + 1_500
+            let planned = before.boot.milliseconds + 1_500
             clock.set(at: 60_000, skewMilliseconds: -50, ratePPM: 100)
             let after = clock.moment(at: 60_000)
-            #expect(after.bootMilliseconds == before.bootMilliseconds)
-            #expect(after.wallMilliseconds == SimulatedClock.start + 59_950)
+            #expect(after.boot == before.boot)
+            #expect(after.wall.milliseconds == SimulatedClock.start + 59_950)
             // The past is as it was.
-            #expect(clock.moment(at: 59_999).wallMilliseconds > after.wallMilliseconds + 8_000)
-            #expect(clock.moment(at: 59_999).bootMilliseconds <= after.bootMilliseconds)
+            #expect(clock.moment(at: 59_999).wall > after.wall + 8_000)
+            #expect(clock.moment(at: 59_999).boot <= after.boot)
             // What was planned comes, by the new rate.
             #expect(clock.time(ofBoot: planned) == 61_500)
             #expect(clock.time(ofBoot: 0) == 60_000)
-            #expect(clock.moment(at: 1_060_000).bootMilliseconds == after.bootMilliseconds + 1_000_100)
+            #expect(clock.moment(at: 1_060_000).boot == after.boot + 1_000_100)
         }
     }
 

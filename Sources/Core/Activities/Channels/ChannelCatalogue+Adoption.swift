@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Codes
 import LiveActivity
 import Wire
@@ -30,12 +31,12 @@ extension ChannelCatalogue {
         switch response {
         case .policy(let policy):
             guard accepts(request, policy) else { return }
-            let createdAt: Int64 = entries[request.key]?.createdAt ?? (datesNames ? wallMilliseconds : 0)
+            let createdAt: WallTime = entries[request.key]?.createdAt ?? (datesNames ? wallMilliseconds : .zero)
             forget(request.key)
             reviewScope(app: app)
             var entry = ChannelEntry(app: app, policy: policy, state: .live)
             (entry.channelID, entry.createdAt, entry.marks) = (request.channelID, createdAt, request.marks)
-            entry.keptUntil = settings.endedChannelMilliseconds[app].map { wallMilliseconds + $0 } ?? 0
+            entry.keptUntil = settings.endedChannelMilliseconds[app].map { wallMilliseconds + $0 } ?? .zero
             restore(request.key, entry)
             lines[app]?.comparison = nil
             effects.append(.write(request.key, entry.row))

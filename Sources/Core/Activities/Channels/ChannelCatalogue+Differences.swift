@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Codes
 import LiveActivity
 import Wire
@@ -21,7 +22,7 @@ extension ChannelCatalogue {
 
     /// Schedules a check of a live channel that APNs reported unknown during a send. One wrong response must not cut
     /// off the channel's subscribers, so the management host is asked before it is replaced.
-    func suspect(_ key: Key, now: Int64) {
+    func suspect(_ key: Key, now: BootTime) {
         guard var entry = entries[key], entry.state == .live, lines[entry.app]?.suspected[key] == nil else { return }
         if entry.lookedAt < now - Self.trustMilliseconds { (entry.suspicions, entry.vainReplacements) = (0, 0) }
         entries[key] = entry
@@ -40,11 +41,11 @@ extension ChannelCatalogue {
     }
 
     /// The next name whose channel APNs reported unknown during a send, and whose check is due.
-    func nextSuspected(_ line: Line, now: Int64) -> Key? {
+    func nextSuspected(_ line: Line, now: BootTime) -> Key? {
         line.suspected.filter { $0.value <= now }.keys.min { $0.bytes.lexicographicallyPrecedes($1.bytes) }
     }
 
-    func looked(_ key: Key, _ response: ChannelAnswer, now: Int64) {
+    func looked(_ key: Key, response: ChannelAnswer, now: BootTime) {
         guard var entry = entries[key] else { return }
         lines[entry.app]?.suspected[key] = nil
         guard entry.state == .live else { return }

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Codes
 import LiveActivity
 import Wire
@@ -9,8 +10,7 @@ import Wire
 extension ChannelCatalogue {
     /// The schedule for checking whether a name's former channels exist.
     struct Search: Hashable {
-        /// In milliseconds since boot.
-        var dueAt: Int64
+        var dueAt: BootTime
         var failures = 0
     }
 
@@ -29,7 +29,7 @@ extension ChannelCatalogue {
     // MARK: Looking
 
     /// The next name whose former channels are to be looked for.
-    func nextSearch(_ line: Line, now: Int64) -> Key? {
+    func nextSearch(_ line: Line, now: BootTime) -> Key? {
         line.searches.filter { $0.value.dueAt <= now }.keys.min { $0.bytes.lexicographicallyPrecedes($1.bytes) }
     }
 
@@ -46,10 +46,10 @@ extension ChannelCatalogue {
         return true
     }
 
-    func searched(_ key: Key, _ candidates: [[UInt8]], _ response: ChannelAnswer, _ now: Int64) {
+    func searched(_ key: Key, candidates: [[UInt8]], response: ChannelAnswer, now: BootTime) {
         guard let entry = entries[key], entry.takesEvents, let id = candidates.first else { return }
         switch response {
-        case .policy(let policy): found(key, entry, id, policy, now)
+        case .policy(let policy): found(key, entry: entry, id: id, policy: policy, now: now)
         case .missing:
             if formers[key]?.update(id, isServed: false) == true {
                 searchSoon(key, app: entry.app, now: now)
@@ -65,11 +65,11 @@ extension ChannelCatalogue {
 
     /// Schedules the next search for the name's former channels after the shortest pause. It follows every change,
     /// because the change may rest on a wrong response from APNs.
-    private func searchSoon(_ key: Key, app: UInt16, now: Int64) {
+    private func searchSoon(_ key: Key, app: UInt16, now: BootTime) {
         lines[app]?.searches[key] = Search(dueAt: now + Self.searchMilliseconds.lowerBound)
     }
 
-    private func searchLater(_ key: Key, app: UInt16, now: Int64) {
+    private func searchLater(_ key: Key, app: UInt16, now: BootTime) {
         // Do not back off while the name has no working channel.
         let failures = entries[key]?.state == .replacing ? 0 : lines[app]?.searches[key]?.failures ?? 0
         let range = Self.searchMilliseconds
@@ -81,12 +81,12 @@ extension ChannelCatalogue {
     /// lost channel is back, theirs may be too.
     private func searchAllWithout(_ app: UInt16) {
         guard let waiting = lines[app]?.refused.keys else { return }
-        for key in waiting { lines[app]?.searches[key]?.dueAt = .min }
+        for key in waiting { lines[app]?.searches[key]?.dueAt = .distantPast }
     }
 
     /// Handles a former channel that exists at APNs. It becomes the current one if that is missing, and otherwise gets
     /// events alongside it.
-    private func found(_ key: Key, _ entry: ChannelEntry, _ id: [UInt8], _ policy: StoragePolicy, _ now: Int64) {
+    private func found(_ key: Key, entry: ChannelEntry, id: [UInt8], policy: StoragePolicy, now: BootTime) {
         guard entry.state == .replacing || entry.missedAt != nil else {
             guard formers[key]?.update(id, isServed: true) == true else { return }
             // Devices that follow the former channel lack the newest state, so owners must resend it.
@@ -94,11 +94,11 @@ extension ChannelCatalogue {
             writeBoth(key)
             return effects.append(.notice(.channelFound(key)))
         }
-        makeCurrent(key, id, policy, now)
+        makeCurrent(key, id: id, policy: policy, now: now)
     }
 
     /// Makes the APNs channel `id`, usually a former one of the name `key`, that name's current channel.
-    func makeCurrent(_ key: Key, _ id: [UInt8], _ policy: StoragePolicy, _ now: Int64) {
+    func makeCurrent(_ key: Key, id: [UInt8], policy: StoragePolicy, now: BootTime) {
         guard var entry = entries[key] else { return }
         let current = entry.channelID
         // Devices may follow the current channel too, so it keeps getting events unless its loss was confirmed.
@@ -133,7 +133,7 @@ extension ChannelCatalogue {
     // MARK: Remembering
 
     /// Records a replaced channel as a former channel of the name, and schedules a search for it.
-    func remember(_ id: [UInt8], of key: Key, app: UInt16, now: Int64) {
+    func remember(_ id: [UInt8], of key: Key, app: UInt16, now: BootTime) {
         formers[key, default: FormerChannels()].add(id, isServed: false)
         searchSoon(key, app: app, now: now)
     }
@@ -179,7 +179,7 @@ extension ChannelCatalogue {
         lines[app, default: Line()].restorations.append(wish)
     }
 
-    func restored(_ wish: Restoration, _ response: ChannelAnswer, _ now: Int64) {
+    func restored(_ wish: Restoration, response: ChannelAnswer, now: BootTime) {
         guard let entry = entries[wish.key], entry.takesEvents else {
             return refuse(wish.origin, .unknownChannel, "")
         }
@@ -187,7 +187,7 @@ extension ChannelCatalogue {
         case .policy(let policy):
             let isForeign: Bool = entry.channelID != wish.channelID && formerOwner(of: wish.channelID) == nil
             if isForeign { entries[wish.key]?.marks.formUnion(wish.marks) }
-            makeCurrent(wish.key, wish.channelID, policy, now)
+            makeCurrent(wish.key, id: wish.channelID, policy: policy, now: now)
             guard !isForeign else { return respond(to: wish.origin, withAdopted: wish.key, isNew: false) }
             effects.append(
                 .response(origin: wish.origin, .channel(entries[wish.key]!.summary(of: wish.key), isNew: false)))

@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCoreTypes
+package import CarillonPrimitives
 import Codes
 import LiveActivity
 import Wire
@@ -15,13 +16,13 @@ extension ChannelCatalogue {
     /// channels or enabled broadcasting by then.
     private static let refusedMilliseconds: Int64 = 60_000
 
-    /// Starts the channel operations that are due, for every app. `now` is in milliseconds since boot.
-    package func advance(now: Int64) {
+    /// Starts the channel operations that are due, for every app.
+    package func advance(now: BootTime) {
         for app in lines.keys.sorted() { advance(app: app, now: now) }
     }
 
-    private func advance(app: UInt16, now: Int64) {
-        askAgain(app, now)
+    private func advance(app: UInt16, now: BootTime) {
+        askAgain(app, now: now)
         guard let line = lines[app], line.step == nil else { return }
         let suspected = nextSuspected(line, now: now).flatMap { entries[$0]?.channelID == nil ? nil : $0 }
         if let due = scopeChecks[app]?.dueAt, due <= now, let scope = settings.channelScopes[app] {
@@ -33,7 +34,7 @@ extension ChannelCatalogue {
             if line.discards.isEmpty, line.comparers.isEmpty, line.restorations.isEmpty, line.adoptions.isEmpty,
                 suspected == nil
             {
-                startNext(app, now)
+                startNext(app, now: now)
             }
             return
         }
@@ -52,7 +53,7 @@ extension ChannelCatalogue {
         if let suspected, let id = entries[suspected]?.channelID {
             return ask(.looking(suspected), .read(channelID: id), app)
         }
-        startNext(app, now)
+        startNext(app, now: now)
         // Searches for former channels come last, because no caller waits for them.
         while let line = lines[app], line.step == nil, line.underWay.isEmpty, let key = nextSearch(line, now: now) {
             if search(key) { return }
@@ -60,7 +61,7 @@ extension ChannelCatalogue {
         }
     }
 
-    private func askAgain(_ app: UInt16, _ now: Int64) {
+    private func askAgain(_ app: UInt16, now: BootTime) {
         guard let line = lines[app], !line.refused.isEmpty else { return }
         let due = line.refused.filter { $0.value <= now }.keys
         for key in due.sorted(by: { $0.bytes.lexicographicallyPrecedes($1.bytes) }) {
@@ -72,7 +73,7 @@ extension ChannelCatalogue {
     /// Starts queued creates and deletes, up to `channelsUnderWayMax` at a time, of which one producer gets at most
     /// half. Only one runs at a time after a failure, since each lost response may leak a channel, and for
     /// `exclusiveApps`, where the leaked channel has to be identified.
-    private func startNext(_ app: UInt16, _ now: Int64) {
+    private func startNext(_ app: UInt16, now: BootTime) {
         while let line = lines[app], line.step == nil, now >= line.notBefore {
             let capacity = line.failures > 0 || isExclusive(app) ? 1 : settings.channelsUnderWayMax
             guard line.underWay.count < capacity else { return }
@@ -98,28 +99,30 @@ extension ChannelCatalogue {
     }
 
     /// Handles APNs' response. It is ignored unless it belongs to an operation in flight.
-    func answered(intent: UInt64, _ response: ChannelAnswer, now: Int64) {
+    func answered(intent: UInt64, _ response: ChannelAnswer, now: BootTime) {
         if let app = lines.first(where: { $0.value.underWay[intent] != nil })?.key {
             guard let key = lines[app]?.underWay.removeValue(forKey: intent), let entry = entries[key] else { return }
             return entry.state == .deleting
-                ? deleted(key, entry, Self.forStoredID(response), now) : created(key, entry, response, now)
+                ? deleted(key, entry: entry, response: Self.forStoredID(response), now: now)
+                : created(key, entry: entry, response: response, now: now)
         }
         guard let app = lines.first(where: { $0.value.intent == intent && $0.value.step != nil })?.key,
             let step = lines[app]?.step
         else { return }
         lines[app]?.step = nil
         switch step {
-        case .checkingScope(let scope): checkedScope(scope, app: app, response, now: now)
+        case .checkingScope(let scope): checkedScope(scope, app: app, response: response, now: now)
         case .comparing: compared(app: app, response)
         case .discarding: discarded(app: app, response)
-        case .looking(let key): looked(key, Self.forStoredID(response), now: now)
-        case .searching(let key, let candidates): searched(key, candidates, Self.forStoredID(response), now)
-        case .restoring(let wish): restored(wish, response, now)
+        case .looking(let key): looked(key, response: Self.forStoredID(response), now: now)
+        case .searching(let key, let candidates):
+            searched(key, candidates: candidates, response: Self.forStoredID(response), now: now)
+        case .restoring(let wish): restored(wish, response: response, now: now)
         case .adopting(let request): adopted(request, app: app, response)
         case .listing(let key):
-            if let entry = entries[key] { listed(key, entry, response, now) }
+            if let entry = entries[key] { listed(key, entry: entry, response: response, now: now) }
         case .reading(let key, let candidate):
-            if let entry = entries[key] { read(key, entry, candidate, response, now) }
+            if let entry = entries[key] { read(key, entry: entry, candidate: candidate, response: response, now: now) }
         }
     }
 
@@ -131,29 +134,31 @@ extension ChannelCatalogue {
 
     // MARK: Creating
 
-    private func created(_ key: Key, _ entry: ChannelEntry, _ response: ChannelAnswer, _ now: Int64) {
+    private func created(_ key: Key, entry: ChannelEntry, response: ChannelAnswer, now: BootTime) {
         switch response {
         case .created(let id) where (1...ChannelEntry.channelIDBytesMax).contains(id.count):
-            goLive(key, entry, id, .channelCreated(app: entry.app), now)
+            goLive(key, former: entry, id: id, notice: .channelCreated(app: entry.app), now: now)
         case .created(let id):
-            created(key, entry, .unusable(reason: "APNs returned a channel ID of \(id.count) bytes"), now)
+            created(
+                key, entry: entry, response: .unusable(reason: "APNs returned a channel ID of \(id.count) bytes"),
+                now: now)
         case .unusable(let reason):
             noteUnansweredCreates(app: entry.app)
-            giveUp(key, entry, reason, now)
+            giveUp(key, entry: entry, reason: reason, now: now)
             // The next create would probably leak a channel too, and every event may ask for one.
             lines[entry.app]?.notBefore = now + settings.channelRetryMilliseconds.upperBound
-        case .refused(let reason): giveUp(key, entry, reason, now)
-        case .unavailable: postpone(key, entry, response, now)
-        default: unanswered(key, entry, response, now)
+        case .refused(let reason): giveUp(key, entry: entry, reason: reason, now: now)
+        case .unavailable: postpone(key, entry: entry, response: response, now: now)
+        default: unanswered(key, entry: entry, response: response, now: now)
         }
     }
 
     /// Handles a create whose outcome is unknown. The first retry is immediate because the caller is still waiting.
     /// Later ones back off, because each lost response may leak a channel.
-    private func unanswered(_ key: Key, _ entry: ChannelEntry, _ response: ChannelAnswer, _ now: Int64) {
+    private func unanswered(_ key: Key, entry: ChannelEntry, response: ChannelAnswer, now: BootTime) {
         if isExclusive(entry.app) { entries[key]?.mayExist = true } else { noteUnansweredCreates(app: entry.app) }
         guard lines[entry.app]?.failures == 0 else {
-            return postpone(key, entry, response, now, mayHaveLeaked: true)
+            return postpone(key, entry: entry, response: response, now: now, mayHaveLeaked: true)
         }
         lines[entry.app]?.failures = 1
         goOn(with: key, entry)
@@ -166,7 +171,7 @@ extension ChannelCatalogue {
 
     /// Handles a create that APNs refused, and tells the waiting callers. A new name is forgotten. The replacement of a
     /// lost channel is retried later, because no caller would ask for it again and published events are waiting for it.
-    private func giveUp(_ key: Key, _ entry: ChannelEntry, _ reason: String, _ now: Int64) {
+    private func giveUp(_ key: Key, entry: ChannelEntry, reason: String, now: BootTime) {
         finish(app: entry.app)
         refuseAll(entry, reason, retry: false)
         guard entry.state == .replacing else { return forget(key) }
@@ -176,7 +181,7 @@ extension ChannelCatalogue {
         lines[entry.app]?.searches[key] = Search(dueAt: now + Self.refusedMilliseconds / 2)
     }
 
-    private func goLive(_ key: Key, _ former: ChannelEntry, _ id: [UInt8], _ notice: Notice, _ now: Int64) {
+    private func goLive(_ key: Key, former: ChannelEntry, id: [UInt8], notice: Notice, now: BootTime) {
         if let lost = former.channelID, former.state == .replacing, lost != id {
             remember(lost, of: key, app: former.app, now: now)
         }
@@ -208,12 +213,12 @@ extension ChannelCatalogue {
 
     // MARK: Finding the channel of an unanswered create (exclusive apps only)
 
-    private func listed(_ key: Key, _ entry: ChannelEntry, _ response: ChannelAnswer, _ now: Int64) {
+    private func listed(_ key: Key, entry: ChannelEntry, response: ChannelAnswer, now: BootTime) {
         if case .refused = response {
             noteUnansweredCreates(app: entry.app)
             return createAnother(key, entry)
         }
-        guard case .listed(let ids) = response else { return postpone(key, entry, response, now) }
+        guard case .listed(let ids) = response else { return postpone(key, entry: entry, response: response, now: now) }
         var known = Set(
             entries.values.compactMap(\.channelID) + formers.values.flatMap { $0.channels.map(\.id) })
         known.formUnion(unloaded.keys)
@@ -228,12 +233,12 @@ extension ChannelCatalogue {
         ask(.reading(key, candidate: candidate), .read(channelID: candidate), entry.app)
     }
 
-    private func read(_ key: Key, _ entry: ChannelEntry, _ candidate: [UInt8], _ response: ChannelAnswer, _ now: Int64)
-    {
+    private func read(_ key: Key, entry: ChannelEntry, candidate: [UInt8], response: ChannelAnswer, now: BootTime) {
         switch response {
-        case .policy(entry.policy): goLive(key, entry, candidate, .channelAdopted(app: entry.app), now)
+        case .policy(entry.policy):
+            goLive(key, former: entry, id: candidate, notice: .channelAdopted(app: entry.app), now: now)
         case .policy, .missing, .refused: createAnother(key, entry)
-        default: postpone(key, entry, response, now)
+        default: postpone(key, entry: entry, response: response, now: now)
         }
     }
 
@@ -245,7 +250,7 @@ extension ChannelCatalogue {
 
     // MARK: Deleting
 
-    private func deleted(_ key: Key, _ entry: ChannelEntry, _ response: ChannelAnswer, _ now: Int64) {
+    private func deleted(_ key: Key, entry: ChannelEntry, response: ChannelAnswer, now: BootTime) {
         switch response {
         case .deleted, .missing:
             finish(app: entry.app)
@@ -262,7 +267,7 @@ extension ChannelCatalogue {
             refuseAll(entry, reason, retry: false)
             restoreLive(key)
         default:
-            postpone(key, entry, response, now)
+            postpone(key, entry: entry, response: response, now: now)
         }
     }
 
@@ -294,7 +299,7 @@ extension ChannelCatalogue {
 
     /// Gives the waiting callers a retryable refusal, and queues the operation again with a back-off.
     private func postpone(
-        _ key: Key, _ entry: ChannelEntry, _ response: ChannelAnswer, _ now: Int64, mayHaveLeaked: Bool = false
+        _ key: Key, entry: ChannelEntry, response: ChannelAnswer, now: BootTime, mayHaveLeaked: Bool = false
     ) {
         refuseAll(entry, reason(response), retry: true)
         entries[key]?.waiters = []

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Codes
 import LiveActivity
 import Wire
@@ -14,8 +15,8 @@ extension ChannelCatalogue {
         /// Whether the app's environment or bundle ID differs from the stored one, in which case its channel IDs are
         /// withheld. False if none is stored, as in data from release 0.2.
         var hasChanged: Bool
-        /// When to ask APNs for the app's channels, in milliseconds since boot.
-        var dueAt: Int64 = .min
+        /// When to ask APNs for the app's channels.
+        var dueAt: BootTime = .distantPast
         var failures: Int = 0
         /// Why the last attempt to list the app's channels failed; nil if none has.
         var failure: String?
@@ -72,7 +73,7 @@ extension ChannelCatalogue {
     }
 
     /// Handles APNs' list of the app's channels in `scope`, or its failure, and then serves the deferred requests.
-    func checkedScope(_ scope: ChannelScope, app: UInt16, _ response: ChannelAnswer, now: Int64) {
+    func checkedScope(_ scope: ChannelScope, app: UInt16, response: ChannelAnswer, now: BootTime) {
         // If the settings changed again meanwhile, the check is still due and runs again.
         guard scope == settings.channelScopes[app], var check = scopeChecks.removeValue(forKey: app) else { return }
         let deferred = check.deferred
@@ -94,7 +95,7 @@ extension ChannelCatalogue {
     /// Updates the names whose channel is not among `ids`, the channels that APNs has in the configured scope. If the
     /// scope has changed, each gets back a former channel that is in `ids`, or else a new one. Otherwise its channel is
     /// only scheduled for a check.
-    private func moveNames(of app: UInt16, to ids: Set<[UInt8]>, hasChanged: Bool, now: Int64) {
+    private func moveNames(of app: UInt16, to ids: Set<[UInt8]>, hasChanged: Bool, now: BootTime) {
         let keys = keys(of: app)
         let hasMoved = hasChanged || !keys.contains { ids.contains(entries[$0]?.channelID ?? []) }
         if hasMoved { storeScope(ChannelScope.mixedRow, app: app) }
@@ -111,7 +112,7 @@ extension ChannelCatalogue {
             let earlier = formers[key]?.channels.map(\.id) ?? []
             for former in earlier { _ = formers[key]?.update(former, isServed: ids.contains(former)) }
             if let known = (earlier + [id]).last(where: ids.contains) {
-                makeCurrent(key, known, entry.policy, now)
+                makeCurrent(key, id: known, policy: entry.policy, now: now)
             } else {
                 if entry.state == .live { lines[app]?.queue.add(key, of: entry.producer) }
                 writeBoth(key)

@@ -1,5 +1,6 @@
 package import CarillonActivityTypes
 import CarillonCoreTypes
+package import CarillonPrimitives
 import Codes
 package import LiveActivity
 package import Wire
@@ -59,11 +60,10 @@ package final class ChannelCatalogue {
         var queue = ChannelQueue()
         /// Names with a create or delete in flight, by the serial number of that request to APNs.
         var underWay: [UInt64: Key] = [:]
-        /// Names whose channels APNs reported unknown during a send, and when to check them, in milliseconds since
-        /// boot.
-        var suspected: [Key: Int64] = [:]
-        /// Names whose lost channel is not being replaced for now, and when to try, in milliseconds since boot.
-        var refused: [Key: Int64] = [:]
+        /// Names whose channels APNs reported unknown during a send, and when to check them.
+        var suspected: [Key: BootTime] = [:]
+        /// Names whose lost channel is not being replaced for now, and when to try.
+        var refused: [Key: BootTime] = [:]
         /// Names that have former channels, and when to ask APNs whether those exist.
         var searches: [Key: Search] = [:]
         var restorations: [Restoration] = []
@@ -77,8 +77,8 @@ package final class ChannelCatalogue {
         var failures = 0
         /// How many backoffs were caused by creates with a lost response, since APNs last gave a definite one.
         var lostCreates = 0
-        /// The end of the backoff: no create or delete starts before this time, in milliseconds since boot.
-        var notBefore = Int64.min
+        /// The end of the backoff: no create or delete starts before this time.
+        var notBefore = BootTime.distantPast
     }
 
     /// An operator's request to delete a channel by Apple's ID.
@@ -88,8 +88,8 @@ package final class ChannelCatalogue {
     }
 
     private(set) var settings: OwnerSettings
-    /// The cluster's time at the latest request, in milliseconds since 1970.
-    package var wallMilliseconds: Int64 = 0
+    /// The cluster's time at the latest request.
+    package var wallMilliseconds: WallTime = .zero
     /// Whether all nodes can read `ChannelEntry.createdAt`.
     package var datesNames: Bool = false
     var entries: [Key: ChannelEntry] = [:]
@@ -133,20 +133,20 @@ package final class ChannelCatalogue {
         settings = new
         for app in moved.sorted() {
             scopeChecks[app]?.hasChanged = true
-            scopeChecks[app]?.dueAt = .min
+            scopeChecks[app]?.dueAt = .distantPast
             scopeChecks[app]?.failure = nil
             reviewScope(app: app)
         }
         for key in formers.keys {
             guard let app = entries[key]?.app, changed.contains(app) else { continue }
-            lines[app, default: Line()].searches[key] = Search(dueAt: .min)
+            lines[app, default: Line()].searches[key] = Search(dueAt: .distantPast)
         }
     }
 
-    /// When a postponed operation is due, in milliseconds since boot.
-    package var nextDeadline: Int64? {
+    /// When a postponed operation is due.
+    package var nextDeadline: BootTime? {
         // Apps with an operation in flight need no timer: its response advances them.
-        lines.compactMap { app, line -> Int64? in
+        lines.compactMap { app, line -> BootTime? in
             guard line.step == nil, line.underWay.isEmpty else { return nil }
             let queued = line.queue.isEmpty ? nil : line.notBefore
             let search = line.searches.values.lazy.map(\.dueAt).min()
@@ -172,7 +172,7 @@ package final class ChannelCatalogue {
         entries[key]?.alsoServed = former.served
         // Ask APNs at once whether the former channels exist. A wrong setting, such as the environment, may have made
         // them look lost, and may have been corrected since.
-        lines[app, default: Line()].searches[key] = Search(dueAt: .min)
+        lines[app, default: Line()].searches[key] = Search(dueAt: .distantPast)
     }
 
     /// Queues the restored pending operations in key order, whatever order they were read in. Returns their number.
@@ -221,8 +221,8 @@ package final class ChannelCatalogue {
 
     // MARK: Requests
 
-    /// Takes one input and starts what is due. `now` is in milliseconds since boot.
-    package func handle(_ input: ChannelInput, now: Int64) {
+    /// Takes one input and starts what is due.
+    package func handle(_ input: ChannelInput, now: BootTime) {
         assert(made.values.reduce(0, +) <= entries.count, "`made` counts a name that has no entry")
         guard !holdsForScope(input) else { return advance(now: now) }
         switch input {
@@ -308,8 +308,8 @@ package final class ChannelCatalogue {
         var entry = ChannelEntry(app: app, policy: policy, state: .intended)
         (entry.producer, entry.marks) = (producer.name, marks)
         entry.revision = known?.revision ?? 0
-        entry.createdAt = known?.createdAt ?? (datesNames ? wallMilliseconds : 0)
-        entry.keptUntil = settings.endedChannelMilliseconds[app].map { wallMilliseconds + $0 } ?? 0
+        entry.createdAt = known?.createdAt ?? (datesNames ? wallMilliseconds : .zero)
+        entry.keptUntil = settings.endedChannelMilliseconds[app].map { wallMilliseconds + $0 } ?? .zero
         entry.waiters = [ChannelEntry.Waiter(origin: origin)]
         entries[key] = entry
         names[app, default: ChannelNames()].insert(key)
@@ -375,7 +375,7 @@ package final class ChannelCatalogue {
             return
         }
         // The last `create` was not recorded and may have been a moment ago, so the retention starts now.
-        guard entry.keptUntil != 0 else { return keep(key) }
+        guard entry.keptUntil != .zero else { return keep(key) }
         // No caller waits for a response.
         guard entry.keptUntil <= wallMilliseconds else { return }
         delete(origin: 0, key: key, because: .ended)
@@ -393,8 +393,8 @@ package final class ChannelCatalogue {
         } else {
             // The app no longer deletes ended channels. Clear the time, which would be outdated if the setting came
             // back.
-            guard entry.keptUntil != 0 else { return }
-            entry.keptUntil = 0
+            guard entry.keptUntil != .zero else { return }
+            entry.keptUntil = .zero
         }
         entries[key] = entry
         effects.append(.write(key, entry.row))

@@ -57,8 +57,8 @@ final class DeviceEditor {
         {
             profile.formerNames = [StartTargets.Recipient(user: [], device: guest.device)]
         }
-        profile.apply(update, topicScope: caller.topicScope, now: context.now.wallMilliseconds)
-        if let cards = update.cards { (profile.cards, profile.cardsReportedAt) = (cards, context.now.wallMilliseconds) }
+        profile.apply(update, topicScope: caller.topicScope, now: context.now.wall)
+        if let cards = update.cards { (profile.cards, profile.cardsReportedAt) = (cards, context.now.wall) }
 
         try checkSize(of: profile, tokens: wanted.count)
         let evicted: DeviceName? = own.isNew ? try deviceToEvict(for: own.name, leaving: holders) : nil
@@ -78,9 +78,9 @@ final class DeviceEditor {
             for: update, by: caller)
         for token in carried { registry.add(token, to: own.name, producer: caller.producer) }
         if !holders.isEmpty { trimFormerNames(of: &profile, app: own.name.app) }
-        let isDue = own.profile.map { isOld($0.updatedAtMilliseconds, caller) } ?? wanted.isEmpty
+        let isDue = own.profile.map { isOld($0.updatedAtMilliseconds, caller: caller) } ?? wanted.isEmpty
         if isDue || profile != own.profile ?? DeviceProfile() {
-            profile.updatedAtMilliseconds = context.now.wallMilliseconds
+            profile.updatedAtMilliseconds = context.now.wall
             registry.setProfile(profile, of: own.name, producer: caller.producer)
         }
         return (own.isNew, changesTokens)
@@ -96,7 +96,7 @@ final class DeviceEditor {
             let detail = "the row's token is registered for \(owner); to move it, use carillon device add"
             return Fault(.badField, detail, at: "token")
         }
-        guard table.slot(of: update.name) == nil, registry.hasSignedOut(update.name, since: 0) else { return nil }
+        guard table.slot(of: update.name) == nil, registry.hasSignedOut(update.name, since: .zero) else { return nil }
         let detail = "the row's device was recently signed out or erased; to register it, use carillon device add"
         return Fault(.badField, detail, at: "device")
     }
@@ -172,7 +172,7 @@ final class DeviceEditor {
                 continue
             }
             missing.remove(at: index)
-            guard isNamed, token.isDisputed || isOld(token.registeredAtMilliseconds, caller) else { continue }
+            guard isNamed, token.isDisputed || isOld(token.registeredAtMilliseconds, caller: caller) else { continue }
             registry.renew(token.destination)
         }
         for token in missing { registry.add(token, to: update.name, producer: caller.producer) }
@@ -190,7 +190,7 @@ final class DeviceEditor {
         return DeviceUpdate.Token(token.destination.with(environment), attributesType: token.attributesType)
     }
 
-    private func isOld(_ milliseconds: Int64, _ caller: Caller) -> Bool {
+    private func isOld(_ milliseconds: WallTime, caller: Caller) -> Bool {
         context.now.age(ofStored: milliseconds) >= caller.renewsAfterMilliseconds
     }
 
@@ -271,8 +271,8 @@ final class DeviceEditor {
         guard slots.count >= most, !movesRecords || !leaving.contains(where: { $0.name.user == name.user }) else {
             return nil
         }
-        let unused: [(time: Int64, slot: Int)] = slots.filter { table.tokens(at: $0).isEmpty }.map {
-            (table.profileWithoutTopics(at: $0)?.updatedAtMilliseconds ?? 0, $0)
+        let unused: [(time: WallTime, slot: Int)] = slots.filter { table.tokens(at: $0).isEmpty }.map {
+            (table.profileWithoutTopics(at: $0)?.updatedAtMilliseconds ?? .zero, $0)
         }
         guard let oldest = unused.min(by: <) else {
             throw Fault(.badField, "the user has the maximum of \(most) devices; unregister one", at: "device")

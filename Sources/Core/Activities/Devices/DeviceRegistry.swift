@@ -1,7 +1,7 @@
 package import CarillonActivityTypes
 import CarillonCoreTypes
 package import CarillonDelivery
-import CarillonPrimitives
+package import CarillonPrimitives
 package import CarillonRows
 package import Codes
 package import Wire
@@ -134,10 +134,10 @@ package final class DeviceRegistry {
         store(signOut.row(of: name, app: app(of: name)))
     }
 
-    /// The current time in milliseconds since 1970, or just after the device's latest sign-out if that is later, as
+    /// The current time, or just after the device's latest sign-out if that is later, as
     /// when another node's clock is ahead.
-    package func timeAfterSignOut(of name: DeviceName) -> Int64 {
-        max(now.wallMilliseconds, (signOuts.covering(name)?.stopsUpTo ?? .min) + 1)
+    package func timeAfterSignOut(of name: DeviceName) -> WallTime {
+        max(now.wall, (signOuts.covering(name)?.stopsUpTo ?? .distantPast) + 1)
     }
 
     package func removeSignOut(of name: DeviceName) {
@@ -155,9 +155,9 @@ package final class DeviceRegistry {
         store(erasure.row(of: pseudonym, app: app(of: name), kind: .erasure))
     }
 
-    /// When the data of the device's user, or of the device itself if it has no user, was erased, in milliseconds since
-    /// 1970. Nil if there was no recent erasure.
-    package func erasureTime(of name: DeviceName) -> Int64? {
+    /// When the data of the device's user, or of the device itself if it has no user, was erased. Nil if there was no
+    /// recent erasure.
+    package func erasureTime(of name: DeviceName) -> WallTime? {
         erasures.time(of: Erasures.pseudonym(of: name, seed: context.shards.shardSeed))
     }
 
@@ -165,22 +165,22 @@ package final class DeviceRegistry {
     ///
     /// A time far ahead of both the sign-out and the clock counts too, because it was stored before the clock was set
     /// back.
-    package func precedes(_ time: Int64, signOutAt signOut: Int64?) -> Bool {
+    package func precedes(_ time: WallTime, signOutAt signOut: WallTime?) -> Bool {
         guard let signOut else { return false }
         return time <= signOut
-            || signOut <= now.wallMilliseconds + Self.skewMilliseconds && now.isFarBefore(stored: time)
+            || signOut <= now.wall + Self.skewMilliseconds && now.isFarBefore(stored: time)
     }
 
-    package func hasSignedOut(_ device: DeviceName, since time: Int64) -> Bool {
+    package func hasSignedOut(_ device: DeviceName, since time: WallTime) -> Bool {
         precedes(time, signOutAt: signOuts.covering(device)?.stopsUpTo) || wasErased(device, since: time)
     }
 
     /// Whether a sign-out has ended the cards that the device had at `time`, allowing for clock skew between nodes.
-    package func hasEndedCards(of device: DeviceName, since time: Int64) -> Bool {
-        signOuts.covering(device)?.endsUpTo ?? 0 > time + Self.skewMilliseconds
+    package func hasEndedCards(of device: DeviceName, since time: WallTime) -> Bool {
+        signOuts.covering(device)?.endsUpTo ?? .zero > time + Self.skewMilliseconds
     }
 
-    package func wasErased(_ device: DeviceName, since time: Int64) -> Bool {
+    package func wasErased(_ device: DeviceName, since time: WallTime) -> Bool {
         erasures.count > 0 && precedes(time, signOutAt: erasureTime(of: device))
     }
 
@@ -228,15 +228,15 @@ package final class DeviceRegistry {
 
     private func noteResponse(for token: DeviceToken, isTaken: Bool) {
         guard token.fault != nil, !token.isOfOtherProject else { return }
-        startTrials[token.destination.app]?.answered(isTaken: isTaken, now: now.bootMilliseconds)
+        startTrials[token.destination.app]?.answered(isTaken: isTaken, now: now.boot)
     }
 
-    package func needsRenewal(registeredAt time: Int64, fault: TokenFault?) -> Bool {
+    package func needsRenewal(registeredAt time: WallTime, fault: TokenFault?) -> Bool {
         fault != nil || now.age(ofStored: time) >= useMilliseconds
     }
 
     package func renewUsedTokens() {
-        while let token = renewals.takeDue(now: now.bootMilliseconds) {
+        while let token = renewals.takeDue(now: now.boot) {
             if table.token(token)?.fault == nil { noteUse(of: token, mayWait: false) }
         }
     }
@@ -267,24 +267,24 @@ package final class DeviceRegistry {
     package func isWorthATrial(_ token: DeviceToken) -> Bool {
         guard let refusal = token.refusal, !refusal.isMassRefused else { return true }
         if token.isOfOtherProject, let change = context.projectChangedAt[token.destination.app],
-            refusal.triedAt < change.bootMilliseconds
+            refusal.triedAt < change.boot
         {
             return true
         }
         // A dead token is not tried again, unless its trial got no response (`count` is 0).
         guard token.fault != .dead || refusal.count == 0 else { return false }
         let pause = Self.deviceTrialPauses[max(0, min(refusal.count, Self.deviceTrialPauses.count) - 1)]
-        return now.bootMilliseconds - refusal.triedAt >= pause
+        return now.boot - refusal.triedAt >= pause
     }
 
     /// Whether refused tokens of an app may be tried with one more start.
     package func mayTryDevices(_ app: UInt16) -> Bool {
-        startTrials[app]?.isOpen(now: now.bootMilliseconds) ?? true
+        startTrials[app]?.isOpen(now: now.boot) ?? true
     }
 
     /// Whether probes (trial starts to refused tokens) are in flight, whose responses decide if more may be tried.
     package func awaitsScouts(_ app: UInt16) -> Bool {
-        !startTrials.isEmpty && startTrials[app]?.isUndecided(now: now.bootMilliseconds) == true
+        !startTrials.isEmpty && startTrials[app]?.isUndecided(now: now.boot) == true
     }
 
     /// Whether a push may be sent to the token. A refused token qualifies only if `mayTry` is true and a trial is due.
@@ -292,8 +292,8 @@ package final class DeviceRegistry {
     package func mayUse(_ token: DeviceToken, ifRefused mayTry: Bool) -> Bool {
         guard token.fault != nil else { return true }
         guard mayTry, isWorthATrial(token) else { return false }
-        startTrials[token.destination.app, default: StartTrials()].leave(now: now.bootMilliseconds)
-        table.change(token.destination) { $0.noteTrial(now: now.bootMilliseconds) }
+        startTrials[token.destination.app, default: StartTrials()].leave(now: now.boot)
+        table.change(token.destination) { $0.noteTrial(now: now.boot) }
         return true
     }
 
@@ -304,7 +304,7 @@ package final class DeviceRegistry {
         guard let token = table.token(destination), token.fault != nil, let refusal = token.refusal else {
             return
         }
-        guard now.bootMilliseconds - refusal.since < TokenTrials.deadMilliseconds else {
+        guard now.boot - refusal.since < TokenTrials.deadMilliseconds else {
             if token.fault == .dead { mark(destination, nil) }
             return
         }
@@ -316,7 +316,7 @@ package final class DeviceRegistry {
     /// token whose row was reloaded meanwhile stays, because the row does not say whether they were.
     package func removeIfStillDead(deviceToken destination: Destination) {
         guard let token = table.token(destination), token.fault == .dead, let refusal = token.refusal,
-            !refusal.isMassRefused, now.bootMilliseconds - refusal.triedAt >= TokenTrials.lookMilliseconds
+            !refusal.isMassRefused, now.boot - refusal.triedAt >= TokenTrials.lookMilliseconds
         else { return }
         mark(destination, nil)
     }
@@ -325,7 +325,7 @@ package final class DeviceRegistry {
     func add(_ new: DeviceUpdate.Token, to name: DeviceName, producer: [UInt8]) {
         let token = DeviceToken(
             destination: new.destination, attributesType: new.attributesType,
-            registeredAtMilliseconds: now.wallMilliseconds, registrant: StartTime.number(of: producer))
+            registeredAtMilliseconds: now.wall, registrant: StartTime.number(of: producer))
         add(token, to: name, producer: producer)
     }
 
@@ -338,7 +338,7 @@ package final class DeviceRegistry {
     /// Sets a known token's registration time to now, clears `isDisputed`, and writes its row.
     func renew(_ destination: Destination) {
         changeStored(destination) { token in
-            token.registeredAtMilliseconds = max(token.registeredAtMilliseconds, now.wallMilliseconds)
+            token.registeredAtMilliseconds = max(token.registeredAtMilliseconds, now.wall)
             token.isDisputed = false
         }
     }
@@ -346,7 +346,7 @@ package final class DeviceRegistry {
     /// Records that APNs rejected a push from this node, and quarantines the token.
     package func noteRefusal(of token: DeviceToken, _ fault: TokenFault) {
         let destination = token.destination
-        let boot = now.bootMilliseconds
+        let boot = now.boot
         noteResponse(for: token, isTaken: false)
         table.change(destination) { $0.noteRefusal(now: boot) }
         mark(destination, fault)
@@ -365,7 +365,7 @@ package final class DeviceRegistry {
 
     package func beginSearchForUnused() { unusedDeviceTokens.beginSearch(of: table, now: now) }
 
-    package func noteServed(app: UInt16) { startTrials[app]?.noteServed(now: now.bootMilliseconds) }
+    package func noteServed(app: UInt16) { startTrials[app]?.noteServed(now: now.boot) }
 
     package func forgetMassRefusals(app: UInt16) { startTrials[app]?.forgetMassRefusals() }
 

@@ -1,5 +1,5 @@
 import CarillonActivityTypes
-import CarillonPrimitives
+package import CarillonPrimitives
 import Wire
 
 /// A copy of the recent erasures that another thread can consult. Like the registry, it holds only keyed hashes.
@@ -13,8 +13,8 @@ package struct ErasedUsers: Sendable {
         self.apps = Dictionary(apps.enumerated().map { ($1, UInt16($0)) }) { first, _ in first }
     }
 
-    /// When the user was erased, in milliseconds since 1970; nil if not within the last day.
-    package func time(ofUser user: String, app: String) -> Int64? {
+    /// When the user was erased; nil if not within the last day.
+    package func time(ofUser user: String, app: String) -> WallTime? {
         guard !user.isEmpty, let index = apps[app] else { return nil }
         let name = DeviceName(app: index, user: Array(user.utf8), device: [])
         return times[Erasures.pseudonym(of: name, seed: seed)]?.stopsUpTo

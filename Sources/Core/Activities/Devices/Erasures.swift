@@ -18,8 +18,8 @@ package struct Erasures {
         return DeviceName(app: name.app, user: Coder.encode(capacity: 8) { $0.field(&hash) }, device: [])
     }
 
-    /// When the user with this pseudonym was erased, in milliseconds since 1970; nil if not recently.
-    func time(of pseudonym: DeviceName) -> Int64? { times.all[pseudonym]?.stopsUpTo }
+    /// When the user with this pseudonym was erased; nil if not recently.
+    func time(of pseudonym: DeviceName) -> WallTime? { times.all[pseudonym]?.stopsUpTo }
 
     package func copy(seed: (UInt64, UInt64), apps: [String]) -> ErasedUsers {
         ErasedUsers(times: times.all, seed: seed, apps: apps)

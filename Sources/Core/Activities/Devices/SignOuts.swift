@@ -4,14 +4,14 @@ package import CarillonPrimitives
 import CarillonRows
 import Wire
 
-/// Records that a device, or all devices of a user, signed out. Times are in milliseconds since 1970.
+/// Records that a device, or all devices of a user, signed out.
 package struct SignOut: Hashable, Sendable {
     static let layoutVersion: UInt8 = StoredKind.signOut.newestLayout
 
     /// Update tokens that were registered up to this time get no more updates.
-    package var stopsUpTo: Int64 = 0
+    package var stopsUpTo: WallTime = .zero
     /// Update tokens that were registered up to this time are sent an end before they are stopped.
-    package var endsUpTo: Int64 = 0
+    package var endsUpTo: WallTime = .zero
 
     func row(of name: DeviceName, app: String, kind: StoredKind = .signOut) -> RowContent {
         var copy = self
@@ -36,10 +36,9 @@ package struct SignOuts {
 
     package private(set) var all = LargeMap<DeviceName, SignOut>()
     private var news = FIFO<DeviceName>()
-    /// How many entries the current pass of `findExpired` has left to check. The next pass begins at `searchAt`, in
-    /// milliseconds since boot.
+    /// How many entries the current pass of `findExpired` has left to check. The next pass begins at `searchAt`.
     private var unchecked: Int = 0
-    private var searchAt: Int64 = 0
+    private var searchAt: BootTime = .zero
 
     package var hasNews: Bool { !news.isEmpty }
 
@@ -58,7 +57,7 @@ package struct SignOuts {
         guard !all.isEmpty, name.isNamed, !name.user.isEmpty, let guest = all[name.asGuest] else { return nil }
         let user = DeviceName(app: name.app, user: name.user, device: [])
         let allowance: Int64 = name.device.count >= DeviceTable.uniqueIDBytesMin ? Self.repeatMilliseconds : 0
-        let times: [Int64] = [name, user].compactMap { all[$0]?.stopsUpTo }
+        let times: [WallTime] = [name, user].compactMap { all[$0]?.stopsUpTo }
         return times.contains { (0...allowance).contains($0 - guest.stopsUpTo) } ? name.asGuest : nil
     }
 
@@ -73,8 +72,8 @@ package struct SignOuts {
     /// Checks the next `count` sign-outs, and returns the names of those that are at least `milliseconds` old. A pass
     /// over all of them begins every ten minutes.
     mutating func findExpired(after milliseconds: Int64, atMost count: Int, now: Moment) -> [DeviceName] {
-        if unchecked == 0, searchAt <= now.bootMilliseconds {
-            (unchecked, searchAt) = (all.count, now.bootMilliseconds + 600_000)
+        if unchecked == 0, searchAt <= now.boot {
+            (unchecked, searchAt) = (all.count, now.boot + 600_000)
         }
         let end = min(unchecked, all.count)
         unchecked = max(0, end - count)

@@ -6,7 +6,7 @@ import CarillonDevices
 import CarillonEvents
 import CarillonKeys
 import CarillonOperations
-import CarillonPrimitives
+package import CarillonPrimitives
 import CarillonRows
 package import Wire
 
@@ -26,7 +26,7 @@ extension OwnerCore {
         get { context.knowsDevices }
         set { context.knowsDevices = newValue }
     }
-    package var devicesKnownUntil: Int64 {
+    package var devicesKnownUntil: WallTime {
         get { context.devicesKnownUntil }
         set { context.devicesKnownUntil = newValue }
     }
@@ -46,11 +46,11 @@ extension OwnerCore {
         get { events.scheduler.lanesAreBehind }
         set { events.scheduler.lanesAreBehind = newValue }
     }
-    package var needsShortTurns: Bool { context.commitDelay.needsShortTurns(now: context.now.bootMilliseconds) }
+    package var needsShortTurns: Bool { context.commitDelay.needsShortTurns(now: context.now.boot) }
 
     /// The last batch in which this node wrote rows of the device registry.
     package var registryBatch: UInt64 { context.shards[Shard.registry].written }
-    package var retiresBefore: Int64 {
+    package var retiresBefore: WallTime {
         get { context.retiresBefore }
         set { context.retiresBefore = newValue }
     }
@@ -59,7 +59,7 @@ extension OwnerCore {
         set { context.shardsByOwner = newValue }
     }
     package var appIndex: [String: UInt16] { _read { yield context.appIndex } }
-    package var startWindowPercent: Int { context.commitDelay.windowPercent(now: context.now.bootMilliseconds) }
+    package var startWindowPercent: Int { context.commitDelay.windowPercent(now: context.now.boot) }
     package var commitWaitMilliseconds: Int64 { context.commitDelay.lastMilliseconds }
 
     // MARK: OwnerOutbox

@@ -172,7 +172,7 @@ package final class OwnerCore {
         case .transfer(let request): transfers.serve(request)
         case .committed(let shard, let batch):
             context.buffer.committed(shard, upTo: batch)
-            context.commitDelay.noteCommit(of: shard, upTo: batch, now: now.bootMilliseconds)
+            context.commitDelay.noteCommit(of: shard, upTo: batch, now: now.boot)
             transfers.respond()
         case .storeFailed(let batch): context.buffer.storeFailed(batch)
         case .storeRecovered: context.buffer.storeRecovered()
@@ -229,12 +229,14 @@ package final class OwnerCore {
         for step in Self.steps where !step.releases || releaser.mayRelease { step.run(self) }
     }
 
-    /// When a turn is due even if nothing happens, in milliseconds since boot.
-    package var nextDeadline: Int64? {
+    /// When a turn is due even if nothing happens.
+    package var nextDeadline: BootTime? {
         let mayRelease: Bool = releaser.mayRelease
-        var next: Int64 = .max
-        for step in Self.steps where !step.releases || mayRelease { next = min(next, step.deadline?(self) ?? .max) }
-        return next == .max ? nil : next
+        var next: BootTime = .distantFuture
+        for step in Self.steps where !step.releases || mayRelease {
+            next = min(next, step.deadline?(self) ?? .distantFuture)
+        }
+        return next == .distantFuture ? nil : next
     }
 
     private static let steps: [TurnStep] = [
@@ -253,8 +255,8 @@ package final class OwnerCore {
             { $0.signOuts.endTurn() },
             due: { min($0.atOnce(if: $0.signOuts.hasWork), $0.events.signOutEnds.deadline) }),
         TurnStep(
-            { if !$0.context.buffer.storeIsFailing { $0.eraser.step(now: $0.now.bootMilliseconds) } },
-            due: { $0.context.buffer.storeIsFailing ? .max : max($0.eraser.deadline, $0.now.bootMilliseconds) }),
+            { if !$0.context.buffer.storeIsFailing { $0.eraser.step(now: $0.now.boot) } },
+            due: { $0.context.buffer.storeIsFailing ? .distantFuture : max($0.eraser.deadline, $0.now.boot) }),
         TurnStep({ $0.waitingTokens.takeTurn() }, due: { $0.waitingTokens.deadline }),
         TurnStep({ $0.fullPhones.takeTurn() }, due: { $0.fullPhones.deadline }),
         TurnStep({ $0.cards.followRegistry() }, due: { $0.soon(if: $0.cards.isBehindRegistry) }),
@@ -273,20 +275,21 @@ package final class OwnerCore {
             { $0.cards.endTurn(mayRelease: $0.releaser.mayRelease) },
             due: { $0.cards.deadline(mayRelease: $0.releaser.mayRelease) }),
         TurnStep { $0.events.keys.repeatLostChannels() },
-        TurnStep({ $0.retention.deleter.deleteRemains() }, due: { $0.retention.deleter.remainsDeadline ?? .max }),
+        TurnStep(
+            { $0.retention.deleter.deleteRemains() }, due: { $0.retention.deleter.remainsDeadline ?? .distantFuture }),
         TurnStep({ $0.registry.endTurn() }, due: { $0.soon(if: $0.registry.hasMoreToFree) }),
         TurnStep({ $0.events.tokens.freeSome() }, due: { $0.soon(if: $0.events.tokens.active.hasMoreToFree) }),
         // The last step that writes rows.
         TurnStep({ $0.events.writer.flush() }, due: { $0.events.writer.settlementDeadline }),
         TurnStep { $0.context.buffer.closeBatch() },
-        TurnStep { $0.replicaExport.expire(now: $0.now.bootMilliseconds) },
+        TurnStep { $0.replicaExport.expire(now: $0.now.boot) },
         TurnStep { $0.transfers.endTurn() },
         TurnStep { $0.lister.endTurn() },
     ]
 
-    private func atOnce(if hasWork: Bool) -> Int64 { hasWork ? now.bootMilliseconds : .max }
+    private func atOnce(if hasWork: Bool) -> BootTime { hasWork ? now.boot : .distantFuture }
 
-    private func soon(if hasWork: Bool) -> Int64 { hasWork ? now.bootMilliseconds + 1 : .max }
+    private func soon(if hasWork: Bool) -> BootTime { hasWork ? now.boot + 1 : .distantFuture }
 
     /// The request's origin if it is about a shard that has stopped committing; otherwise nil. Such a request is
     /// refused, because its response would wait in the `Gate` long after the caller has timed out.

@@ -17,7 +17,7 @@ final class PartRequests {
     private static let waitMilliseconds: Int64 = 1_000
     private static let waitingMax: Int = 4_096
 
-    private var waiting: [(request: OwnerInput, until: Int64)] = []
+    private var waiting: [(request: OwnerInput, until: BootTime)] = []
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -30,8 +30,8 @@ final class PartRequests {
         (keys, tokens) = (events.keys, events.tokens)
     }
 
-    /// When the oldest waiting request times out, in milliseconds since boot; `Int64.max` if none is waiting.
-    var deadline: Int64 { waiting.first?.until ?? .max }
+    /// When the oldest waiting request times out; `.distantFuture` if none is waiting.
+    var deadline: BootTime { waiting.first?.until ?? .distantFuture }
 
     /// Refuses a request about the devices of a split activity that its gateway did not direct to a part, so that it is
     /// retried. Returns whether the request was refused.
@@ -55,7 +55,7 @@ final class PartRequests {
         } else if key.partitionShard == nil {
             return true
         } else if waiting.count < Self.waitingMax {
-            waiting.append((request, context.now.bootMilliseconds + Self.waitMilliseconds))
+            waiting.append((request, context.now.boot + Self.waitMilliseconds))
             return false
         }
         context.outbox.refuseMoved(origin)
@@ -73,8 +73,8 @@ final class PartRequests {
                 ready.append(request)
                 return true
             }
-            if until <= context.now.bootMilliseconds { context.outbox.refuseMoved(origin) }
-            return until <= context.now.bootMilliseconds
+            if until <= context.now.boot { context.outbox.refuseMoved(origin) }
+            return until <= context.now.boot
         }
         return ready
     }

@@ -17,9 +17,8 @@ struct ReplicaExport {
     private static let loadsPerPage: Int = 64
     private static let keptMilliseconds: Int64 = 60_000
 
-    /// The temporarily loaded shard in which the last page ended. It is kept for the next page, at most `until`
-    /// (milliseconds since boot).
-    private var loaded: (shard: UInt16, epoch: UInt64, exporter: Exporter, until: Int64)?
+    /// The temporarily loaded shard in which the last page ended. It is kept for the next page, at most `until`.
+    private var loaded: (shard: UInt16, epoch: UInt64, exporter: Exporter, until: BootTime)?
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -52,8 +51,8 @@ struct ReplicaExport {
 
     /// Frees the temporarily loaded shard if no page has used it for `keptMilliseconds`, as when an export is
     /// abandoned.
-    mutating func expire(now: Int64) {
-        if loaded?.until ?? .max < now { loaded = nil }
+    mutating func expire(now: BootTime) {
+        if loaded?.until ?? .distantFuture < now { loaded = nil }
     }
 
     /// An exporter for the shard, loaded from its replica or reused from the previous page. Nil if the shard is empty.
@@ -62,7 +61,7 @@ struct ReplicaExport {
         guard let exporter = kept ?? load(Adoption(shard: shard, epoch: epoch, rows: replicas.rows(of: shard))) else {
             return nil
         }
-        loaded = (shard, epoch, exporter, context.now.bootMilliseconds + Self.keptMilliseconds)
+        loaded = (shard, epoch, exporter, context.now.boot + Self.keptMilliseconds)
         return exporter
     }
 

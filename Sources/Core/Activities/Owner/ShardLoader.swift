@@ -140,7 +140,7 @@ package final class ShardLoader {
         let orphans: [CardRemains] = cards.load(rows.cards, &summary)
         var lostCount: Int = 0
         for adoption in adoptions where context.shards.owns(adoption.shard) {
-            let mayLose: Bool = adoption.isPartial || context.retiresBefore > .min
+            let mayLose: Bool = adoption.isPartial || context.retiresBefore > .distantPast
             for keyState in events.keys.states(in: adoption.shard) where Int(keyState.account.app) >= firstApp {
                 summary.tokens += keyState.subscribers.tokenCount
                 cards.resume(keyState, isPartial: adoption.isPartial)

@@ -18,13 +18,13 @@ package final class OwnerContext {
     package var maySend = true
     /// Whether this node has received the device registry. Starts wait until it has.
     package var knowsDevices = true
-    /// All changes of the device registry that were acknowledged before this time (milliseconds since 1970) have
-    /// reached this node. A start that is later than this and finds no token waits until this time has advanced.
-    package var devicesKnownUntil = Int64.max
+    /// All changes of the device registry that were acknowledged before this time have reached this node. A start that
+    /// is later than this and finds no token waits until this time has advanced.
+    package var devicesKnownUntil = WallTime.distantFuture
     /// Whether this node's copy of the device registry is at most five seconds behind. Otherwise it may still have
     /// users who were erased, so starts and fallback notifications wait.
     package var hasCurrentDevices: Bool {
-        knowsDevices && devicesKnownUntil >= now.wallMilliseconds - Self.registryLagMillisecondsMax
+        knowsDevices && devicesKnownUntil >= now.wall - Self.registryLagMillisecondsMax
     }
     package static let registryLagMillisecondsMax: Int64 = 5_000
     /// Whether earlier offers still wait for room in the lanes' mailboxes. No key is released meanwhile, so further
@@ -42,20 +42,20 @@ package final class OwnerContext {
     /// Returns one list of shards for each node that owns any. The device registry's shard is left out.
     package var shardsByOwner: () -> [[UInt16]] = { [] }
     /// The time of the input that is being handled.
-    package var now = Moment(wallMilliseconds: 0, bootMilliseconds: 0)
+    package var now = Moment(wall: .zero, boot: .zero)
     /// A copy of `settings.mutant`, for cheap access on the path of every event.
     package let mutant: Mutant?
     package internal(set) var appIndex: [String: UInt16]
-    /// The callers' current rights (nil allows everything), and when they took effect, in milliseconds since boot.
+    /// The callers' current rights (nil allows everything), and when they took effect.
     package private(set) var rights: (any CallerRights)?
-    package private(set) var rightsSince: Int64 = .min
-    /// After an operator has declared a restore with `--restored`, events accepted before this time (milliseconds since
-    /// 1970) count as coming from the backup. They are not sent again, because devices may show newer ones.
-    package var retiresBefore = Int64.min
+    package private(set) var rightsSince: BootTime = .distantPast
+    /// After an operator has declared a restore with `--restored`, events accepted before this time count as coming
+    /// from the backup. They are not sent again, because devices may show newer ones.
+    package var retiresBefore = WallTime.distantPast
 
     /// What a loaded shard may lack. `isPartial` means that an operator has accepted data loss in it.
     package func loss(isPartial: Bool) -> DataLoss {
-        DataLoss(before: isPartial ? .max : retiresBefore, now: now.wallMilliseconds)
+        DataLoss(before: isPartial ? .distantFuture : retiresBefore, now: now.wall)
     }
 
     package init(settings: OwnerSettings, shardSeed: (UInt64, UInt64)) {
@@ -96,14 +96,14 @@ package final class OwnerContext {
         if new != pauses.all { pauses = PauseRules(new, appIndex: appIndex) }
     }
 
-    package func setRights(_ new: any CallerRights) { (rights, rightsSince) = (new, now.bootMilliseconds) }
+    package func setRights(_ new: any CallerRights) { (rights, rightsSince) = (new, now.boot) }
 
     /// Times a small push that leaves once the shard's rows up to `batch` are committed, if that is the open batch.
     /// A later push would see only the end of its commit, and make every whole commit look late.
     package func timeSmallPush(in shard: UInt16, after batch: UInt64) {
         let awaited: UInt64 = min(batch, shards[shard].written)
         guard awaited == buffer.batchNumber else { return }
-        commitDelay.noteWait(for: awaited, of: shard, now: now.bootMilliseconds)
+        commitDelay.noteWait(for: awaited, of: shard, now: now.boot)
     }
 
     /// The key's shard, if this node can write to it now. If the disk is failing or the shard is not served here,

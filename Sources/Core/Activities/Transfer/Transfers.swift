@@ -20,8 +20,8 @@ package final class Transfers {
     private struct Held {
         let origin: UInt64
         let response: TransferResponse
-        /// When the request is refused if its shards have not committed, in milliseconds since boot.
-        let deadline: Int64
+        /// When the request is refused if its shards have not committed.
+        let deadline: BootTime
         var commits: [Commit]
     }
 
@@ -79,7 +79,7 @@ package final class Transfers {
         let commits: [Commit] = used.sorted().map {
             (shard: $0, batch: context.shards[$0].written, adoption: context.shards[$0].adoption)
         }
-        let deadline: Int64 = context.now.bootMilliseconds + Self.timeoutMilliseconds
+        let deadline: BootTime = context.now.boot + Self.timeoutMilliseconds
         held.append(Held(origin: input.origin, response: response, deadline: deadline, commits: commits))
         respond()
     }
@@ -111,7 +111,7 @@ package final class Transfers {
                 context.outbox.refuseMoved(held.removeFirst().origin)
             } else if commit.batch <= context.shards[commit.shard].committed {
                 held[0].commits.removeLast()
-            } else if held[0].deadline <= context.now.bootMilliseconds {
+            } else if held[0].deadline <= context.now.boot {
                 context.buffer.refuseStuck(held.removeFirst().origin)
             } else {
                 return
@@ -121,7 +121,7 @@ package final class Transfers {
 
     /// Records the time of the last complete export. A client confirms one by requesting the final cursor.
     private func noteExport(at cursor: ExportCursor) {
-        if cursor.phase == .finished { context.outbox.counters.lastExportAt = context.now.wallMilliseconds }
+        if cursor.phase == .finished { context.outbox.counters.lastExportAt = context.now.wall }
     }
 
     private var hasRoomInTurn: Bool {

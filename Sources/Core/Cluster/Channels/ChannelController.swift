@@ -31,7 +31,7 @@ struct ChannelController {
         catalogue?.use(new)
     }
 
-    @inline(__always) var nextDeadline: Int64? { catalogue?.nextDeadline }
+    @inline(__always) var nextDeadline: BootTime? { catalogue?.nextDeadline }
 
     /// Builds the catalogue from the log's rows and resumes their unfinished operations.
     mutating func lead(_ rows: [[UInt8]: [UInt8]], appIndex: [String: UInt16]) {
@@ -97,13 +97,13 @@ struct ChannelController {
     func handle(_ input: ChannelInput, level: FeatureLevel = .newest, now: Moment) -> Bool {
         guard catalogue != nil else { return false }
         catalogue?.datesNames = level.supports(.channelOrigins)
-        catalogue?.wallMilliseconds = now.wallMilliseconds
-        catalogue?.handle(input, now: now.bootMilliseconds)
+        catalogue?.wallMilliseconds = now.wall
+        catalogue?.handle(input, now: now.boot)
         return true
     }
 
     /// Starts the channel operations that are due.
-    @inline(__always) func advance(now: Int64, isLeading: Bool) {
+    @inline(__always) func advance(now: BootTime, isLeading: Bool) {
         guard isLeading else { return }
         catalogue?.advance(now: now)
     }

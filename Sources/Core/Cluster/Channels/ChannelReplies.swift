@@ -20,7 +20,7 @@ final class ChannelReplies {
 
     init(_ me: NodeID, _ log: ClusterLog, _ outbox: Outbox) { (self.me, self.log, self.outbox) = (me, log, outbox) }
 
-    var nextDeadline: Int64? { unconfirmed.nextDeadline }
+    var nextDeadline: BootTime? { unconfirmed.nextDeadline }
 
     func lead(with coordinator: Coordinator?) { self.coordinator = coordinator }
 
@@ -39,7 +39,7 @@ final class ChannelReplies {
     }
 
     /// `effect` must depend on no row that is not applied yet.
-    func emit(_ effect: NodeEffect, now: Int64) {
+    func emit(_ effect: NodeEffect, now: BootTime) {
         guard case .reply(let origin, _) = effect, let name = names.removeValue(forKey: origin), let coordinator,
             let shard = log.shard(of: name), let owner = log.state.placement[shard].owner, owner != me,
             case let leaseEnd = coordinator.lastLeaseEnd(of: owner), leaseEnd > now
@@ -50,12 +50,12 @@ final class ChannelReplies {
                 leaseEnd: leaseEnd))
     }
 
-    func askOwners(now: Int64) {
+    func askOwners(now: BootTime) {
         for owner in unconfirmed.takeOwnersToAsk(now: now) { log.consensus?.sendHeartbeat(to: owner, now: now) }
         releaseConfirmed(now: now)
     }
 
-    func releaseConfirmed(now: Int64) {
+    func releaseConfirmed(now: BootTime) {
         guard !unconfirmed.isEmpty else { return }
         let released: [UnconfirmedReplies.Reply] = unconfirmed.takeReleased(now: now) { reply in
             // A new owner learns of its shard from a later entry of the same log.

@@ -35,9 +35,9 @@ final class ChannelService {
         replies = ChannelReplies(me, log, outbox)
     }
 
-    var nextDeadline: Int64? { controller.nextDeadline }
-    var repliesDeadline: Int64? { replies.nextDeadline }
-    var earlyEventsDeadline: Int64? { earlyEvents.nextDeadline }
+    var nextDeadline: BootTime? { controller.nextDeadline }
+    var repliesDeadline: BootTime? { replies.nextDeadline }
+    var earlyEventsDeadline: BootTime? { earlyEvents.nextDeadline }
 
     // MARK: On the coordinator
 
@@ -58,14 +58,14 @@ final class ChannelService {
     func applied(upTo index: UInt64, now: Moment) { emit(now: now) { controller.applied(upTo: index, into: &$0) } }
 
     /// Emits the replies whose owners have confirmed. Call it after consensus has handled a message.
-    func releaseReplies(now: Moment) { replies.releaseConfirmed(now: now.bootMilliseconds) }
+    func releaseReplies(now: Moment) { replies.releaseConfirmed(now: now.boot) }
 
     /// Starts the channel operations that are due.
     func advance(now: Moment) {
         resumeChannels()
-        controller.advance(now: now.bootMilliseconds, isLeading: isLeading)
+        controller.advance(now: now.boot, isLeading: isLeading)
         carryOutChannels(now: now)
-        replies.askOwners(now: now.bootMilliseconds)
+        replies.askOwners(now: now.boot)
     }
 
     func channel(_ request: ChannelInput, now: Moment) {
@@ -119,12 +119,12 @@ final class ChannelService {
     private func emit(now: Moment, _ collect: (inout [NodeEffect]) -> Void) {
         var effects: [NodeEffect] = []
         collect(&effects)
-        for effect in effects { replies.emit(effect, now: now.bootMilliseconds) }
+        for effect in effects { replies.emit(effect, now: now.boot) }
     }
 
     /// Proposes channel rows to the log as one entry; false if the log rejects it.
     private func propose(_ rows: [ClusterCommand], now: Moment) -> Bool {
-        let index = log.consensus?.propose(ClusterCommand.encode(rows), now: now.bootMilliseconds)
+        let index = log.consensus?.propose(ClusterCommand.encode(rows), now: now.boot)
         if let index { controller.proposed(index) }
         return index != nil
     }
@@ -180,7 +180,7 @@ final class ChannelService {
         guard !isLeading && lacksChannel(request) || earlyEvents.holdsUp(request),
             let origin = owner.subject(of: request)?.origin
         else { return false }
-        if !earlyEvents.add(request, now: now.bootMilliseconds) {
+        if !earlyEvents.add(request, now: now.boot) {
             let fault = Fault(.overloaded, "too many events are waiting for their channels to be created")
             let pause = settings.core.overloadRetryMilliseconds
             outbox.emit(.reply(origin: origin, .refused(fault, retryMilliseconds: pause)))
@@ -190,12 +190,12 @@ final class ChannelService {
 
     /// Passes the events that have timed out waiting for their channel to `OwnerCore`, so that they get a response.
     func respondToOverdue(now: Moment) {
-        guard let deadline = earlyEvents.nextDeadline, deadline <= now.bootMilliseconds else { return }
+        guard let deadline = earlyEvents.nextDeadline, deadline <= now.boot else { return }
         serveEarlyEvents(now: now)
     }
 
     private func serveEarlyEvents(now: Moment) {
-        for event in earlyEvents.takeDue(now: now.bootMilliseconds, lacksChannel: lacksChannel) {
+        for event in earlyEvents.takeDue(now: now.boot, lacksChannel: lacksChannel) {
             bridge.tellOwner(event, now: now)
         }
     }

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Wire
 
 /// Briefly holds events for channels that are not in this node's log yet, instead of refusing them. A producer may
@@ -11,7 +12,7 @@ struct EarlyEvents: Sendable {
 
     private struct Early: Sendable {
         let keys: [Key]
-        let until: Int64
+        let until: BootTime
         let event: OwnerInput
     }
 
@@ -20,14 +21,14 @@ struct EarlyEvents: Sendable {
     /// The keys of all waiting events.
     private var keys: Set<Key> = []
 
-    /// When the oldest event times out, in milliseconds since boot.
-    var nextDeadline: Int64? { waiting.first?.until }
+    /// When the oldest event times out.
+    var nextDeadline: BootTime? { waiting.first?.until }
 
     /// Whether `event` must wait because it shares a key with a waiting event, which it must not overtake.
     func holdsUp(_ event: OwnerInput) -> Bool { !keys.isEmpty && !keys.isDisjoint(with: event.publishedKeys) }
 
     /// Adds an event to `waiting`. Returns false if `countMax` events are waiting already.
-    mutating func add(_ event: OwnerInput, now: Int64) -> Bool {
+    mutating func add(_ event: OwnerInput, now: BootTime) -> Bool {
         guard waiting.count < Self.countMax else { return false }
         waiting.append(Early(keys: event.publishedKeys, until: now + Self.timeoutMilliseconds, event: event))
         keys.formUnion(event.publishedKeys)
@@ -36,7 +37,7 @@ struct EarlyEvents: Sendable {
 
     /// Removes and returns the events that have waited long enough, and those that wait neither for their channel nor
     /// behind another event.
-    mutating func takeDue(now: Int64, lacksChannel: (OwnerInput) -> Bool) -> [OwnerInput] {
+    mutating func takeDue(now: BootTime, lacksChannel: (OwnerInput) -> Bool) -> [OwnerInput] {
         var due: [OwnerInput] = []
         keys = []
         waiting.removeAll { early in

@@ -20,8 +20,8 @@ final class DataDirectory {
     private var check = DirectoryCheck()
     /// The number of the write batch in which `keepDirectory` records that this run has accepted the data directory.
     private var keptBatch: UInt64 = 0
-    /// When the directory's mark is next advanced, in milliseconds since boot; `.max` until the check is done.
-    private(set) var markAt: Int64 = .max
+    /// When the directory's mark is next advanced; `.distantFuture` until the check is done.
+    private(set) var markAt: BootTime = .distantFuture
     /// The new counter of the directory's mark, and the batch that stores it. Peers are told once that is durable.
     private var marked: (batch: UInt64, mark: UInt32)?
     /// The highest generation (run number) that peers have addressed to this node, if above this run's; otherwise 0.
@@ -44,7 +44,7 @@ final class DataDirectory {
     }
 
     private var me: NodeID { identity.id }
-    var nextCheckDeadline: Int64? { check.nextDeadline }
+    var nextCheckDeadline: BootTime? { check.nextDeadline }
 
     var isConfirmed: Bool { check.isDone }
 
@@ -62,7 +62,7 @@ final class DataDirectory {
 
     /// The peers that know a newer mark for this node than its data directory has. They stay out of the cluster,
     /// because this node is running on an old copy.
-    func witnessesOfOldDirectory(now: Moment) -> [NodeID] { check.witnesses(now: now.bootMilliseconds) }
+    func witnessesOfOldDirectory(now: Moment) -> [NodeID] { check.witnesses(now: now.boot) }
 
     /// Ends the run with the effect that tells the shell how to restart.
     func endRun(_ effect: NodeEffect) {
@@ -76,15 +76,15 @@ final class DataDirectory {
         writeIdentity()
     }
 
-    func peerChanged(to state: MemberState, now: Int64) {
+    func peerChanged(to state: MemberState, now: BootTime) {
         // Advance the mark at once when a member goes away, to expose copies from before then. See `watchDirectory`.
-        if state == .dead || state == .left, check.isDone, markAt != .max { markAt = now }
+        if state == .dead || state == .left, check.isDone, markAt != .distantFuture { markAt = now }
         if state == .alive { check.hurry() }
     }
 
     /// Starts the `DirectoryCheck` once the bootstrap configuration is known, from disk or from a peer. A directory of
     /// an earlier run is checked in both cases, because a copy made before the node joined has the same node ID.
-    func beginDirectoryCheck(among voters: VoterSet, now: Int64) {
+    func beginDirectoryCheck(among voters: VoterSet, now: BootTime) {
         if identity.kept.generation != identity.generation {
             check = DirectoryCheck(
                 kept: identity.kept, isRestored: settings.isRestored, voters: voters, me: me, now: now)
@@ -95,7 +95,7 @@ final class DataDirectory {
     /// Asks peers about the directory until the check is done, and from then on advances its mark whenever that is due.
     func watchDirectory(now: Moment) {
         guard outbox.disk.durableBatch > 0 else { return }
-        let boot = now.bootMilliseconds
+        let boot = now.boot
         guard check.isDone else {
             if check.beginRound(now: boot) { askAboutDirectory() }
             if check.isDone { keepDirectory(now: boot) }
@@ -138,10 +138,10 @@ final class DataDirectory {
         guard !check.isDone else {
             let run = identity.generation
             guard membership.row(node) != nil else { return .carryOn }
-            check.hearLate(known, standing, from: node, generation: run, now: now.bootMilliseconds)
+            check.hearLate(known, standing: standing, from: node, generation: run, now: now.boot)
             return .carryOn
         }
-        guard trust.knowsDirectories(node, now: now.bootMilliseconds) else {
+        guard trust.knowsDirectories(node, now: now.boot) else {
             outbox.counters.unheard += 1
             return .carryOn
         }
@@ -149,13 +149,13 @@ final class DataDirectory {
         // merged with theirs.
         if standing == .diverged { distrustDirectory() }
         let living = log.voters.filter { $0 != me && membership.row($0)?.state == .alive }
-        let mayDecide = check.collect(standing, from: node, living: living, now: now.bootMilliseconds)
+        let mayDecide = check.collect(standing, from: node, living: living, now: now.boot)
         guard mayDecide || check.isOutdated(by: known, standing) else { return .carryOn }
         let isOld = check.hear(known, standing, from: node)
         if isOld, settings.mutant == .oldDirectoryTrusted { check = DirectoryCheck() }
         if check.isDone {
             backup.spareWhatIsNewer(than: (living + [node]).compactMap { membership.row($0)?.member })
-            keepDirectory(now: now.bootMilliseconds)
+            keepDirectory(now: now.boot)
             return .carryOn
         }
         return isOld ? .outdated : .carryOn
@@ -174,7 +174,7 @@ final class DataDirectory {
 
     /// Marks the directory with this run's generation. No lease is requested until that is durable; otherwise the log
     /// could record a newer run than the directory does.
-    private func keepDirectory(now: Int64) {
+    private func keepDirectory(now: BootTime) {
         identity.keep()
         writeIdentity()
         keptBatch = outbox.disk.openBatch

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Wire
 
 /// Checks that the data directory is the newest that the cluster has seen of this node. An older copy looks intact but
@@ -23,13 +24,13 @@ struct DirectoryCheck: Sendable {
     /// How many responses confirm the directory when they come from nodes that are unconfirmed themselves: enough to
     /// make a majority of the voters together with this node.
     private let wordsNeeded: Int
-    private var giveUpAt: Int64
-    /// When each witness (a peer that knows this directory to be old) was last heard from, in milliseconds since boot.
-    private var witnessedAt: [NodeID: Int64] = [:]
+    private var giveUpAt: BootTime
+    /// When each witness (a peer that knows this directory to be old) was last heard from.
+    private var witnessedAt: [NodeID: BootTime] = [:]
     /// Each peer's `DirectoryStanding` in its latest response.
     private var responses: [NodeID: DirectoryStanding] = [:]
-    private var firstResponseAt: Int64?
-    private var askAt = Int64.min
+    private var firstResponseAt: BootTime?
+    private var askAt = BootTime.distantPast
     /// Whether the data directory is accepted: it is new, peers have confirmed it, or this node is the sole voter and
     /// no peer has reported in time.
     private(set) var isDone: Bool
@@ -39,27 +40,27 @@ struct DirectoryCheck: Sendable {
         kept = Incarnation(generation: 0)
         isRestored = false
         wordsNeeded = 0
-        giveUpAt = .min
+        giveUpAt = .distantPast
         isDone = true
     }
 
     /// `kept` is the mark stored in the directory. `isRestored` means that an operator has declared all nodes'
     /// directories to be restored from backups.
-    init(kept: Incarnation, isRestored: Bool, voters: VoterSet, me: NodeID, now: Int64) {
+    init(kept: Incarnation, isRestored: Bool, voters: VoterSet, me: NodeID, now: BootTime) {
         self.kept = kept
         self.isRestored = isRestored
         let decidesAlone = voters.voters == [me]
         wordsNeeded = max(1, voters.voters.count / 2)
-        giveUpAt = decidesAlone ? now + Self.aloneMilliseconds : .max
+        giveUpAt = decidesAlone ? now + Self.aloneMilliseconds : .distantFuture
         isDone = decidesAlone && voters.learners.isEmpty
     }
 
-    /// When `beginRound` is due, in milliseconds since boot; nil once the check is done.
-    var nextDeadline: Int64? { isDone ? nil : min(askAt, giveUpAt) }
+    /// When `beginRound` is due; nil once the check is done.
+    var nextDeadline: BootTime? { isDone ? nil : min(askAt, giveUpAt) }
 
     /// Begins a round of asking the live members if one is due, and returns whether it did. It also ends the check when
     /// a sole voter's wait is over.
-    mutating func beginRound(now: Int64) -> Bool {
+    mutating func beginRound(now: BootTime) -> Bool {
         guard !isDone else { return false }
         guard now < giveUpAt else {
             isDone = true
@@ -74,16 +75,16 @@ struct DirectoryCheck: Sendable {
     /// history has diverged from it. The node must not take part with this data.
     mutating func distrust() {
         kept = Incarnation(generation: 0)
-        giveUpAt = .max
+        giveUpAt = .distantFuture
     }
 
     /// Makes the next request due at once, because a member has become reachable.
-    mutating func hurry() { askAt = .min }
+    mutating func hurry() { askAt = .distantPast }
 
     /// Records a peer's response, and returns whether the check may now decide. That needs responses from all `living`
     /// voters, or `othersMilliseconds` to have passed, and none may be `diverged`. The wait is needed because only a
     /// peer that itself runs on an old copy can report the divergence.
-    mutating func collect(_ standing: DirectoryStanding, from node: NodeID, living: [NodeID], now: Int64) -> Bool {
+    mutating func collect(_ standing: DirectoryStanding, from node: NodeID, living: [NodeID], now: BootTime) -> Bool {
         responses[node] = standing
         let first = firstResponseAt ?? now
         firstResponseAt = first
@@ -116,7 +117,7 @@ struct DirectoryCheck: Sendable {
     /// finished the check. If the peer is still starting and knows a newer mark from an earlier run, it is recorded as
     /// a witness that this copy is old.
     mutating func hearLate(
-        _ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID, generation: UInt64, now: Int64
+        _ known: Incarnation, standing: DirectoryStanding, from node: NodeID, generation: UInt64, now: BootTime
     ) {
         guard standing == .unconfirmed, known > kept, known.generation < generation else { return }
         witnessedAt = witnessedAt.filter { now - $0.value < Self.witnessMilliseconds }
@@ -124,7 +125,7 @@ struct DirectoryCheck: Sendable {
     }
 
     /// The peers that have shown within `witnessMilliseconds` that this node runs on an old copy of its directory.
-    func witnesses(now: Int64) -> [NodeID] {
+    func witnesses(now: BootTime) -> [NodeID] {
         witnessedAt.filter { now - $0.value < Self.witnessMilliseconds }.keys.sorted()
     }
 }

@@ -48,11 +48,11 @@ struct Disk: Sendable {
     private var waiting = WaitingRows()
     /// The batch in flight that contains the rows from `waiting`.
     private var retryBatch: UInt64?
-    private(set) var retryAt: Int64?
+    private(set) var retryAt: BootTime?
     private var failures = 0
     /// How long the oldest batch has been in flight, in milliseconds, as of `lookedAt`.
     private(set) var waited: Int64 = 0
-    private var lookedAt = Int64.min
+    private var lookedAt = BootTime.distantPast
     private(set) var isHanging = false
     private let retryMilliseconds: Int64
     private let hangMilliseconds: Int64
@@ -76,11 +76,11 @@ struct Disk: Sendable {
     private var lastBatch: UInt64 { open.isEmpty && waiting.isEmpty ? lastSubmitted : openBatch }
     private var lastSubmitted: UInt64 { underWay.last?.batch ?? durableBatch }
 
-    /// When `retry` or `look` is due, in milliseconds since boot.
-    var nextDeadline: Int64? {
+    /// When `retry` or `look` is due.
+    var nextDeadline: BootTime? {
         if isHanging { return nil }
         if let retryAt, mayRetry { return retryAt }
-        return underWay.isEmpty || lookedAt == .min ? nil : lookedAt + Self.lookMilliseconds
+        return underWay.isEmpty || lookedAt == .distantPast ? nil : lookedAt + Self.lookMilliseconds
     }
 
     /// Whether the waiting rows may be resubmitted: no write hangs, and after a failure no batch is still in flight.
@@ -132,7 +132,7 @@ struct Disk: Sendable {
 
     /// Records that all batches up to `batch` are durable, and emits the effects that waited for them. Returns false if
     /// none of these batches was in flight.
-    mutating func stored(upTo batch: UInt64, now: Int64, into effects: inout [NodeEffect]) -> Bool {
+    mutating func stored(upTo batch: UInt64, now: BootTime, into effects: inout [NodeEffect]) -> Bool {
         guard let last = underWay.last(where: { $0.batch <= batch })?.batch, last > durableBatch else { return false }
         underWay.removeAll { $0.batch <= last }
         durableBatch = last
@@ -159,7 +159,7 @@ struct Disk: Sendable {
     }
 
     /// Queues the rows of a failed batch, and of all later ones, for a retry. Returns false if none was in flight.
-    mutating func failed(_ batch: UInt64, now: Int64) -> Bool {
+    mutating func failed(_ batch: UInt64, now: BootTime) -> Bool {
         let given = underWay.filter { $0.batch >= batch }
         guard !given.isEmpty else { return false }
         underWay.removeAll { $0.batch >= batch }
@@ -176,7 +176,7 @@ struct Disk: Sendable {
     }
 
     /// When a retry is due, merges the waiting rows into the open batch, whose newer values win.
-    mutating func retry(now: Int64) {
+    mutating func retry(now: BootTime) {
         guard let retryAt, retryAt <= now, mayRetry else { return }
         waiting.add(open)
         open = waiting.writes
@@ -192,9 +192,9 @@ struct Disk: Sendable {
     }
 
     /// Checks whether the oldest batch has been in flight for too long. Returns true when it first counts as hanging.
-    mutating func look(now: Int64) -> Bool {
+    mutating func look(now: BootTime) -> Bool {
         defer { lookedAt = now }
-        guard !underWay.isEmpty, !isHanging, lookedAt != .min else { return false }
+        guard !underWay.isEmpty, !isHanging, lookedAt != .distantPast else { return false }
         waited += min(max(0, now - lookedAt), Self.lookMilliseconds)
         guard waited >= hangMilliseconds, waited >= hangMilliseconds + bulkMilliseconds else { return false }
         isHanging = true

@@ -1,4 +1,5 @@
 package import CarillonCoreTypes
+package import CarillonPrimitives
 package import Wire
 
 /// The node's identity, stored as one row. It is created with the data directory and lost with it.
@@ -17,10 +18,10 @@ package struct NodeIdentity: Hashable, Sendable {
 
     /// Creates a new node's identity, whose ID is the first 16 random bytes; nil if there are fewer, or they are no
     /// valid ID.
-    package init?(randomBytes: ArraySlice<UInt8>, wallMilliseconds: Int64) {
+    package init?(randomBytes: ArraySlice<UInt8>, wallMilliseconds: WallTime) {
         guard let id = NodeID(bytes: randomBytes.prefix(NodeID.byteCount)), id != .none else { return nil }
         self.id = id
-        generation = UInt64(max(1, wallMilliseconds))
+        generation = UInt64(max(WallTime(milliseconds: 1), wallMilliseconds).milliseconds)
         kept = Incarnation(generation: generation)
     }
 
@@ -33,9 +34,9 @@ package struct NodeIdentity: Hashable, Sendable {
     }
 
     /// Begins a new run. The generation must be durable before the node sends any message.
-    package mutating func startRun(wallMilliseconds: Int64) {
+    package mutating func startRun(wallMilliseconds: WallTime) {
         let next = generation < Incarnation.generationMax ? generation + 1 : 0
-        generation = max(next, UInt64(max(0, wallMilliseconds)))
+        generation = max(next, UInt64(max(.zero, wallMilliseconds).milliseconds))
     }
 
     /// Sets the mark `kept` to this run's generation, once the run has accepted the directory as current.

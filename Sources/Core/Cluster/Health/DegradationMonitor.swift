@@ -40,18 +40,17 @@ final class DegradationMonitor {
     /// Whether the node is alive but cannot serve its shards, which should then move to other nodes if possible.
     var isDegraded: Bool { reachWatch.isCutOff || diskWatch.state != .well || links.isStranded }
 
-    /// The disk state reported to peers and when the problem began, in milliseconds since boot; nil while the disk
-    /// counts as healthy.
-    var diskProblem: (state: DiskState, since: Int64)? {
+    /// The disk state reported to peers and when the problem began; nil while the disk counts as healthy.
+    var diskProblem: (state: DiskState, since: BootTime)? {
         guard diskWatch.state != .well, let since = diskWatch.since else { return nil }
         return (diskWatch.state, since)
     }
 
-    func recordReach(_ reach: Reach, now: Int64) { reachWatch.record(reach, now: now) }
+    func recordReach(_ reach: Reach, now: BootTime) { reachWatch.record(reach, now: now) }
 
     /// Announces whether this node reaches APNs. The coordinator decides whether to move its shards.
     func watchReach(now: Moment) {
-        guard reachWatch.advance(now: now.bootMilliseconds) else { return }
+        guard reachWatch.advance(now: now.boot) else { return }
         let isCutOff = reachWatch.isCutOff
         lease.hurry()
         membership.describe({ $0.isCutOff = isCutOff }, now: now)
@@ -60,39 +59,39 @@ final class DegradationMonitor {
 
     func stored(upTo batch: UInt64, now: Moment) {
         let hadProblem = outbox.disk.hasProblem
-        guard outbox.stored(upTo: batch, now: now.bootMilliseconds) else { return }
+        guard outbox.stored(upTo: batch, now: now.boot) else { return }
         if hadProblem, !outbox.disk.hasProblem {
-            diskWatch.recover(now: now.bootMilliseconds)
+            diskWatch.recover(now: now.boot)
             log.consensus?.canCampaign = true
             bridge.tellOwner(.storeRecovered, now: now)
         }
-        shards.stored(upTo: outbox.disk.durableBatch, now: now.bootMilliseconds)
+        shards.stored(upTo: outbox.disk.durableBatch, now: now.boot)
         if let mark = outbox.takeDurableMark() {
-            log.consensus?.saved(mark: mark, now: now.bootMilliseconds)
+            log.consensus?.saved(mark: mark, now: now.boot)
         }
     }
 
     func storeFailed(_ batch: UInt64, _ cause: DiskState, now: Moment) {
-        guard outbox.failed(batch, now: now.bootMilliseconds) else { return }
-        noteProblem(cause, batch, since: now.bootMilliseconds, now: now)
+        guard outbox.failed(batch, now: now.boot) else { return }
+        noteProblem(cause, batch: batch, since: now.boot, now: now)
     }
 
     /// Checks for hanging writes and announces changes of the disk's state. The coordinator decides whether to move
     /// shards.
     func watchDisk(now: Moment) {
-        if outbox.detectHang(now: now.bootMilliseconds) {
-            let since = now.bootMilliseconds - outbox.disk.waited
-            noteProblem(.hanging, outbox.disk.durableBatch + 1, since: since, now: now)
+        if outbox.detectHang(now: now.boot) {
+            let since = now.boot - outbox.disk.waited
+            noteProblem(.hanging, batch: outbox.disk.durableBatch + 1, since: since, now: now)
         }
-        guard diskWatch.advance(now: now.bootMilliseconds), settings.mutant != .sickDiskHidden else { return }
+        guard diskWatch.advance(now: now.boot), settings.mutant != .sickDiskHidden else { return }
         let state = diskWatch.state
         lease.hurry()
         membership.describe({ $0.disk = state }, now: now)
         outbox.emit(.clusterNotice(.disk(state)))
     }
 
-    private func noteProblem(_ cause: DiskState, _ batch: UInt64, since: Int64, now: Moment) {
-        diskWatch.fail(cause, since: since, now: now.bootMilliseconds)
+    private func noteProblem(_ cause: DiskState, batch: UInt64, since: BootTime, now: Moment) {
+        diskWatch.fail(cause, since: since, now: now.boot)
         // The node must not stand for election, because it could not store its own vote.
         log.consensus?.canCampaign = false
         bridge.tellOwner(.storeFailed(batch: batch), now: now)

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Wire
 
 /// Decides whether this node's disk is degraded, in which case its shards should move to other nodes.
@@ -7,10 +8,10 @@ import Wire
 struct DiskWatch: Sendable {
     private let degradedAfterMilliseconds: Int64
     private let wellMilliseconds: Int64
-    /// When writes began to fail or hang, in milliseconds since boot; nil once the disk has worked for long enough.
-    private(set) var since: Int64?
-    /// When the disk last failed a write or recovered from that, in milliseconds since boot.
-    private var lastSeen = Int64.min
+    /// When writes began to fail or hang; nil once the disk has worked for long enough.
+    private(set) var since: BootTime?
+    /// When the disk last failed a write or recovered from that.
+    private var lastSeen = BootTime.distantPast
     private var hasProblem = false
     private var cause = DiskState.failing
     /// The state reported to other nodes.
@@ -23,15 +24,15 @@ struct DiskWatch: Sendable {
         wellMilliseconds = well
     }
 
-    /// When `advance` is next due, in milliseconds since boot; nil if no change is pending.
-    var nextDeadline: Int64? {
+    /// When `advance` is next due; nil if no change is pending.
+    var nextDeadline: BootTime? {
         guard let since else { return nil }
         if hasProblem { return state == .well ? since + degradedAfterMilliseconds : nil }
         return lastSeen + wellMilliseconds
     }
 
-    /// Records that a write has failed or hangs. `start` is when the problem began, in milliseconds since boot.
-    mutating func fail(_ cause: DiskState, since start: Int64, now: Int64) {
+    /// Records that a write has failed or hangs. `start` is when the problem began.
+    mutating func fail(_ cause: DiskState, since start: BootTime, now: BootTime) {
         since = since ?? start
         lastSeen = now
         hasProblem = true
@@ -39,14 +40,14 @@ struct DiskWatch: Sendable {
     }
 
     /// Records that all delayed rows have been written.
-    mutating func recover(now: Int64) {
+    mutating func recover(now: BootTime) {
         guard hasProblem else { return }
         hasProblem = false
         lastSeen = now
     }
 
     /// Updates `state` if a failure or a recovery has lasted long enough. Returns true if it changed.
-    mutating func advance(now: Int64) -> Bool {
+    mutating func advance(now: BootTime) -> Bool {
         guard let since else { return false }
         var next = state
         if hasProblem {

@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+import CarillonPrimitives
 import Wire
 
 /// A node's memory use and limit, and what it would need in addition after a failover. All values are in bytes.
@@ -25,15 +26,14 @@ package struct MemoryLoad: Hashable, Sendable {
     private var headroom: Int { max(limit / 10, min(limit / 4, 48 << 20)) }
 }
 
-/// Tracks the free memory of this node and its peers, which every mesh frame reports. Times are in milliseconds since
-/// boot.
+/// Tracks the free memory of this node and its peers, which every mesh frame reports.
 package struct MemoryWatch: Sendable {
     /// After this long, a silent peer's last report no longer limits new data.
     private static let reportMilliseconds: Int64 = 15_000
 
     /// This node's latest memory load; nil until it has been measured.
     package private(set) var own: MemoryLoad?
-    private var peers: [NodeID: (mebibytes: UInt16, at: Int64)] = [:]
+    private var peers: [NodeID: (mebibytes: UInt16, at: BootTime)] = [:]
 
     var ownRoomMebibytes: UInt16 { own.map { UInt16(clamping: $0.room >> 20) } ?? .max }
 
@@ -44,13 +44,13 @@ package struct MemoryWatch: Sendable {
         return MemoryRoom(bytes: least == .max ? .max : Int(least) << 20, spareBytes: spare)
     }
 
-    mutating func measure(_ load: MemoryLoad, now: Int64) {
+    mutating func measure(_ load: MemoryLoad, now: BootTime) {
         own = load
         peers = peers.filter { now - $0.value.at < Self.reportMilliseconds }
     }
 
     /// Records that `peer` has this many MiB left for new data. Returns whether that differs from its last report.
-    mutating func hear(_ mebibytes: UInt16, from peer: NodeID, now: Int64) -> Bool {
+    mutating func hear(_ mebibytes: UInt16, from peer: NodeID, now: BootTime) -> Bool {
         peers.updateValue((mebibytes, now), forKey: peer)?.mebibytes != mebibytes
     }
 }

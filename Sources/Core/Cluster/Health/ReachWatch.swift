@@ -1,4 +1,5 @@
 import CarillonDelivery
+import CarillonPrimitives
 
 /// Decides whether this node is cut off from APNs, in which case its shards should move to other nodes.
 ///
@@ -8,8 +9,8 @@ struct ReachWatch: Sendable {
     private let lostMilliseconds: Int64
     private let foundMilliseconds: Int64
     private var reach = Reach.idle
-    /// When APNs was reached again, in milliseconds since boot.
-    private var foundAt = Int64.min
+    /// When APNs was reached again.
+    private var foundAt = BootTime.distantPast
     private(set) var isCutOff = false
 
     /// `lost` is how long APNs must be unreachable before the node counts as cut off, and `found` how long it must be
@@ -19,8 +20,8 @@ struct ReachWatch: Sendable {
         foundMilliseconds = found
     }
 
-    /// When `advance` will change `isCutOff`, in milliseconds since boot; nil if no change is pending.
-    var nextDeadline: Int64? {
+    /// When `advance` will change `isCutOff`; nil if no change is pending.
+    var nextDeadline: BootTime? {
         switch reach {
         case .lost(let since, _): isCutOff ? nil : since + lostMilliseconds
         case .reached, .idle: isCutOff ? foundAt + foundMilliseconds : nil
@@ -28,7 +29,7 @@ struct ReachWatch: Sendable {
     }
 
     /// Records whether the connection pools reach APNs now.
-    mutating func record(_ next: Reach, now: Int64) {
+    mutating func record(_ next: Reach, now: BootTime) {
         if case .lost = reach {
             if case .lost = next {} else { foundAt = now }
         }
@@ -36,7 +37,7 @@ struct ReachWatch: Sendable {
     }
 
     /// Flips `isCutOff` if an outage or a recovery has lasted long enough, and returns whether it did.
-    mutating func advance(now: Int64) -> Bool {
+    mutating func advance(now: BootTime) -> Bool {
         guard let deadline = nextDeadline, now >= deadline else { return false }
         isCutOff.toggle()
         return true

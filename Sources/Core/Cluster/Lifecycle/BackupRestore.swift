@@ -1,4 +1,5 @@
 import CarillonOwner
+import CarillonPrimitives
 import Wire
 
 /// Keeps a node that starts from a backup (`--restored`) from sending the backup's event records again, by setting the
@@ -9,13 +10,13 @@ import Wire
 final class BackupRestore {
     private let owner: OwnerCore
 
-    /// When this run began, in milliseconds since boot, if it began from a backup.
-    private let restoredAt: Int64?
+    /// When this run began, if it began from a backup.
+    private let restoredAt: BootTime?
 
-    init(_ owner: OwnerCore, isRestored: Bool, now: Int64) {
+    init(_ owner: OwnerCore, isRestored: Bool, now: BootTime) {
         self.owner = owner
         restoredAt = isRestored ? now : nil
-        if isRestored { owner.retiresBefore = .max }
+        if isRestored { owner.retiresBefore = .distantFuture }
     }
 
     /// Lowers `retiresBefore` to the wall time at which this restored run began. `clockMilliseconds` is the wall clock
@@ -23,7 +24,7 @@ final class BackupRestore {
     /// have been accepted under any clock that had a lease.
     func dateRestoredStart(clockMilliseconds: Int64?) {
         guard let restoredAt, let right = clockMilliseconds else { return }
-        owner.retiresBefore = min(owner.retiresBefore, restoredAt &+ right)
+        owner.retiresBefore = min(owner.retiresBefore, restoredAt.wallTime(offset: right))
     }
 
     /// Lowers `retiresBefore` to when the last of `peers` started, which its generation gives. Events accepted since
@@ -31,6 +32,6 @@ final class BackupRestore {
     /// file.
     func spareWhatIsNewer(than peers: [Member]) {
         guard restoredAt != nil, let latest = peers.map(\.incarnation.generation).max() else { return }
-        owner.retiresBefore = min(owner.retiresBefore, Int64(clamping: latest))
+        owner.retiresBefore = min(owner.retiresBefore, WallTime(milliseconds: Int64(clamping: latest)))
     }
 }

@@ -132,20 +132,20 @@ final class Bootstrap {
         owner.setShardSeed((bootstrapConfig.shardSeed[0], bootstrapConfig.shardSeed[1]))
         let consensus = Consensus(
             settings: settings.consensus, me: me, voters: VoterSet(voters: bootstrapConfig.voters.map(\.id)),
-            stored: stored, random: random.next(), now: now.bootMilliseconds)
+            stored: stored, random: random.next(), now: now.boot)
         if settings.isRestored { consensus.beginAgain() }
         consensus.start()
         log.join(bootstrapConfig, consensus: consensus)
         owner.featureLevel = log.featureLevel
         owner.setPauses(log.state.appPauses)
         let voters = settings.voters.isEmpty ? bootstrapConfig.voters.map(\.name) : settings.voters
-        trust.begin(voters: voters, now: now.bootMilliseconds)
+        trust.begin(voters: voters, now: now.boot)
         var coordination = settings.coordinator
         coordination.voters = settings.voters
         leadership.join(
             Coordinator(
                 settings: coordination, me: me, shardSeed: (bootstrapConfig.shardSeed[0], bootstrapConfig.shardSeed[1]))
         )
-        directory.beginDirectoryCheck(among: consensus.voters, now: now.bootMilliseconds)
+        directory.beginDirectoryCheck(among: consensus.voters, now: now.boot)
     }
 }

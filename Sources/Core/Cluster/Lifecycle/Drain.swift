@@ -21,19 +21,19 @@ final class Drain {
     private let handoff: Handoff
     private let loop: EffectLoop
 
-    /// The kind and deadlines of a drain in progress. Times are in milliseconds since boot.
+    /// The kind and deadlines of a drain in progress.
     private struct Plan {
         /// Whether the node leaves permanently. It then also waits until its replicas are rebuilt elsewhere.
         let isFinal: Bool
         /// A drain releases no shard until the coordinator knows of the drain or this time has passed.
-        let announceUntil: Int64
-        let giveUpAt: Int64
+        let announceUntil: BootTime
+        let giveUpAt: BootTime
     }
 
     /// The drain in progress; nil until one begins.
     private var plan: Plan?
     /// The shards with unfinished starts that are still here when the drain ends, and when to stop waiting for them.
-    private var kept: (shards: [UInt16], until: Int64)?
+    private var kept: (shards: [UInt16], until: BootTime)?
     private var isDone: Bool = false
 
     init(
@@ -57,7 +57,7 @@ final class Drain {
 
     func beginDrain(isFinal: Bool, now: Moment) {
         if plan == nil {
-            let boot = now.bootMilliseconds
+            let boot = now.boot
             let giveUpAt = boot + (isFinal ? settings.leaveMilliseconds : 10 * settings.drainMilliseconds)
             plan = Plan(isFinal: isFinal, announceUntil: boot + settings.drainMilliseconds, giveUpAt: giveUpAt)
             handoff.beginDrain(giveUpAt: giveUpAt, now: boot)
@@ -82,7 +82,7 @@ final class Drain {
             endDrain(now: now)
             return false
         }
-        return isKnownToDrain || now.bootMilliseconds >= plan.announceUntil
+        return isKnownToDrain || now.boot >= plan.announceUntil
     }
 
     /// Ends a drain when it is complete, times out, or no other node can take over.
@@ -94,7 +94,7 @@ final class Drain {
         let hasHanded = !hasMore && handoff.shardsInTransit == 0 && !(plan.isFinal && holdsReplicas)
         if hasHanded, plan.isFinal { resign(now: now) }
         let isOut = hasHanded && (!plan.isFinal || removal.hasLeft)
-        let isOver = isOut || now.bootMilliseconds >= plan.giveUpAt || !hasSomeoneElse
+        let isOver = isOut || now.boot >= plan.giveUpAt || !hasSomeoneElse
         if isOver { endDrain(now: now) }
     }
 
@@ -102,7 +102,7 @@ final class Drain {
     /// during the transfer have no effect.
     private func resign(now: Moment) {
         guard leadership.coordinatesTerm != nil else { return }
-        log.consensus?.transfer(to: nil, now: now.bootMilliseconds)
+        log.consensus?.transfer(to: nil, now: now.boot)
         loop.settle(now: now)
     }
 
@@ -125,7 +125,7 @@ final class Drain {
     /// Pauses the remaining shards that have deferred starts, so that the next run sends those starts. Returns whether
     /// that is done or has timed out.
     private func putStartsBack(now: Moment) -> Bool {
-        let kept = self.kept ?? (owner.shardsWithStarts, now.bootMilliseconds + settings.drainMilliseconds)
+        let kept = self.kept ?? (owner.shardsWithStarts, now.boot + settings.drainMilliseconds)
         if self.kept == nil {
             self.kept = kept
             for shard in kept.shards { owner.handoff.pause(shard) }
@@ -138,7 +138,7 @@ final class Drain {
         guard !isDone, putStartsBack(now: now) else { return }
         isDone = true
         handoff.endDrain()
-        log.consensus?.transfer(to: nil, now: now.bootMilliseconds)
+        log.consensus?.transfer(to: nil, now: now.boot)
         loop.settle(now: now)
         membership.leave(now: now)
         loop.settle(now: now)

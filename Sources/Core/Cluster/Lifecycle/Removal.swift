@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// Tracks whether the cluster has removed this node, whether the node expected that, and whether it may rejoin.
@@ -8,8 +9,8 @@ final class Removal {
         case removed
         /// The node has since joined with another data directory. See `FormerVolumes`.
         case replaced
-        /// It is replaced, and peers have reported its successor as running throughout these milliseconds since boot.
-        case contested(ClosedRange<Int64>)
+        /// It is replaced, and peers have reported its successor as running throughout this time.
+        case contested(ClosedRange<BootTime>)
         /// The successor has run beside this process. Taking its place as soon as it restarts would let a retired host
         /// displace the one in service, so this process stays out.
         case duplicate
@@ -55,7 +56,7 @@ final class Removal {
     }
 
     /// Handles a refusal which says that this node was replaced. Returns whether to set the directory aside and rejoin.
-    func hearOfReplacement(_ reason: RefusalReason, now: Int64) -> Bool {
+    func hearOfReplacement(_ reason: RefusalReason, now: BootTime) -> Bool {
         hasLeft = true
         guard standing != .duplicate, !isDraining else { return false }
         if obstacle == nil {
@@ -66,8 +67,8 @@ final class Removal {
         return reason == .dispensable
     }
 
-    private func contest(now: Int64) {
-        var since: Int64 = now
+    private func contest(now: BootTime) {
+        var since: BootTime = now
         if case .contested(let span) = standing, now - span.upperBound <= Self.gapMilliseconds {
             since = min(span.lowerBound, now)
         }

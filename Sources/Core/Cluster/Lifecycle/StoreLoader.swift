@@ -31,10 +31,10 @@ final class StoreLoader {
     func nextIdentity(randomBytes: [UInt8], now: Moment) -> Result<NodeIdentity, Fault> {
         if let obstacle { return .failure(obstacle) }
         if var identity {
-            identity.startRun(wallMilliseconds: now.wallMilliseconds)
+            identity.startRun(wallMilliseconds: now.wall)
             return .success(identity)
         }
-        guard let new = NodeIdentity(randomBytes: randomBytes[...], wallMilliseconds: now.wallMilliseconds) else {
+        guard let new = NodeIdentity(randomBytes: randomBytes[...], wallMilliseconds: now.wall) else {
             return .failure(Fault(.noRandomness, "too few random bytes"))
         }
         return .success(new)

@@ -30,9 +30,9 @@ final class ClusterLog {
     private(set) var state = ClusterState()
     /// Whether the coordinator sent a snapshot or entry that needs a newer release. The node then stops taking part.
     private(set) var isLeftBehind: Bool = false
-    /// When another node's log replaced this node's because `cluster recover` was run on both, in milliseconds since
-    /// boot; nil if that has not happened.
-    private(set) var gaveWayAt: Int64?
+    /// When another node's log replaced this node's because `cluster recover` was run on both; nil if that has not
+    /// happened.
+    private(set) var gaveWayAt: BootTime?
     /// The Raft log indexes at which the log found on disk at startup first needs each feature level above the oldest.
     /// With these, `featureLevel` is right even before those entries are applied again.
     private var storedUpgrades: [UInt64] = []
@@ -75,7 +75,7 @@ final class ClusterLog {
     func isPresent(_ node: NodeID) -> Bool { state.members[node]?.isRemoved == false }
 
     /// Whether this node leads the Raft log and is certain that no other does. Only then does it grant leases.
-    func hasQuorum(now: Moment) -> Bool { consensus?.hasQuorum(now: now.bootMilliseconds) ?? false }
+    func hasQuorum(now: Moment) -> Bool { consensus?.hasQuorum(now: now.boot) ?? false }
 
     /// The shard of a key; nil while the node belongs to no cluster.
     func shard(of key: Key) -> UInt16? {
@@ -104,7 +104,7 @@ final class ClusterLog {
 
     /// Replaces the state with a snapshot. Returns true if `cluster recover` was run on both this node and another, and
     /// the snapshot comes from the other's recovery.
-    func install(_ snapshot: ClusterState, now: Int64) -> Bool {
+    func install(_ snapshot: ClusterState, now: BootTime) -> Bool {
         let givesWay = snapshot.wasRecovered(besides: state)
         state = snapshot
         if givesWay { gaveWayAt = now }

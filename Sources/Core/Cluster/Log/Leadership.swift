@@ -31,7 +31,7 @@ final class Leadership {
     private(set) var coordinatesTerm: UInt64?
     private var knownCoordinator: NodeID?
     /// When a coordinator that cannot serve next checks whether another voter should lead.
-    private var resignAt: Int64 = .min
+    private var resignAt: BootTime = .distantPast
 
     init(
         _ me: NodeID, _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog, _ outbox: Outbox,
@@ -65,7 +65,7 @@ final class Leadership {
             outbox.emit(.clusterNotice(.coordinator(name: name, term: consensus.term)))
             shards.reportAll()
             coordinator?.know(coordinator: consensus.leader)
-            lease.know(coordinator: consensus.leader, now: now.bootMilliseconds)
+            lease.know(coordinator: consensus.leader, now: now.boot)
         }
         let term = consensus.isEstablished && !log.isLeftBehind ? consensus.term : nil
         guard term != coordinatesTerm else {
@@ -79,12 +79,12 @@ final class Leadership {
         }
         coordinatesTerm = term
         guard let term else { return }
-        coordinator?.begin(term: term, formerLease: lease.longestLease(now: now.bootMilliseconds), now: now)
+        coordinator?.begin(term: term, formerLease: lease.longestLease(now: now.boot), now: now)
         // Ask for a lease again at once. This node's request at the election came too early, and the coordinator needs
         // this node's clock to decide between two others that disagree.
-        lease.know(coordinator: me, now: now.bootMilliseconds)
+        lease.know(coordinator: me, now: now.boot)
         lease.hurry()
-        if isOutlier { resignAt = .min }
+        if isOutlier { resignAt = .distantPast }
         resignIfOutlier(now: now)
         channels.lead(with: coordinator)
     }
@@ -93,32 +93,32 @@ final class Leadership {
         guard coordinatesTerm != nil else { return }
         resignIfDegraded(now: now)
         resignIfOutlier(now: now)
-        guard coordinator?.nextDeadline ?? .max <= now.bootMilliseconds, let consensus = log.consensus,
+        guard coordinator?.nextDeadline ?? .distantFuture <= now.boot, let consensus = log.consensus,
             let bootstrapConfig = log.bootstrapConfig
         else { return }
         reportOutliers()
         coordinator?.tick(
             state: log.state, view: membership.rows, voters: consensus.voters, bootstrapConfig: bootstrapConfig,
-            hasQuorum: consensus.hasQuorum(now: now.bootMilliseconds), now: now)
+            hasQuorum: consensus.hasQuorum(now: now.boot), now: now)
     }
 
     /// Transfers leadership to a healthy voter if this node cannot serve (`DegradationMonitor.isDegraded`) and owns no
     /// shards any more. A coordinator needs APNs to manage channels, and one with a failing disk depends on the other
     /// voters' replicas of the log.
     private func resignIfDegraded(now: Moment) {
-        guard health.isDegraded, now.bootMilliseconds >= resignAt, let consensus = log.consensus else { return }
-        resignAt = now.bootMilliseconds + Self.resignMilliseconds
+        guard health.isDegraded, now.boot >= resignAt, let consensus = log.consensus else { return }
+        resignAt = now.boot + Self.resignMilliseconds
         guard !log.state.placement.entries.contains(where: { $0.owner == me }) else { return }
         guard let heir = agreeingHeir ?? heirs.first else { return }
-        consensus.transfer(to: heir, now: now.bootMilliseconds)
+        consensus.transfer(to: heir, now: now.boot)
     }
 
     /// An outlier would manage an app's channels under the wrong bundle ID, or not at all. The log takes no proposals
     /// during a transfer, so a new leader begins one before it looks at the channels.
     private func resignIfOutlier(now: Moment) {
-        guard now.bootMilliseconds >= resignAt, isOutlier, let heir = agreeingHeir else { return }
-        resignAt = now.bootMilliseconds + Self.outlierResignMilliseconds
-        log.consensus?.transfer(to: heir, now: now.bootMilliseconds)
+        guard now.boot >= resignAt, isOutlier, let heir = agreeingHeir else { return }
+        resignAt = now.boot + Self.outlierResignMilliseconds
+        log.consensus?.transfer(to: heir, now: now.boot)
     }
 
     private var isOutlier: Bool { outlines.outliers[me] != nil }
@@ -143,9 +143,9 @@ final class Leadership {
             switch effect {
             case .propose(let commands):
                 _ = log.consensus?.propose(
-                    ClusterCommand.encode(commands), now: now.bootMilliseconds)
+                    ClusterCommand.encode(commands), now: now.boot)
             case .changeVoters(let voters):
-                _ = log.consensus?.changeVoters(voters, now: now.bootMilliseconds)
+                _ = log.consensus?.changeVoters(voters, now: now.boot)
             case .send(let message, let node): peers.send(.coordination(message), to: node)
             case .notice(let notice): outbox.emit(.clusterNotice(notice))
             }

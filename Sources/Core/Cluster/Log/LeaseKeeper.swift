@@ -20,7 +20,7 @@ final class LeaseKeeper {
     private let client: LeaseClient
     private(set) var clock: NodeClock
     private(set) var hadLease: Bool = false
-    private var announcedLease = SendingLease(untilBootMilliseconds: .min)
+    private var announcedLease = SendingLease(untilBootMilliseconds: .distantPast)
     /// The apps that the lease does not let send.
     var pausedApps: Set<UInt16> = []
 
@@ -42,11 +42,11 @@ final class LeaseKeeper {
         _ = clock.read(now)
     }
 
-    var nextDeadline: Int64 { client.nextDeadline }
+    var nextDeadline: BootTime { client.nextDeadline }
 
-    /// When this node's lease ends, in milliseconds since boot; a past time if it has none. The lease is void once
-    /// `log.isContradicted`, because a coordinator with a diverged history has given the shards to other nodes.
-    var leaseUntil: Int64 { log.isContradicted ? .min : client.until }
+    /// When this node's lease ends; a past time if it has none. The lease is void once `log.isContradicted`, because a
+    /// coordinator with a diverged history has given the shards to other nodes.
+    var leaseUntil: BootTime { log.isContradicted ? .distantPast : client.until }
 
     /// Whether this node holds a valid lease, and so may accept events as an owner and send pushes.
     func maySend(now: Moment) -> Bool { sendingLease.isHeld(at: now) }
@@ -59,7 +59,7 @@ final class LeaseKeeper {
         case .moved(let milliseconds): if milliseconds > 0 { client.shorten(byMilliseconds: milliseconds) }
         case .stepped(let milliseconds):
             client.startAnew()
-            if milliseconds > 0 { log.consensus?.suspendQuorum(now: now.bootMilliseconds) }
+            if milliseconds > 0 { log.consensus?.suspendQuorum(now: now.boot) }
             outbox.counters.clockSteps += 1
             outbox.emit(.clusterNotice(.clockStepped(milliseconds: milliseconds)))
         }
@@ -69,9 +69,9 @@ final class LeaseKeeper {
     /// Makes the next lease request due at once.
     func hurry() { client.hurry() }
 
-    func know(coordinator: NodeID?, now: Int64) { client.know(coordinator: coordinator, now: now) }
+    func know(coordinator: NodeID?, now: BootTime) { client.know(coordinator: coordinator, now: now) }
 
-    func longestLease(now: Int64) -> Int64 { client.longestLease(now: now) }
+    func longestLease(now: BootTime) -> Int64 { client.longestLease(now: now) }
 
     func use(_ ceilings: [Ceiling]) {
         guard ceilings != client.shares.ceilings else { return }
@@ -80,7 +80,7 @@ final class LeaseKeeper {
         client.hurry()
     }
 
-    func measureDemand(in budget: some SendBudgetAccess, now: Int64) {
+    func measureDemand(in budget: some SendBudgetAccess, now: BootTime) {
         guard nextDeadline <= now, !client.shares.ceilings.isEmpty else { return }
         let (provider, demand) = budget.withBudget { ($0.provider, $0.measureDemand(now: now)) }
         client.shares.demand[provider] = demand.map {
@@ -95,7 +95,7 @@ final class LeaseKeeper {
     func end() { client.end() }
 
     /// Handles a response to a lease request. Returns true if it comes from a higher Raft term than any before.
-    func handle(_ message: CoordinationMessage, from node: NodeID, now: Int64) -> Bool {
+    func handle(_ message: CoordinationMessage, from node: NodeID, now: BootTime) -> Bool {
         let term = client.term
         client.handle(message, from: node, now: now)
         carryOutLease()
@@ -107,8 +107,8 @@ final class LeaseKeeper {
         guard let consensus = log.consensus else { return }
         let voters = whoMayCoordinate(consensus)
         client.tick(
-            me: membership.me, voters: voters, wallMilliseconds: clock.uncorrected(now).wallMilliseconds,
-            isProven: clock.isProven, now: now.bootMilliseconds)
+            me: membership.me, voters: voters, wallMilliseconds: clock.uncorrected(now).wall,
+            isProven: clock.isProven, now: now.boot)
         carryOutLease()
     }
 
@@ -129,7 +129,7 @@ final class LeaseKeeper {
     }
 
     private var sendingLease: SendingLease {
-        let until = settings.mutant == .sendWithoutLease ? Int64.max : leaseUntil
+        let until = settings.mutant == .sendWithoutLease ? BootTime.distantFuture : leaseUntil
         var lease = SendingLease(untilBootMilliseconds: until, clockMilliseconds: clock.right)
         (lease.shares, lease.pausedApps) = (client.shares.current, pausedApps)
         return lease

@@ -136,7 +136,7 @@ final class LogApplier {
         guard let installed = ClusterState(bytes: bytes) else { return stayBehind(now: now) }
         if ownLevel < installed.featureLevel { return stayBehind(now: now) }
         let before = log.state
-        if log.install(installed, now: now.bootMilliseconds) { outbox.emit(.clusterNotice(.gaveWay)) }
+        if log.install(installed, now: now.boot) { outbox.emit(.clusterNotice(.gaveWay)) }
         owner.featureLevel = log.featureLevel
         owner.setPauses(log.state.appPauses)
         countMembers()
@@ -158,15 +158,16 @@ final class LogApplier {
     private func place(_ shard: UInt16, before: ShardEntry, now: Moment) {
         let entry = log.state.placement[shard]
         if entry.owner == me {
-            failover.notePlaced(shard, from: before.owner == me ? nil : before.owner, now: now.bootMilliseconds)
+            failover.notePlaced(shard, from: before.owner == me ? nil : before.owner, now: now.boot)
             if before.epoch != entry.epoch { handoff.cancel(shard) }
         } else if before.owner == me {
             log.noteLoss(of: shard)
         }
         let isReplayed = log.state.members[me]?.generation != membership.me.incarnation.generation
-        if !isReplayed { handoff.notePlaced(shard, before: before, now: now.bootMilliseconds) }
+        if !isReplayed { handoff.notePlaced(shard, before: before, now: now.boot) }
         shards.place(
-            shard, entry, keepsServing: owner.releases(shard), isReplayed: isReplayed, batch: outbox.disk.openBatch,
-            now: now.bootMilliseconds)
+            shard, entry: entry, keepsServing: owner.releases(shard), isReplayed: isReplayed,
+            batch: outbox.disk.openBatch,
+            now: now.boot)
     }
 }

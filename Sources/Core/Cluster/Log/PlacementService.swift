@@ -36,7 +36,7 @@ final class PlacementService {
                 _ = state.apply(payload)
                 return reply(to: origin, request, state, coordinator, now: now)
             }
-            guard let index = log.consensus?.propose(payload, now: now.bootMilliseconds) else {
+            guard let index = log.consensus?.propose(payload, now: now.boot) else {
                 throw Fault(.noCoordinator)
             }
             pending = (origin, request, index)

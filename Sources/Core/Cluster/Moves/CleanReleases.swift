@@ -2,6 +2,7 @@ import CarillonCoordination
 import CarillonCoreTypes
 import CarillonDelivery
 import CarillonOwner
+import CarillonPrimitives
 import Wire
 
 /// Spares the next owner its precautionary resend, if no push of the former owner can still arrive.
@@ -18,7 +19,7 @@ final class CleanReleases {
     /// How long a push without a response may still overtake a later one, in milliseconds.
     private let doubtMilliseconds: Int64
 
-    private var doubtsUntil: Int64 = .min
+    private var doubtsUntil: BootTime = .distantPast
     /// By shard, the epoch that its owner has ended cleanly.
     private var announced: [UInt16: UInt64] = [:]
 
@@ -26,12 +27,12 @@ final class CleanReleases {
         (self.owner, self.log, self.peers, self.doubtMilliseconds) = (owner, log, peers, doubtMilliseconds)
     }
 
-    func record(_ reports: [LaneReport], now: Int64) {
+    func record(_ reports: [LaneReport], now: BootTime) {
         if reports.contains(where: \.mayHaveArrived) { doubtsUntil = now + doubtMilliseconds }
     }
 
     /// Announces those of these quiet shards that have nothing left to send. Call it before they are released.
-    func announce(_ quiet: [Progress.ShardEpoch], now: Int64) {
+    func announce(_ quiet: [Progress.ShardEpoch], now: BootTime) {
         guard now >= doubtsUntil else { return }
         var notices: [NodeID: [Progress.ShardEpoch]] = [:]
         for item in quiet where owner.handoff.hasSentAll(of: item.shard) {

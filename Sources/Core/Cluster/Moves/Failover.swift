@@ -29,7 +29,7 @@ final class Failover {
     /// The previous owner of each shard that this node is taking over from another node.
     private var taken: [UInt16: NodeID] = [:]
     /// When each shard that is not loaded yet was given to this node, for the duration in `failoverCompleted`.
-    private var placedAt: [UInt16: Int64] = [:]
+    private var placedAt: [UInt16: BootTime] = [:]
 
     init(
         _ settings: NodeCoreSettings, _ owner: OwnerCore, _ membership: Membership, _ shards: ShardSet,
@@ -60,7 +60,7 @@ final class Failover {
 
     /// Records that the placement has given this node a shard. `former` is its previous owner, if that was another
     /// node.
-    func notePlaced(_ shard: UInt16, from former: NodeID?, now: Int64) {
+    func notePlaced(_ shard: UInt16, from former: NodeID?, now: BootTime) {
         if let former { taken[shard] = former }
         placedAt[shard] = now
     }
@@ -98,7 +98,7 @@ final class Failover {
                 shards.noteAdopted(shard)
                 if let since = placedAt.removeValue(forKey: shard) {
                     unreportedFailovers.milliseconds = max(
-                        unreportedFailovers.milliseconds, now.bootMilliseconds - since)
+                        unreportedFailovers.milliseconds, now.boot - since)
                 }
             }
         }

@@ -40,7 +40,7 @@ final class Handoff {
         cleanReleases = CleanReleases(owner, log, peers, doubtMilliseconds: settings.core.reassertMilliseconds)
     }
 
-    var nextDeadline: Int64? { tracker.nextDeadline }
+    var nextDeadline: BootTime? { tracker.nextDeadline }
     var shardsInTransit: Int { tracker.count }
     var keysInTransit: Int { tracker.keyCount }
 
@@ -48,9 +48,9 @@ final class Handoff {
     func contains(_ shard: UInt16) -> Bool { tracker.contains(shard) }
 
     /// Whether the shard is being handed off, or was moved between healthy nodes in the last 10 s (`PlannedMoves`).
-    func isMoving(_ shard: UInt16, now: Int64) -> Bool { tracker.contains(shard) || moves.contains(shard, now: now) }
+    func isMoving(_ shard: UInt16, now: BootTime) -> Bool { tracker.contains(shard) || moves.contains(shard, now: now) }
 
-    func notePlaced(_ shard: UInt16, before: ShardEntry, now: Int64) {
+    func notePlaced(_ shard: UInt16, before: ShardEntry, now: BootTime) {
         let isOrderly = before.replicas.allSatisfy { node in
             membership.row(node).map { $0.state == .alive && !$0.member.isDraining } ?? false
         }
@@ -60,7 +60,7 @@ final class Handoff {
     func cancel(_ shard: UInt16) { tracker.forget(shard) }
 
     /// Starts handing off every shard. The limits on concurrent handoffs are lifted shortly before `giveUpAt`.
-    func beginDrain(giveUpAt: Int64, now: Int64) { tracker.drain(giveUpAt: giveUpAt, now: now) }
+    func beginDrain(giveUpAt: BootTime, now: BootTime) { tracker.drain(giveUpAt: giveUpAt, now: now) }
 
     func endDrain() { tracker.finish() }
 
@@ -68,21 +68,21 @@ final class Handoff {
     /// node ignores the request, since it releases all its shards anyway.
     func hand(_ items: [Progress.ShardEpoch], now: Moment) {
         guard !tracker.isDraining else { return }
-        for item in items where isMine(item) { tracker.want(item.shard, epoch: item.epoch, now: now.bootMilliseconds) }
+        for item in items where isMine(item) { tracker.want(item.shard, epoch: item.epoch, now: now.boot) }
     }
 
     /// Handles a new owner's confirmation that it serves shards that this node handed off.
     func hearServed(_ items: [Progress.ShardEpoch], now: Moment) {
         for item in items where item.epoch >= log.state.placement[item.shard].epoch {
             if log.state.placement[item.shard].owner != me {
-                tracker.moveOn(item.shard, now: now.bootMilliseconds)
+                tracker.moveOn(item.shard, now: now.boot)
             }
             tracker.noteServed(item.shard)
         }
     }
 
     /// Returns true if it is time to start and check handoffs again, and then schedules the next such check.
-    func beginRound(now: Int64) -> Bool { tracker.beginLook(now: now) }
+    func beginRound(now: BootTime) -> Bool { tracker.beginLook(now: now) }
 
     /// Pauses more shards for handoff, and releases the paused ones that have nothing in flight or have waited long
     /// enough. Returns the released shards, to be reported to the coordinator.
@@ -91,7 +91,7 @@ final class Handoff {
         var released: [Progress.ShardEpoch] = []
         for (shard, item) in tracker.shards.sorted(by: { $0.key < $1.key }) {
             guard log.state.placement[shard].owner == me else {
-                tracker.moveOn(shard, now: now.bootMilliseconds)
+                tracker.moveOn(shard, now: now.boot)
                 continue
             }
             guard mayGo(shard, item, now: now) else { continue }
@@ -99,7 +99,7 @@ final class Handoff {
             released.append(Progress.ShardEpoch(shard: shard, epoch: log.state.placement[shard].epoch))
         }
         if !health.isDegraded {
-            cleanReleases.announce(released.filter { isQuiet($0.shard) }, now: now.bootMilliseconds)
+            cleanReleases.announce(released.filter { isQuiet($0.shard) }, now: now.boot)
         }
         if !released.isEmpty { shards.release(released.map(\.shard)) }
         return released
@@ -111,8 +111,8 @@ final class Handoff {
 
     /// Whether a paused shard has waited long enough for its pushes in flight. Past `until`, it gets up to
     /// `recallMilliseconds` more while the lanes have yet to return recalled pushes, unless this node cannot serve.
-    func hasWaited(for shard: UInt16, until: Int64, now: Moment) -> Bool {
-        let overdue = now.bootMilliseconds - until
+    func hasWaited(for shard: UInt16, until: BootTime, now: Moment) -> Bool {
+        let overdue = now.boot - until
         return overdue >= 0
             && (overdue >= settings.recallMilliseconds || health.isDegraded || !owner.handoff.awaitsRecalled(in: shard))
     }
@@ -134,17 +134,17 @@ final class Handoff {
     /// moment, because a recall delays phones that this node could still reach.
     private func mayGo(_ shard: UInt16, _ item: HandoffTracker.Item, now: Moment) -> Bool {
         let isQuiet = isQuiet(shard)
-        guard isQuiet || now.bootMilliseconds >= item.until else { return false }
+        guard isQuiet || now.boot >= item.until else { return false }
         if item.passesOnUntil == nil {
             let passesOn = !health.isDegraded && owner.handoff.passOnAlerts(of: shard)
-            tracker.notePassingOn(shard, until: passesOn ? now.bootMilliseconds + settings.passOnMilliseconds : .min)
+            tracker.notePassingOn(shard, until: passesOn ? now.boot + settings.passOnMilliseconds : .distantPast)
             if passesOn {
                 bridge.translateOwner(now: now)
                 return false
             }
         }
         return isQuiet
-            || now.bootMilliseconds >= item.passesOnUntil ?? .min && hasWaited(for: shard, until: item.until, now: now)
+            || now.boot >= item.passesOnUntil ?? .distantPast && hasWaited(for: shard, until: item.until, now: now)
     }
 
     /// Starts as many handoffs as the limits allow.
@@ -168,8 +168,8 @@ final class Handoff {
 
     /// Whether to postpone a handoff while the shard sends alerts or important events. Its keys are still served
     /// meanwhile, which they would not be once it is paused.
-    private func lingers(_ shard: UInt16, since: Int64, now: Moment) -> Bool {
-        now.bootMilliseconds - since < settings.lingerMilliseconds && !health.isDegraded && lease.maySend(now: now)
+    private func lingers(_ shard: UInt16, since: BootTime, now: Moment) -> Bool {
+        now.boot - since < settings.lingerMilliseconds && !health.isDegraded && lease.maySend(now: now)
             && owner.handoff.isSendingFragile(in: shard)
     }
 
@@ -178,7 +178,7 @@ final class Handoff {
     /// unserved until the lease expires.
     private func hasRoom(now: Moment) -> Bool {
         health.isDegraded || shardsInTransit < settings.handedShardsMax && keysInTransit < settings.keysInTransitMax
-            || now.bootMilliseconds >= tracker.giveUpAt - settings.drainMilliseconds - settings.recallMilliseconds
+            || now.boot >= tracker.giveUpAt - settings.drainMilliseconds - settings.recallMilliseconds
     }
 
     /// Pauses a shard for its handoff, and gives its pushes in flight `drainMilliseconds` to finish. A node that is cut
@@ -187,6 +187,6 @@ final class Handoff {
         let awaitsRecalled = owner.handoff.pause(shard)
         bridge.translateOwner(now: now)
         let timeout = health.reachWatch.isCutOff && !awaitsRecalled ? 0 : settings.drainMilliseconds
-        tracker.add(shard, keyCount: owner.keyCount(of: shard), until: now.bootMilliseconds + timeout)
+        tracker.add(shard, keyCount: owner.keyCount(of: shard), until: now.boot + timeout)
     }
 }

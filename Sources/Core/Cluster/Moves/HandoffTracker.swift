@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Wire
 
 /// Tracks shards that are being handed off. The owner stops new versions and sends, waits for requests in flight and
@@ -15,20 +16,20 @@ struct HandoffTracker: Sendable {
 
     /// A shard that is paused for its handoff, or whose new owner does not serve it yet.
     struct Item {
-        /// The deadline, in milliseconds since boot. In `shards`, the shard is then released despite requests in
-        /// flight; in `unserved`, it is then assumed to be served.
-        let until: Int64
+        /// The deadline. In `shards`, the shard is then released despite requests in flight; in `unserved`, it is then
+        /// assumed to be served.
+        let until: BootTime
         let keyCount: Int
-        /// When to stop waiting for the shard's unsent alerts to be stored for the next owner, in milliseconds since
-        /// boot. Nil until they are recalled from the lanes, and `.min` if there is nothing to wait for.
-        var passesOnUntil: Int64?
+        /// When to stop waiting for the shard's unsent alerts to be stored for the next owner. Nil until they are
+        /// recalled from the lanes, and `.distantPast` if there is nothing to wait for.
+        var passesOnUntil: BootTime?
     }
 
     /// The coordinator's request to release a shard.
     struct Request {
         let epoch: UInt64
-        /// When the coordinator first asked for the shard, in milliseconds since boot.
-        let since: Int64
+        /// When the coordinator first asked for the shard.
+        let since: BootTime
     }
 
     /// The shards that the coordinator asked this node to release.
@@ -40,13 +41,13 @@ struct HandoffTracker: Sendable {
     /// Whether the node is handing off all its shards.
     private(set) var isDraining = false
     private(set) var isDone = false
-    private var lookAt: Int64 = .min
-    /// When the drain began, in milliseconds since boot; `.max` if there is none.
-    private(set) var drainsSince: Int64 = .max
-    /// When the drain times out, in milliseconds since boot; `.max` if there is none.
-    private(set) var giveUpAt: Int64 = .max
+    private var lookAt: BootTime = .distantPast
+    /// When the drain began; `.distantFuture` if there is none.
+    private(set) var drainsSince: BootTime = .distantFuture
+    /// When the drain times out; `.distantFuture` if there is none.
+    private(set) var giveUpAt: BootTime = .distantFuture
 
-    var nextDeadline: Int64? {
+    var nextDeadline: BootTime? {
         let isIdle = wanted.isEmpty && count == 0 && (!isDraining || isDone)
         return isIdle ? nil : lookAt
     }
@@ -62,23 +63,23 @@ struct HandoffTracker: Sendable {
     }
 
     /// Queues the coordinator's request to release a shard, replacing any earlier request for it.
-    mutating func want(_ shard: UInt16, epoch: UInt64, now: Int64) {
+    mutating func want(_ shard: UInt16, epoch: UInt64, now: BootTime) {
         if !contains(shard) { wanted[shard] = Request(epoch: epoch, since: wanted[shard]?.since ?? now) }
     }
 
     /// Removes the coordinator's request for a shard from `wanted`, once its handoff starts or the request is obsolete.
     mutating func removeRequest(_ shard: UInt16) { wanted[shard] = nil }
 
-    mutating func add(_ shard: UInt16, keyCount: Int, until: Int64) {
+    mutating func add(_ shard: UInt16, keyCount: Int, until: BootTime) {
         guard shards[shard] == nil else { return }
         noteServed(shard)
         shards[shard] = Item(until: until, keyCount: keyCount)
     }
 
-    mutating func notePassingOn(_ shard: UInt16, until: Int64) { shards[shard]?.passesOnUntil = until }
+    mutating func notePassingOn(_ shard: UInt16, until: BootTime) { shards[shard]?.passesOnUntil = until }
 
     /// Records that the shard has a new owner, and waits for that owner to confirm that it serves the shard.
-    mutating func moveOn(_ shard: UInt16, now: Int64) {
+    mutating func moveOn(_ shard: UInt16, now: BootTime) {
         guard let item = shards.removeValue(forKey: shard) else { return }
         unserved[shard] = Item(until: now + Self.unservedMilliseconds, keyCount: item.keyCount)
     }
@@ -88,14 +89,14 @@ struct HandoffTracker: Sendable {
 
     /// Records that the new owner serves the shard, which may make room for the next handoff.
     mutating func noteServed(_ shard: UInt16) {
-        if unserved.removeValue(forKey: shard) != nil { lookAt = .min }
+        if unserved.removeValue(forKey: shard) != nil { lookAt = .distantPast }
     }
 
-    private mutating func waitNoLonger(now: Int64) {
+    private mutating func waitNoLonger(now: BootTime) {
         for (shard, item) in unserved where now >= item.until { noteServed(shard) }
     }
 
-    mutating func drain(giveUpAt: Int64, now: Int64) {
+    mutating func drain(giveUpAt: BootTime, now: BootTime) {
         guard !isDraining else { return }
         wanted = [:]
         isDraining = true
@@ -104,7 +105,7 @@ struct HandoffTracker: Sendable {
     }
 
     /// Returns true if it is time to start and check handoffs again, and then schedules the next such check.
-    mutating func beginLook(now: Int64) -> Bool {
+    mutating func beginLook(now: BootTime) -> Bool {
         guard nextDeadline != nil, now >= lookAt else { return false }
         waitNoLonger(now: now)
         lookAt = now + Self.everyMilliseconds

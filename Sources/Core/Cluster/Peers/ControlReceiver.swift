@@ -63,7 +63,7 @@ final class ControlReceiver {
         // Last, because the message may introduce its sender, or bring the outline.
         defer {
             if header.cluster == log.bootstrapConfig?.cluster, !trust.isOutdated(header) {
-                outlines.compare(header, now: now.bootMilliseconds)
+                outlines.compare(header, now: now.boot)
             }
         }
         if case .membership(let message) = message { return receive(membership: message, header, now: now) }
@@ -83,13 +83,13 @@ final class ControlReceiver {
         case .membership: break
         case .consensus where !directory.takesPart: break
         case .consensus(let message):
-            guard log.consensus?.isPlausible(message, wallMilliseconds: now.wallMilliseconds) != false else {
+            guard log.consensus?.isPlausible(message, wallMilliseconds: now.wall) != false else {
                 return outbox.counters.leaps += 1
             }
-            guard trust.hears(message, from: header.sender, now: now.bootMilliseconds) else {
+            guard trust.hears(message, from: header.sender, now: now.boot) else {
                 return outbox.counters.unheard += 1
             }
-            log.consensus?.handle(message, from: header.sender, now: now.bootMilliseconds)
+            log.consensus?.handle(message, from: header.sender, now: now.boot)
         case .coordination(.outline(let outline, let wantsReply)):
             outlines.receive(outline, wantsReply: wantsReply, header)
         case .coordination(.directoryAsked): directory.respondToDirectoryQuery(header.sender, now: now)
@@ -108,7 +108,7 @@ final class ControlReceiver {
         guard !formerVolumes.intercept(message, header, now: now) else { return }
         if case .refused(let reason, _) = message, reason.isReplacement {
             guard header.target == me, log.bootstrapConfig != nil else { return outbox.counters.misaddressed += 1 }
-            if removal.hearOfReplacement(reason, now: now.bootMilliseconds) { setDirectoryAside(now: now) }
+            if removal.hearOfReplacement(reason, now: now.boot) { setDirectoryAside(now: now) }
             return
         }
         membership.handle(message, header, now: lease.clock.uncorrected(now))
@@ -129,6 +129,6 @@ final class ControlReceiver {
             return true
         }
         return header.cluster == bootstrapConfig.cluster
-            && trust.knowsDirectories(header.sender, now: now.bootMilliseconds)
+            && trust.knowsDirectories(header.sender, now: now.boot)
     }
 }

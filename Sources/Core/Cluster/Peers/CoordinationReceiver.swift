@@ -44,7 +44,7 @@ final class CoordinationReceiver {
     }
 
     func noteHeard(_ header: MeshHeader, now: Moment) {
-        if log.isPresent(header.sender) { leadership.coordinator?.noteHeard(header, now: now.bootMilliseconds) }
+        if log.isPresent(header.sender) { leadership.coordinator?.noteHeard(header, now: now.boot) }
     }
 
     func hear(_ message: CoordinationMessage, _ header: MeshHeader, now: Moment) {
@@ -54,7 +54,8 @@ final class CoordinationReceiver {
         case .leaseRequest(_, _, let wall, let isProven, _) where isDeaf(header):
             // The sender counts as dead and gets no lease, but its clock still helps to find the right time.
             guard log.isPresent(header.sender) else { return }
-            leadership.coordinator?.noteClock(of: header.sender, wallMilliseconds: wall, isProven: isProven, now: now)
+            leadership.coordinator?.noteClock(
+                of: header.sender, wallMilliseconds: WallTime(milliseconds: wall), isProven: isProven, now: now)
         case .leaseRequest, .progress, .waiting:
             meet(message, header, now: now)
             leadership.reportOutliers()
@@ -65,7 +66,7 @@ final class CoordinationReceiver {
         case .lease(_, let term, _, _, _) where !isPlausible(term: term, now): outbox.counters.leaps += 1
         case .leaseRefused(_, let term, _) where !isPlausible(term: term, now): outbox.counters.leaps += 1
         case .lease, .leaseRefused, .notCoordinator:
-            let isNewTerm = lease.handle(message, from: header.sender, now: now.bootMilliseconds)
+            let isNewTerm = lease.handle(message, from: header.sender, now: now.boot)
             // The report on this node's shards that was sent at the election may have arrived before the new leader
             // began to coordinate.
             if isNewTerm { shards.reportAll() }
@@ -128,7 +129,7 @@ final class CoordinationReceiver {
     }
 
     private func isPlausible(term: UInt64, _ now: Moment) -> Bool {
-        log.consensus?.isPlausible(term: term, wallMilliseconds: now.wallMilliseconds) ?? true
+        log.consensus?.isPlausible(term: term, wallMilliseconds: now.wall) ?? true
     }
 
     /// Whether membership considers the sender dead although its messages arrive. A node that receives no pings would

@@ -15,7 +15,7 @@ final class DuplicateNodeDetector {
     /// The number of the batch that stores `DataDirectory.laterRun`.
     private var laterRunBatch: UInt64 = 0
     /// Why and when a peer last refused to accept this node.
-    private var refusal: (reason: RefusalReason, detail: String, bootMilliseconds: Int64)?
+    private var refusal: (reason: RefusalReason, detail: String, bootMilliseconds: BootTime)?
 
     init(
         _ membership: Membership, _ log: ClusterLog, _ outbox: Outbox, _ directory: DataDirectory, _ lease: LeaseKeeper
@@ -30,7 +30,7 @@ final class DuplicateNodeDetector {
     /// Why peers refuse to accept this node; nil if it is accepted or was not refused recently.
     func refusal(now: Moment) -> (reason: RefusalReason, detail: String)? {
         guard let refusal, !directory.takesPart || log.bootstrapConfig == nil || isShutOut(now: now),
-            now.bootMilliseconds - refusal.bootMilliseconds < Self.refusalMilliseconds
+            now.boot - refusal.bootMilliseconds < Self.refusalMilliseconds
         else { return nil }
         if refusal.reason == .nameTaken, isAmongMembers, directory.laterRun == 0 { return nil }
         return (refusal.reason, refusal.detail)
@@ -42,7 +42,7 @@ final class DuplicateNodeDetector {
     /// copy. That is stored, so that later starts distrust it too. The node keeps asking to join, so peers see it
     /// waiting.
     func hearRefusal(_ reason: RefusalReason, _ detail: String, now: Moment) {
-        refusal = (reason, detail, now.bootMilliseconds)
+        refusal = (reason, detail, now.boot)
         guard reason == .running, !directory.isConfirmed else { return }
         directory.distrustDirectory()
     }

@@ -31,8 +31,7 @@ final class FormerVolumes {
     private struct Sighting {
         let volume: FormerVolume
         let successor: EnrolledMember
-        /// In milliseconds since boot.
-        let time: Int64
+        let time: BootTime
     }
 
     /// Longer than the pause between two requests to join.
@@ -55,7 +54,7 @@ final class FormerVolumes {
     func recent(now: Moment) -> [FormerVolume] {
         sightings.values.filter { sighting in
             let current: EnrolledMember? = log.state.member(named: sighting.volume.name)
-            return now.bootMilliseconds - sighting.time < Self.memoryMilliseconds
+            return now.boot - sighting.time < Self.memoryMilliseconds
                 && current?.number == sighting.successor.number && current?.generation == sighting.successor.generation
         }.map(\.volume).sorted { $0.name < $1.name }
     }
@@ -75,7 +74,7 @@ final class FormerVolumes {
         let obstacle: FormerVolume.Obstacle? =
             former.isReplaced ? obstacle(for: sender, successor: successor.member.id, now: now) : .removed
         sightings[name] = obstacle.map {
-            Sighting(volume: FormerVolume(name: name, obstacle: $0), successor: successor, time: now.bootMilliseconds)
+            Sighting(volume: FormerVolume(name: name, obstacle: $0), successor: successor, time: now.boot)
         }
         let knowsReasons: Bool = FeatureLevel(meshMinor: sender.minor).supports(.replacedMembers)
         let refusal: MembershipMessage = .refused(

@@ -16,7 +16,7 @@ final class LinkProber {
     private let outbox: Outbox
     private let peers: PeerSender
     private let lease: LeaseKeeper
-    private let startedAt: Int64
+    private let startedAt: BootTime
 
     /// The padding of a large probe, in bytes. It exceeds any MTU, so the probe needs full-sized packets.
     private static let largeBytes = 10_000
@@ -26,7 +26,7 @@ final class LinkProber {
 
     init(
         _ settings: NodeCoreSettings, _ me: NodeID, _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog,
-        _ outbox: Outbox, _ peers: PeerSender, _ lease: LeaseKeeper, now: Int64
+        _ outbox: Outbox, _ peers: PeerSender, _ lease: LeaseKeeper, now: BootTime
     ) {
         self.settings = settings
         self.me = me
@@ -40,10 +40,12 @@ final class LinkProber {
         messageAges = MessageAges(startedAt: now)
     }
 
-    var nextDeadline: Int64? { linkWatch.nextDeadline }
+    var nextDeadline: BootTime? { linkWatch.nextDeadline }
     var isStranded: Bool { linkWatch.isStranded }
-    /// Since when the copy of the device registry may lack changes, in milliseconds since boot; nil on its owner.
-    var registryWaitsSince: Int64? { shards.isActive(Shard.registry) ? nil : registryWatch.completeUntil ?? startedAt }
+    /// Since when the copy of the device registry may lack changes; nil on its owner.
+    var registryWaitsSince: BootTime? {
+        shards.isActive(Shard.registry) ? nil : registryWatch.completeUntil ?? startedAt
+    }
 
     /// Makes the next round of probes due at once.
     func hurry() { linkWatch.hurry() }
@@ -52,18 +54,18 @@ final class LinkProber {
     func linkProblem(with node: NodeID) -> LinkProblem? { linkWatch.problem(with: node) }
 
     func age(ofMessage header: MeshHeader, now: Moment) -> Int64 {
-        settings.mutant == .outdatedRequestTaken ? 0 : messageAges.age(header, now: now.bootMilliseconds)
+        settings.mutant == .outdatedRequestTaken ? 0 : messageAges.age(header, now: now.boot)
     }
 
-    /// The time before which all acknowledged changes of the device registry have arrived here, in milliseconds since
-    /// 1970. It is `.max` on the registry's owner, and `.min` if unknown.
-    func registryKnownUntil(now: Moment) -> Int64 {
+    /// The time before which all acknowledged changes of the device registry have arrived here. It is `.distantFuture`
+    /// on the registry's owner, and `.distantPast` if unknown.
+    func registryKnownUntil(now: Moment) -> WallTime {
         guard !shards.isActive(Shard.registry) else {
-            if lease.maySend(now: now) { registryWatch.noteServed(now: now.bootMilliseconds) }
-            return .max
+            if lease.maySend(now: now) { registryWatch.noteServed(now: now.boot) }
+            return .distantFuture
         }
         if shards.isValid(Shard.registry) { registryWatch.noteCopy(at: shards.watermark(Shard.registry)) }
-        return registryWatch.completeUntil.map { now.wallMilliseconds - (now.bootMilliseconds - $0) } ?? .min
+        return registryWatch.completeUntil.map { now.wall - (now.boot - $0) } ?? .distantPast
     }
 
     /// This node's copy of a row of the device registry; nil unless it is known to be committed.
@@ -75,22 +77,22 @@ final class LinkProber {
     /// Probes the other members' data ports, and announces when this node becomes or stops being stranded (unable to
     /// reach a write quorum). The coordinator decides whether to move its shards.
     func watchLinks(now: Moment) {
-        guard log.bootstrapConfig != nil, outbox.disk.durableBatch > 0, linkWatch.isDue(now: now.bootMilliseconds)
+        guard log.bootstrapConfig != nil, outbox.disk.durableBatch > 0, linkWatch.isDue(now: now.boot)
         else { return }
         let members = Set(log.state.present.map(\.member.id)).subtracting([me])
         let rows = members.compactMap { membership.row($0) }.filter { $0.state == .alive }
         let living = rows.map(\.member.id).sorted()
-        messageAges.keep(members, now: now.bootMilliseconds)
+        messageAges.keep(members, now: now.boot)
         let registry: ShardEntry = log.state.placement[Shard.registry]
         if registry.replicas.count(where: { $0 == me || living.contains($0) }) < registry.replicasNeeded {
-            registryWatch.noteNoQuorum(now: now.bootMilliseconds)
+            registryWatch.noteNoQuorum(now: now.boot)
         }
-        for question in linkWatch.ask(living, of: members, now: now.bootMilliseconds) {
+        for question in linkWatch.ask(living, of: members, now: now.boot) {
             let padding = [UInt8](repeating: 0, count: question.isLarge ? Self.largeBytes : 0)
             peers.replicate(
                 .linkAsked(number: question.number, padding: padding), to: question.node, isAfterStored: false)
         }
-        guard linkWatch.judge(lacksReplicas: lacksReplicas(), now: now.bootMilliseconds),
+        guard linkWatch.judge(lacksReplicas: lacksReplicas(), now: now.boot),
             settings.mutant != .strandingHidden
         else { return }
         let isStranded = linkWatch.isStranded
@@ -115,9 +117,11 @@ final class LinkProber {
             if !padding.isEmpty { probeIfOutdated(header, now: now) }
             return true
         case .linkHeard(let number, let padding, let version):
-            linkWatch.answered(number, isLarge: !padding.isEmpty, by: header.sender, now: now.bootMilliseconds)
-            if log.isPresent(header.sender) { messageAges.answered(number, header, now: now.bootMilliseconds) }
-            if number <= now.bootMilliseconds { hearRegistry(at: version, header, askedAt: Int64(number)) }
+            linkWatch.answered(number, isLarge: !padding.isEmpty, by: header.sender, now: now.boot)
+            if log.isPresent(header.sender) { messageAges.answered(number, header: header, now: now.boot) }
+            if number <= now.boot.milliseconds {
+                hearRegistry(at: version, header, askedAt: BootTime(milliseconds: Int64(number)))
+            }
             return true
         case .copied, .promised, .rowsTaken: linkWatch.heard(header.sender)
         case .partition, .copies, .promise, .rows, .rowsWanted, .digests: break
@@ -127,7 +131,7 @@ final class LinkProber {
     }
 
     /// An owner that runs 0.5 names no version, so the copy counts as it is, once it is in that owner's epoch.
-    private func hearRegistry(at version: ShardVersion, _ header: MeshHeader, askedAt: Int64) {
+    private func hearRegistry(at version: ShardVersion, _ header: MeshHeader, askedAt: BootTime) {
         let entry: ShardEntry = log.state.placement[Shard.registry]
         let assumed: ShardVersion = max(ShardVersion(epoch: entry.epoch, count: 0), shards.watermark(Shard.registry))
         let newest: ShardVersion = header.minor >= 6 ? version : assumed
@@ -154,8 +158,8 @@ final class LinkProber {
     /// Probes the sender at once if its forwarded requests would be refused as outdated, as when it has just come back.
     /// Its response proves that later requests are recent.
     private func probeIfOutdated(_ header: MeshHeader, now: Moment) {
-        guard log.isPresent(header.sender), messageAges.claimProbe(header, now: now.bootMilliseconds) else { return }
-        let probe = ReplicationMessage.linkAsked(number: UInt64(clamping: now.bootMilliseconds), padding: [])
+        guard log.isPresent(header.sender), messageAges.claimProbe(header, now: now.boot) else { return }
+        let probe = ReplicationMessage.linkAsked(number: UInt64(clamping: now.boot.milliseconds), padding: [])
         peers.replicate(probe, to: header.sender, isAfterStored: false)
     }
 }

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Wire
 
 /// A fault on the link to another node's data port, in either direction.
@@ -27,12 +28,12 @@ struct LinkWatch: Sendable {
         var unanswered = 0
         /// The earliest time at which another probe counts towards `unanswered`. Extra probes before then do not count,
         /// since the peer has had no time to respond.
-        var countsAt = Int64.min
+        var countsAt = BootTime.distantPast
         /// The number that identifies the large probe in flight; nil if there is none.
         var large: UInt64?
         /// Consecutive large probes that went unanswered although later probes got a response.
         var largeLost = 0
-        var largeAt = Int64.min
+        var largeAt = BootTime.distantPast
         var problem: LinkProblem?
     }
 
@@ -52,16 +53,16 @@ struct LinkWatch: Sendable {
 
     private var links: [NodeID: Link] = [:]
     private var number: UInt64 = 0
-    private(set) var nextDeadline: Int64? = .min
+    private(set) var nextDeadline: BootTime? = .distantPast
     private(set) var isStranded = false
     /// When a failing link last left a shard without a reachable write quorum.
-    private var lackedAt = Int64.min
+    private var lackedAt = BootTime.distantPast
     private var relapses = 0
 
-    func isDue(now: Int64) -> Bool { nextDeadline.map { now >= $0 } ?? false }
+    func isDue(now: BootTime) -> Bool { nextDeadline.map { now >= $0 } ?? false }
 
     /// Makes the next probes due at once, because a member that was not probed is alive again.
-    mutating func hurry() { nextDeadline = .min }
+    mutating func hurry() { nextDeadline = .distantPast }
 
     func problem(with node: NodeID) -> LinkProblem? { links[node]?.problem }
 
@@ -71,15 +72,15 @@ struct LinkWatch: Sendable {
     // MARK: Links
 
     /// Returns the probes to send now. State is kept for all `members`, but only the `living` are probed.
-    mutating func ask(_ living: [NodeID], of members: Set<NodeID>, now: Int64) -> [Question] {
+    mutating func ask(_ living: [NodeID], of members: Set<NodeID>, now: BootTime) -> [Question] {
         nextDeadline = now + Self.askMilliseconds
         links = links.filter { members.contains($0.key) }
         for node in links.keys where !living.contains(node) { links[node]?.unanswered = 0 }
-        number = UInt64(clamping: now)
+        number = UInt64(clamping: now.milliseconds)
         return living.map { ask($0, now: now) }
     }
 
-    private mutating func ask(_ node: NodeID, now: Int64) -> Question {
+    private mutating func ask(_ node: NodeID, now: BootTime) -> Question {
         var link = links[node] ?? Link()
         let isSilent = link.unanswered >= Self.unansweredMax
         if isSilent, link.problem == nil {
@@ -94,7 +95,7 @@ struct LinkWatch: Sendable {
     }
 
     /// Records the response to a probe. Responses arrive in the order of the probes.
-    mutating func answered(_ number: UInt64, isLarge: Bool, by node: NodeID, now: Int64) {
+    mutating func answered(_ number: UInt64, isLarge: Bool, by node: NodeID, now: BootTime) {
         guard var link = links[node], number <= self.number else { return }
         link.unanswered = 0
         if let large = link.large, number > large || number == large && isLarge {
@@ -120,7 +121,7 @@ struct LinkWatch: Sendable {
 
     /// Updates `isStranded`, and returns true if it changed. `lacksReplicas` says that failing links now leave one of
     /// this node's shards without a write quorum.
-    mutating func judge(lacksReplicas: Bool, now: Int64) -> Bool {
+    mutating func judge(lacksReplicas: Bool, now: BootTime) -> Bool {
         guard lacksReplicas else {
             let timeout = Self.wellMilliseconds << min(relapses, Self.doublingsMax)
             guard isStranded, now - lackedAt >= timeout else { return false }
@@ -129,7 +130,7 @@ struct LinkWatch: Sendable {
         }
         defer { lackedAt = now }
         guard !isStranded else { return false }
-        let isRelapse = lackedAt != .min && now - lackedAt < Self.forgivenMilliseconds
+        let isRelapse = lackedAt != .distantPast && now - lackedAt < Self.forgivenMilliseconds
         relapses = isRelapse ? relapses + 1 : 0
         isStranded = true
         return true

@@ -1,5 +1,6 @@
 import CarillonCoordination
 import CarillonMembership
+import CarillonPrimitives
 import Wire
 
 /// Keeps the `OutlineTable` current. Nodes that agree send nothing for it.
@@ -22,7 +23,7 @@ final class OutlineExchange {
     private let peers: PeerSender
     private var table: OutlineTable { didSet { cached = nil } }
     private var cached: Verdict?
-    private var askedAt: [NodeID: Int64] = [:]
+    private var askedAt: [NodeID: BootTime] = [:]
 
     init(_ own: SettingsOutline, _ me: NodeID, _ membership: Membership, _ log: ClusterLog, _ peers: PeerSender) {
         self.membership = membership
@@ -38,7 +39,7 @@ final class OutlineExchange {
     func reload(_ outline: SettingsOutline) { table.reload(outline) }
 
     /// Compares the digest of a control message that a current process of this cluster has sent.
-    func compare(_ header: MeshHeader, now: Int64) {
+    func compare(_ header: MeshHeader, now: BootTime) {
         guard !table.isCurrent(header), isKnown(header.sender) else { return }
         if header.outlineDigest == ownDigest { return record(table.own, header) }
         // The peer was rolled back to a release without outlines.

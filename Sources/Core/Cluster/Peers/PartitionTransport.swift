@@ -43,6 +43,6 @@ final class PartitionTransport {
         }
         guard !others.isEmpty else { return nil }
         return others.first { $0 == log.coordinatorID }
-            ?? others[Int(now.bootMilliseconds.magnitude / 1_000) % others.count]
+            ?? others[Int(now.boot.milliseconds.magnitude / 1_000) % others.count]
     }
 }

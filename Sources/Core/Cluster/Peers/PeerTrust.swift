@@ -10,39 +10,39 @@ final class PeerTrust {
     private let membership: Membership
     private let log: ClusterLog
 
-    private var peerFilter = RaftPeerFilter(names: [], now: 0)
+    private var peerFilter = RaftPeerFilter(names: [], now: .zero)
 
     init(_ membership: Membership, _ log: ClusterLog) {
         self.membership = membership
         self.log = log
     }
 
-    /// When a leader was last known, in milliseconds since boot.
-    var ledAt: Int64 { peerFilter.ledAt }
+    /// When a leader was last known.
+    var ledAt: BootTime { peerFilter.ledAt }
 
     /// Sets the names of the configured voters, when the node joins its cluster.
-    func begin(voters: [String], now: Int64) { peerFilter = RaftPeerFilter(names: voters, now: now) }
+    func begin(voters: [String], now: BootTime) { peerFilter = RaftPeerFilter(names: voters, now: now) }
 
     /// Updates `ledAt` to `now` if this node knows a Raft leader.
-    func watchLeader(now: Int64) {
+    func watchLeader(now: BootTime) {
         if log.consensus?.leader != nil { peerFilter.noteLeader(now: now) }
     }
 
     /// Whether to accept a consensus message from this sender.
-    func hears(_ message: ConsensusMessage, from node: NodeID, now: Int64) -> Bool {
+    func hears(_ message: ConsensusMessage, from node: NodeID, now: BootTime) -> Bool {
         guard let consensus = log.consensus else { return false }
         let (raftPeer, isRecovered) = (raftPeer(node), isRecovered)
-        return peerFilter.hears(message, from: raftPeer, consensus, isRecovered: isRecovered, now: now)
+        return peerFilter.hears(message, from: raftPeer, consensus: consensus, isRecovered: isRecovered, now: now)
     }
 
     /// Whether to accept a node as the coordinator: it is the known leader or, if there is none, it could lead.
     func mayCoordinate(_ node: NodeID, _ now: Moment) -> Bool {
-        log.consensus?.leader.map { $0 == node } ?? speaksForLog(node, now: now.bootMilliseconds)
+        log.consensus?.leader.map { $0 == node } ?? speaksForLog(node, now: now.boot)
     }
 
     /// Whether to trust a peer's report on this node's data directory. With a single voter, any node that was not
     /// removed is trusted, since only non-voters can check that voter.
-    func knowsDirectories(_ node: NodeID, now: Int64) -> Bool {
+    func knowsDirectories(_ node: NodeID, now: BootTime) -> Bool {
         speaksForLog(node, now: now) || log.voters.count == 1 && log.state.members[node]?.isRemoved != true
     }
 
@@ -61,9 +61,9 @@ final class PeerTrust {
     }
 
     /// Whether a node could legitimately lead the coordinator's log.
-    private func speaksForLog(_ node: NodeID, now: Int64) -> Bool {
+    private func speaksForLog(_ node: NodeID, now: BootTime) -> Bool {
         guard let consensus = log.consensus else { return false }
-        return peerFilter.mayLead(raftPeer(node), consensus, now: now)
+        return peerFilter.mayLead(raftPeer(node), consensus: consensus, now: now)
     }
 
     private func raftPeer(_ node: NodeID) -> RaftPeerFilter.RaftPeer {

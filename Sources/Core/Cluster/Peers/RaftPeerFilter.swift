@@ -1,4 +1,5 @@
 import CarillonConsensus
+import CarillonPrimitives
 import Wire
 
 /// Decides whose consensus messages a node accepts. A follower at once appends and commits what the leader of a higher
@@ -27,25 +28,25 @@ struct RaftPeerFilter: Sendable {
     /// The configured voters, trusted whatever the local log says. They are matched by name because a voter gets a new
     /// ID when its disk is replaced.
     private let names: Set<String>
-    /// When this node last knew of a leader, in milliseconds since boot.
-    private(set) var ledAt: Int64
-    private var laterTermAt: [NodeID: Int64] = [:]
+    /// When this node last knew of a leader.
+    private(set) var ledAt: BootTime
+    private var laterTermAt: [NodeID: BootTime] = [:]
 
-    init(names: [String], now: Int64) {
+    init(names: [String], now: BootTime) {
         self.names = Set(names)
         ledAt = now
     }
 
     /// Records that there is a leader, possibly this node. Call it before a consensus tick can time the leader out.
-    mutating func noteLeader(now: Int64) { ledAt = now }
+    mutating func noteLeader(now: BootTime) { ledAt = now }
 
     /// Whether to accept a message. `isRecovered` means that an operator made this node the only voter. It then listens
     /// to non-voters, so that it can yield to another node that was also recovered.
     mutating func hears(
-        _ message: ConsensusMessage, from raftPeer: RaftPeer, _ consensus: Consensus, isRecovered: Bool, now: Int64
+        _ message: ConsensusMessage, from raftPeer: RaftPeer, consensus: Consensus, isRecovered: Bool, now: BootTime
     ) -> Bool {
         guard !raftPeer.isRemoved else { return false }
-        if mayLead(raftPeer, consensus, now: now) { return true }
+        if mayLead(raftPeer, consensus: consensus, now: now) { return true }
         switch message {
         case .append, .snapshot, .voteRequest, .transfer:
             return isRecovered && consensus.voters.voters == [consensus.me]
@@ -57,7 +58,7 @@ struct RaftPeerFilter: Sendable {
     }
 
     /// Whether the sender could be a legitimate leader, as far as this node can tell.
-    func mayLead(_ raftPeer: RaftPeer, _ consensus: Consensus, now: Int64) -> Bool {
+    func mayLead(_ raftPeer: RaftPeer, consensus: Consensus, now: BootTime) -> Bool {
         guard !raftPeer.isRemoved else { return false }
         if consensus.leader == raftPeer.node || consensus.mayVote(raftPeer.node) { return true }
         if let name = raftPeer.name, names.contains(name) { return true }
@@ -67,7 +68,7 @@ struct RaftPeerFilter: Sendable {
 
     /// Whether to accept a non-voter's report of a later term, which each node may make once in
     /// `laterTermMilliseconds`. Records the report if so.
-    private mutating func allowLaterTerm(from node: NodeID, now: Int64) -> Bool {
+    private mutating func allowLaterTerm(from node: NodeID, now: BootTime) -> Bool {
         if let last = laterTermAt[node], now - last < Self.laterTermMilliseconds { return false }
         laterTermAt = laterTermAt.filter { now - $0.value < Self.laterTermMilliseconds }
         laterTermAt[node] = now

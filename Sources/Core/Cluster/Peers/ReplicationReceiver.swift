@@ -60,7 +60,7 @@ final class ReplicationReceiver {
         }
         shards.handle(
             message, from: header.sender, generation: header.generation, batch: outbox.disk.openBatch,
-            now: now.bootMilliseconds)
+            now: now.boot)
     }
 
     /// The message without the parts whose epochs or versions are implausibly high; nil if nothing is left.

@@ -58,7 +58,7 @@ final class RequestRouter {
     /// The `shardMoves` fault, with `detail`, for a request whose shard is not served. If there has been no coordinator
     /// for `electionMillisecondsMax`, it adds that failover is blocked.
     func unserved(_ detail: String, now: Moment) -> Fault {
-        let time = now.bootMilliseconds - trust.ledAt
+        let time = now.boot - trust.ledAt
         guard log.consensus?.leader == nil, time >= Self.electionMillisecondsMax else {
             return Fault(.shardMoves, detail)
         }

@@ -47,14 +47,14 @@ final class InputDispatcher {
         case .stored(let batch): health.stored(upTo: batch, now: now)
         case .storeFailed(let batch, let cause): health.storeFailed(batch, cause, now: now)
         case .report(let reports):
-            cleanReleases.record(reports, now: now.bootMilliseconds)
+            cleanReleases.record(reports, now: now.boot)
             bridge.tellOwner(.report(reports), now: now)
         case .acceptLoss(let origin, let shards): leadership.acceptLoss(of: shards, for: origin, now: now)
         case .remove(let origin, let name, let acceptsLoss):
             leadership.remove(named: name, acceptsLoss: acceptsLoss, for: origin, now: now)
         case .placement(let origin, let request): leadership.handle(request, for: origin, now: now)
         case .drain(let isFinal): drain.beginDrain(isFinal: isFinal, now: now)
-        case .reach(let reach): health.recordReach(reach, now: now.bootMilliseconds)
+        case .reach(let reach): health.recordReach(reach, now: now.boot)
         case .tick: break
         }
         loop.settle(now: now)

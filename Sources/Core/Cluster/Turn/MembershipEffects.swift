@@ -52,10 +52,10 @@ final class MembershipEffects {
 
     private func changed(_ row: MemberRow, _ before: MemberState?, now: Moment) {
         guard row.member.id != me else { return }
-        directory.peerChanged(to: row.state, now: now.bootMilliseconds)
+        directory.peerChanged(to: row.state, now: now.boot)
         guard row.state == .alive else { return }
         if before != .alive { links.hurry() }
         shards.peerChanged(
-            row.member.id, generation: row.member.incarnation.generation, now: now.bootMilliseconds)
+            row.member.id, generation: row.member.incarnation.generation, now: now.boot)
     }
 }

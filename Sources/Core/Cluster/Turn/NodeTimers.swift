@@ -45,7 +45,7 @@ final class NodeTimers {
     }
 
     func advance(now: Moment) {
-        let boot = now.bootMilliseconds
+        let boot = now.boot
         health.watchReach(now: now)
         // Membership starts only once this run's generation is durable. Its messages would be dropped before that, and
         // it would take a second to repeat them.
@@ -69,7 +69,7 @@ final class NodeTimers {
         channels.advance(now: now)
     }
 
-    func forEachDeadline(_ consider: (StaticString, Int64?) -> Void) {
+    func forEachDeadline(_ consider: (StaticString, BootTime?) -> Void) {
         consider("coordinator", leadership.coordinator?.nextDeadline)
         consider("channels", channels.nextDeadline)
         consider("channel replies", channels.repliesDeadline)

@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCoreTypes
+import CarillonPrimitives
 
 /// Collects the node's output in order: effects, the rows of the open batch, and effects that wait for those rows.
 final class Outbox {
@@ -46,15 +47,15 @@ final class Outbox {
 
     func closeBatch() { disk.close(into: &effects) }
 
-    func retryWrites(now: Int64) { disk.retry(now: now) }
+    func retryWrites(now: BootTime) { disk.retry(now: now) }
 
     /// Records that all batches up to `batch` are durable, and emits the effects that waited for them. Returns false if
     /// none of these batches was in flight.
-    func stored(upTo batch: UInt64, now: Int64) -> Bool { disk.stored(upTo: batch, now: now, into: &effects) }
+    func stored(upTo batch: UInt64, now: BootTime) -> Bool { disk.stored(upTo: batch, now: now, into: &effects) }
 
     /// Queues a failed batch for a retry. Returns false if it was not in flight.
-    func failed(_ batch: UInt64, now: Int64) -> Bool { disk.failed(batch, now: now) }
+    func failed(_ batch: UInt64, now: BootTime) -> Bool { disk.failed(batch, now: now) }
 
     /// Checks whether the oldest batch has been in flight for `hangMilliseconds`. Returns true once for each hang.
-    func detectHang(now: Int64) -> Bool { disk.look(now: now) }
+    func detectHang(now: BootTime) -> Bool { disk.look(now: now) }
 }

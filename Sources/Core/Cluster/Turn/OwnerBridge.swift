@@ -62,7 +62,7 @@ final class OwnerBridge {
         wanted.drain { effect in
             switch effect {
             case .write(let writes, let batch):
-                shards.write(writes, batch: batch, now: now.bootMilliseconds)
+                shards.write(writes, batch: batch, now: now.boot)
             case .reply(let origin, let reply): outbox.emit(.reply(origin: origin, reply))
             case .receipt(let receipt): outbox.emit(.receipt(receipt))
             case .offer(let item, let destinations): outbox.emit(.offer(item, destinations))

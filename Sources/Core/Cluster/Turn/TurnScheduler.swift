@@ -50,7 +50,7 @@ final class TurnScheduler {
     /// batch. Call it after the inputs of every turn, and when `nextDeadline` passes.
     func endTurn(now: Moment) {
         let now = lease.look(at: now)
-        outbox.retryWrites(now: now.bootMilliseconds)
+        outbox.retryWrites(now: now.boot)
         health.watchDisk(now: now)
         timers.advance(now: now)
         loop.settle(now: now)
@@ -60,14 +60,14 @@ final class TurnScheduler {
         channels.respondToOverdue(now: now)
         serve(now: now)
         loop.settle(now: now)
-        shards.endTurn(batch: outbox.disk.openBatch, now: now.bootMilliseconds)
+        shards.endTurn(batch: outbox.disk.openBatch, now: now.boot)
         loop.settle(now: now)
         outbox.closeBatch()
         bridge.alignBatches()
     }
 
-    func forEachDeadline(_ consider: (StaticString, Int64?) -> Void) {
-        guard !failover.hasWork else { return consider("adoption", .min) }
+    func forEachDeadline(_ consider: (StaticString, BootTime?) -> Void) {
+        guard !failover.hasWork else { return consider("adoption", .distantPast) }
         consider("owner", owner.nextDeadline)
         timers.forEachDeadline(consider)
     }
@@ -85,7 +85,7 @@ final class TurnScheduler {
     /// Runs a round of handoffs if one is due: releases the paused shards that are ready, and reports them to the
     /// coordinator. Ends a drain when it is complete, times out, or no other node can take over.
     func watchHandoffs(now: Moment) {
-        guard handoff.beginRound(now: now.bootMilliseconds), drain.beginRound(now: now) else { return }
+        guard handoff.beginRound(now: now.boot), drain.beginRound(now: now) else { return }
         let released = handoff.releaseQuietShards(now: now)
         if !released.isEmpty {
             loop.settle(now: now)

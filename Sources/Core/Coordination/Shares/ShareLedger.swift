@@ -1,9 +1,10 @@
+import CarillonPrimitives
 import Wire
 
 /// The coordinator's record of the shares of `cluster_per_second` that it has granted with leases.
 ///
 /// A share counts until its lease expires or its node confirms a later one, so the shares in use never add up to more
-/// than `pool`. Times are milliseconds since boot.
+/// than `pool`.
 struct ShareLedger {
     /// The 95 % of a cluster-wide rate limit that is divided by demand, in parts of `BudgetShare.whole`. Every member
     /// may use an equal part of the other 5 % without a grant.
@@ -13,7 +14,7 @@ struct ShareLedger {
 
     private struct Grant {
         var request: UInt64
-        var until: Int64
+        var until: BootTime
         var parts: [String: Int]
     }
 
@@ -30,14 +31,14 @@ struct ShareLedger {
 
     private var holders: [NodeID: Holder] = [:]
     /// Until this time, shares granted by an earlier coordinator may still be in use, so no share may grow.
-    private var uncertainUntil: Int64
+    private var uncertainUntil: BootTime
 
-    init(formerLeasesEnd: Int64 = .min) { uncertainUntil = formerLeasesEnd }
+    init(formerLeasesEnd: BootTime = .distantPast) { uncertainUntil = formerLeasesEnd }
 
     /// Grants and records a member's shares for one lease request. `lease` is the time for which the coordinator counts
     /// that lease as held.
     mutating func grant(
-        _ demand: BudgetDemand, request: UInt64, to member: Member, lease: Range<Int64>,
+        _ demand: BudgetDemand, request: UInt64, to member: Member, lease: Range<BootTime>,
         members: @autoclosure () -> [NodeID]
     ) -> [BudgetShare] {
         guard !demand.wanted.isEmpty else { return [] }
@@ -50,7 +51,7 @@ struct ShareLedger {
         if now < uncertainUntil, holder.isKnown,
             members().allSatisfy({ $0 == member.id || holders[$0]?.isKnown == true })
         {
-            uncertainUntil = .min
+            uncertainUntil = .distantPast
         }
         let held = Self.byApp(demand.held)
         let shares: [BudgetShare] = holder.wanted.sorted { $0.key < $1.key }.map { app, wanted in
@@ -100,7 +101,7 @@ struct ShareLedger {
         return Holder(generation: generation)
     }
 
-    private mutating func expire(_ now: Int64) {
+    private mutating func expire(_ now: BootTime) {
         holders = holders.compactMapValues { holder in
             var holder = holder
             holder.grants.removeAll { $0.until <= now }

@@ -1,8 +1,10 @@
+import CarillonPrimitives
+
 extension Admission {
     /// Keys that are due and wait for their app's budget, in fair-queueing order (see `Turns`).
     struct Queue: Sendable {
-        private var normal = SlotHeap()
-        private var urgent = SlotHeap()
+        private var normal = SlotHeap<Int64>()
+        private var urgent = SlotHeap<Int64>()
         var turns = Turns()
 
         var isEmpty: Bool { normal.isEmpty && urgent.isEmpty }
@@ -46,13 +48,13 @@ extension Admission {
         private var bucket: ReservedBucket
         var queue = Queue()
 
-        init(_ budget: Budget, reservePermille: Int, at bootMilliseconds: Int64) {
+        init(_ budget: Budget, reservePermille: Int, at bootMilliseconds: BootTime) {
             bucket = ReservedBucket(budget, reservePermille: reservePermille, at: bootMilliseconds)
         }
 
         var isIdle: Bool { queue.isEmpty }
 
-        mutating func refill(bootMilliseconds: Int64) { bucket.refill(bootMilliseconds: bootMilliseconds) }
+        mutating func refill(bootMilliseconds: BootTime) { bucket.refill(bootMilliseconds: bootMilliseconds) }
 
         /// Chooses the key that may be released now and debits its cost; nil if the budget allows none. `isOutOfTurn`
         /// means that the reserve paid for an urgent key. The caller removes the key from the queue.
@@ -68,9 +70,9 @@ extension Admission {
             return (urgent, true)
         }
 
-        /// When the budget next allows a queued key's release, in milliseconds since boot; `Int64.max` if none waits.
-        func deadline(_ entries: [Entry]) -> Int64 {
-            guard let head = queue.head else { return .max }
+        /// When the budget next allows a queued key's release; `.distantFuture` if none waits.
+        func deadline(_ entries: [Entry]) -> BootTime {
+            guard let head = queue.head else { return .distantFuture }
             let time = bucket.availableAt(entries[head].cost, urgent: false)
             // An urgent key that is not the head may pass it only with the reserve, whatever the shared part holds.
             return queue.firstUrgent.map { min(time, bucket.reserveAvailableAt(entries[$0].cost)) } ?? time

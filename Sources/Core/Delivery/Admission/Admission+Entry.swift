@@ -1,8 +1,8 @@
 import CarillonPrimitives
 
 extension Admission {
-    /// What `Admission` knows about one key. In its methods, `clock` is the time in milliseconds since boot, and
-    /// `interval` is `AdmissionSettings.keyIntervalMilliseconds`.
+    /// What `Admission` knows about one key. In its methods, `clock` is the current time, and `interval` is
+    /// `AdmissionSettings.keyIntervalMilliseconds`.
     struct Entry: Sendable {
         /// The heap or queue that holds the key.
         enum Stage: Equatable, Sendable {
@@ -21,12 +21,12 @@ extension Admission {
         var waiting = false
         var stage = Stage.nowhere
         private(set) var order: UInt64 = 0
-        /// When the key's interval, channel budget and `notBefore` allow its release, in milliseconds since boot.
-        var readyAt: Int64 = 0
+        /// When the key's interval, channel budget and `notBefore` allow its release.
+        var readyAt: BootTime = .zero
         /// The key's position in the app's fair queue; nil until it is first queued.
         var turn: Turns.Turn?
-        private var notBefore: Int64?
-        private var releasedAt: Int64?
+        private var notBefore: WallTime?
+        private var releasedAt: BootTime?
         var bucket: ReservedBucket?
         /// One bit for each `Deferral` that has already been counted during this wait.
         private var counted: UInt8 = 0
@@ -39,12 +39,12 @@ extension Admission {
         }
 
         /// Whether the key is already scheduled with this urgency and `notBefore`, so that it can stay where it is.
-        func isQueued(urgent: Bool, notBefore: Int64?) -> Bool {
+        func isQueued(urgent: Bool, notBefore: WallTime?) -> Bool {
             waiting && self.urgent == urgent && self.notBefore == notBefore && stage != .nowhere
         }
 
         /// Stores the parameters of the latest call to `Admission.request` for this key.
-        mutating func ask(payer: UInt32, cost: Int, urgent: Bool, notBefore: Int64?) {
+        mutating func ask(payer: UInt32, cost: Int, urgent: Bool, notBefore: WallTime?) {
             self.payer = payer
             self.cost = max(cost, 0)
             self.urgent = urgent
@@ -62,7 +62,7 @@ extension Admission {
 
         /// Returns the earliest release that the key's interval, channel budget and `notBefore` allow, and which of
         /// them decides. It refills the channel budget first.
-        mutating func ownTime(clock: Int64, interval: Int64, _ now: Moment) -> (Int64, Deferral) {
+        mutating func ownTime(clock: BootTime, interval: Int64, _ now: Moment) -> (BootTime, Deferral) {
             var time = clock
             var cause = Deferral.key
             if let releasedAt { time = max(time, releasedAt + interval) }
@@ -70,9 +70,9 @@ extension Admission {
             if let available = bucket?.availableAt(charge.threshold, urgent: urgent), available > time {
                 (time, cause) = (available, .channel)
             }
-            if let notBefore, notBefore > now.wallMilliseconds {
+            if let notBefore, notBefore > now.wall {
                 // Wait at most a minute and then check again, because the wall clock may be changed meanwhile.
-                let wait = notBefore - max(now.wallMilliseconds, notBefore - 60_000)
+                let wait = notBefore - max(now.wall, notBefore - 60_000)
                 if clock + wait > time { (time, cause) = (clock + wait, .notBefore) }
             }
             return (time, cause)
@@ -88,7 +88,7 @@ extension Admission {
         }
 
         /// Marks the key as released, and charges one broadcast to its channel's budget unless `charge` is `free`.
-        mutating func release(clock: Int64) {
+        mutating func release(clock: BootTime) {
             waiting = false
             releasedAt = clock
             bucket?.refill(bootMilliseconds: clock)
@@ -96,7 +96,7 @@ extension Admission {
         }
 
         /// When the key's interval has passed and its bucket is full again.
-        func limitsResetAt(clock: Int64, interval: Int64) -> Int64 {
+        func limitsResetAt(clock: BootTime, interval: Int64) -> BootTime {
             let intervalEnd = releasedAt.map { $0 + interval } ?? clock
             return bucket.map { max(intervalEnd, $0.fullAt) } ?? intervalEnd
         }

@@ -31,18 +31,18 @@ public struct Admission: Sendable {
     private var index = NumberMap<Int32>()
     private var positions: [Int32] = []
     /// Waiting keys whose interval, channel budget or `notBefore` still delays them, ordered by when that ends.
-    private var due = SlotHeap()
+    private var due = SlotHeap<BootTime>()
     /// Idle keys, which are kept until their rate limit has reset. They set no deadline, and a later call removes them:
     /// waking the thread for each would add a third to the turns of a lightly loaded node.
-    private var resting = SlotHeap()
+    private var resting = SlotHeap<BootTime>()
     /// Released keys without a channel budget, kept until their key interval has passed. They expire in release order,
     /// so a FIFO replaces the `resting` heap for them. The entry of a key that has asked again is skipped.
-    private var cooling = FIFO<(until: Int64, slot: Int)>()
+    private var cooling = FIFO<(until: BootTime, slot: Int)>()
     private var apps: [App] = []
     /// The app that the next `release` starts with: the first that the previous call skipped because of `atMost`.
     private var firstApp = 0
     private var serial: UInt64 = 0
-    private var clock = Int64.min
+    private var clock = BootTime.distantPast
     /// The wall clock minus the boot clock at the last input.
     private var wallOffset: Int64?
 
@@ -81,17 +81,17 @@ public struct Admission: Sendable {
         guard let budget = settings.key(account.scope) else { return nil }
         var left = Int64(budget.capacity)
         if let slot = index[keyHandle], var bucket = entries[Int(slot)].bucket {
-            bucket.refill(bootMilliseconds: now.bootMilliseconds)
+            bucket.refill(bootMilliseconds: now.boot)
             left = (bucket.shared.level + bucket.reserve.level) / TokenBucket.unit
         }
         return BudgetLeft(left: max(0, left), budget: budget)
     }
 
-    /// When to call `release` next, in milliseconds since boot; nil if no key waits.
-    @inline(__always) public var nextDeadline: Int64? {
-        var next = due.first?.key ?? .max
+    /// When to call `release` next; nil if no key waits.
+    @inline(__always) public var nextDeadline: BootTime? {
+        var next = due.first?.key ?? .distantFuture
         for app in apps.indices { next = min(next, apps[app].deadline(entries)) }
-        return next == .max ? nil : next
+        return next == .distantFuture ? nil : next
     }
 
     // MARK: Inputs
@@ -106,7 +106,7 @@ public struct Admission: Sendable {
     @discardableResult
     public mutating func request(
         keyHandle: UInt64, account: Account, payer: UInt32 = 0, cost: Int, urgent: Bool,
-        notBeforeMilliseconds: Int64? = nil, charge: ChannelCharge = .broadcast, now: Moment
+        notBeforeMilliseconds: WallTime? = nil, charge: ChannelCharge = .broadcast, now: Moment
     ) -> Bool {
         advance(now)
         // Queue the keys that are already due first, so that this key goes behind them.
@@ -128,7 +128,7 @@ public struct Admission: Sendable {
         if !wasWaiting { begin(slot) }
         let kept = wasWaiting && entries[slot].readyAt <= clock ? entries[slot].readyAt : nil
         detach(slot)
-        schedule(slot, keeping: kept, now)
+        schedule(slot, keeping: kept, now: now)
         return true
     }
 
@@ -175,7 +175,7 @@ public struct Admission: Sendable {
     // MARK: Waiting for the key's own time
 
     private mutating func advance(_ now: Moment) {
-        clock = max(clock, now.bootMilliseconds)
+        clock = max(clock, now.boot)
         if let wallOffset, now.clockMilliseconds &- wallOffset > 1_000 { rescheduleAfterStep(now) }
         wallOffset = now.clockMilliseconds
     }
@@ -185,7 +185,7 @@ public struct Admission: Sendable {
     private mutating func rescheduleAfterStep(_ now: Moment) {
         for slot in entries.indices where entries[slot].stage == .due && entries[slot].cause == .notBefore {
             detach(slot)
-            schedule(slot, keeping: nil, now)
+            schedule(slot, keeping: nil, now: now)
         }
     }
 
@@ -197,7 +197,7 @@ public struct Admission: Sendable {
 
     /// Puts a waiting key that is in no heap or queue into `due`, or into its app's queue if its own limits allow a
     /// release now. `kept` is the `readyAt` to keep for a key that was ready before.
-    private mutating func schedule(_ slot: Int, keeping kept: Int64?, _ now: Moment) {
+    private mutating func schedule(_ slot: Int, keeping kept: BootTime?, now: Moment) {
         let (time, cause) = entries[slot].ownTime(clock: clock, interval: settings.keyIntervalMilliseconds, now)
         guard time <= clock else {
             recordDeferral(cause, slot)
@@ -214,7 +214,7 @@ public struct Admission: Sendable {
         while let node = due.first, node.key <= clock {
             let slot = Int(node.slot)
             detach(slot)
-            schedule(slot, keeping: entries[slot].readyAt, now)
+            schedule(slot, keeping: entries[slot].readyAt, now: now)
         }
         while let node = resting.first, node.key <= clock {
             detach(Int(node.slot))
@@ -275,7 +275,7 @@ public struct Admission: Sendable {
         } else {
             slot = entries.count
             entries.append(entry)
-            positions.append(SlotHeap.nowhere)
+            positions.append(HeapPosition.nowhere)
         }
         index.set(Int32(slot), for: keyHandle)
         return slot
@@ -321,7 +321,9 @@ public struct Admission: Sendable {
 
     /// Replaces the empty table and heaps, which would otherwise keep the size of their peak for ever.
     private mutating func giveBackMemory() {
-        (entries, free, index, positions, due, resting) = ([], [], NumberMap(), [], SlotHeap(), SlotHeap())
+        (entries, free, index, positions, due, resting) = (
+            [], [], NumberMap(), [], SlotHeap<BootTime>(), SlotHeap<BootTime>()
+        )
         cooling = FIFO()
         for app in apps.indices { apps[app].queue = Queue() }
     }

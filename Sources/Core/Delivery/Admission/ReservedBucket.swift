@@ -1,3 +1,5 @@
+import CarillonPrimitives
+
 /// A budget with a part set aside for `end` and important events.
 ///
 /// Two buckets divide one refill rate. The shared bucket serves all events in queue order. The reserve serves only
@@ -7,10 +9,10 @@ struct ReservedBucket: Hashable, Sendable {
     private(set) var shared: TokenBucket
     private(set) var reserve: TokenBucket
     private let rate: Int64
-    private(set) var filledAt: Int64
+    private(set) var filledAt: BootTime
 
     /// Creates a full budget. The reserve gets `reservePermille` thousandths (0 to 900) of its capacity and rate.
-    init(_ budget: Budget, reservePermille: Int, at bootMilliseconds: Int64) {
+    init(_ budget: Budget, reservePermille: Int, at bootMilliseconds: BootTime) {
         let permille = Int64(min(max(reservePermille, 0), 900))
         let capacity = Int64(budget.capacity) * TokenBucket.unit
         rate = Int64(budget.refillMillitokensPerSecond)
@@ -25,7 +27,7 @@ struct ReservedBucket: Hashable, Sendable {
 
     var hasReserve: Bool { reserve.capacity > 0 }
 
-    mutating func refill(bootMilliseconds: Int64) {
+    mutating func refill(bootMilliseconds: BootTime) {
         guard bootMilliseconds > filledAt else { return }
         let elapsed = shared.elapse(to: bootMilliseconds)
         _ = reserve.elapse(to: bootMilliseconds)
@@ -37,8 +39,8 @@ struct ReservedBucket: Hashable, Sendable {
         _ = reserve.add(shared.add(earned))
     }
 
-    /// When the combined refill rate will have added `amount` millionths of a token, in milliseconds since boot.
-    func earnsAt(_ amount: Int64) -> Int64 { filledAt + TokenBucket.ceiling(amount, rate) }
+    /// When the combined refill rate will have added `amount` millionths of a token.
+    func earnsAt(_ amount: Int64) -> BootTime { filledAt + TokenBucket.ceiling(amount, rate) }
 
     /// Whether the shared bucket can pay `cost` now.
     func sharedHolds(_ cost: Int) -> Bool { shared.holds(cost) }
@@ -61,17 +63,17 @@ struct ReservedBucket: Hashable, Sendable {
         if sharedHolds(cost) || !hasReserve { takeShared(cost) } else { takeReserve(cost) }
     }
 
-    /// When the budget can pay `cost`, in milliseconds since boot, if nothing else is taken until then. Only an
-    /// `urgent` request may use the reserve.
-    func availableAt(_ cost: Int, urgent: Bool) -> Int64 {
-        min(filledAt + sharedWait(cost), urgent ? reserveAvailableAt(cost) : .max)
+    /// When the budget can pay `cost`, if nothing else is taken until then. Only an `urgent` request may use the
+    /// reserve.
+    func availableAt(_ cost: Int, urgent: Bool) -> BootTime {
+        min(filledAt + sharedWait(cost), urgent ? reserveAvailableAt(cost) : .distantFuture)
     }
 
-    /// When the reserve alone holds `cost`, in milliseconds since boot; `Int64.max` if there is no reserve.
-    func reserveAvailableAt(_ cost: Int) -> Int64 { hasReserve ? filledAt + reserve.wait(cost) : .max }
+    /// When the reserve alone holds `cost`; `.distantFuture` if there is no reserve.
+    func reserveAvailableAt(_ cost: Int) -> BootTime { hasReserve ? filledAt + reserve.wait(cost) : .distantFuture }
 
-    /// When the shared bucket and the reserve will both be full, in milliseconds since boot.
-    var fullAt: Int64 { earnsAt(shared.missing + reserve.missing) }
+    /// When the shared bucket and the reserve will both be full.
+    var fullAt: BootTime { earnsAt(shared.missing + reserve.missing) }
 
     private func sharedWait(_ cost: Int) -> Int64 {
         let lacking = shared.need(cost) - shared.level

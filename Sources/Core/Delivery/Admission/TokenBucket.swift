@@ -1,3 +1,5 @@
+public import CarillonPrimitives
+
 /// A token bucket in whole millionths of a token: over any time it gives exactly its rate, without rounding drift,
 /// because one thousandth of a token per second is one millionth per millisecond.
 ///
@@ -11,16 +13,16 @@ public struct TokenBucket: Hashable, Sendable {
     let capacity: Int64
     let rate: Int64
     private(set) var level: Int64
-    private var filledAt: Int64
+    private var filledAt: BootTime
 
     /// A full bucket at `bootMilliseconds`.
-    public init(_ budget: Budget, bootMilliseconds: Int64) {
+    public init(_ budget: Budget, bootMilliseconds: BootTime) {
         self.init(
             capacity: Int64(budget.capacity) * Self.unit, rate: Int64(budget.refillMillitokensPerSecond),
             at: bootMilliseconds)
     }
 
-    init(capacity: Int64, rate: Int64, at bootMilliseconds: Int64) {
+    init(capacity: Int64, rate: Int64, at bootMilliseconds: BootTime) {
         self.capacity = capacity
         self.rate = rate
         level = capacity
@@ -31,7 +33,7 @@ public struct TokenBucket: Hashable, Sendable {
     public var tokens: Int64 { level / Self.unit }
 
     /// Adds the tokens earned since the last call. If time goes backwards, nothing is added until it has caught up.
-    public mutating func refill(bootMilliseconds: Int64) {
+    public mutating func refill(bootMilliseconds: BootTime) {
         _ = add(milliseconds: elapse(to: bootMilliseconds), ratePerMillisecond: rate)
     }
 
@@ -58,11 +60,11 @@ public struct TokenBucket: Hashable, Sendable {
         Self.ceiling(need(cost) - level, rate)
     }
 
-    /// When there will be a token again, in milliseconds since boot.
-    var nextTokenAt: Int64 { nextAt(1) }
+    /// When there will be a token again.
+    var nextTokenAt: BootTime { nextAt(1) }
 
-    /// When it will hold `cost` tokens, in milliseconds since boot.
-    func nextAt(_ cost: Int) -> Int64 { filledAt + wait(cost) }
+    /// When it will hold `cost` tokens.
+    func nextAt(_ cost: Int) -> BootTime { filledAt + wait(cost) }
 
     var missing: Int64 { capacity - level }
 
@@ -75,9 +77,9 @@ public struct TokenBucket: Hashable, Sendable {
         amount <= 0 ? 0 : (amount - 1) / max(rate, 1) + 1
     }
 
-    mutating func elapse(to bootMilliseconds: Int64) -> Int64 {
+    mutating func elapse(to bootMilliseconds: BootTime) -> Int64 {
         guard bootMilliseconds > filledAt else { return 0 }
-        let (elapsed, overflow) = bootMilliseconds.subtractingReportingOverflow(filledAt)
+        let (elapsed, overflow) = bootMilliseconds.milliseconds.subtractingReportingOverflow(filledAt.milliseconds)
         filledAt = bootMilliseconds
         return overflow ? .max : elapsed
     }

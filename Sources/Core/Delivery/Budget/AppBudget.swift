@@ -1,12 +1,12 @@
 import CarillonPrimitives
 
 /// One app's rate limits on one node. A request must pass all three: the `per_second` setting, the node's share of
-/// `cluster_per_second`, and the reduced rate after 429 responses. Times are milliseconds since boot.
+/// `cluster_per_second`, and the reduced rate after 429 responses.
 struct AppBudget: Sendable {
     /// How many requests may leave now, and when to ask again if that is fewer than were wanted.
     struct Grant: Sendable {
         var count: Int
-        var retryAt: Int64?
+        var retryAt: BootTime?
     }
 
     /// The shortest and longest wait before a sender that lacked budget asks again, which also renews its entry in
@@ -18,14 +18,14 @@ struct AppBudget: Sendable {
     private let burst: Double
     private var node: TokenBucket
     private var cluster: TokenBucket?
-    private var leaseEnd: Int64 = .min
+    private var leaseEnd: BootTime = .distantPast
     private var throttled: TokenBucket?
     private var throttle: Throttle
-    private var pausedUntil: Int64 = .min
+    private var pausedUntil: BootTime = .distantPast
     private var claims = BudgetClaims()
-    private var recent: (since: Int64, sent: Int, perSecond: Double)
+    private var recent: (since: BootTime, sent: Int, perSecond: Double)
 
-    init(_ budget: Budget, now: Int64) {
+    init(_ budget: Budget, now: BootTime) {
         burst = Double(budget.capacity)
         node = TokenBucket(perSecond: Double(budget.refillMillitokensPerSecond) / 1000, burst: burst, at: now)
         throttle = Throttle(now: now)
@@ -33,7 +33,7 @@ struct AppBudget: Sendable {
     }
 
     /// Charges as many of the claimed requests as may leave now.
-    mutating func charge(_ claim: BudgetClaims.Claim, now: Int64) -> Grant {
+    mutating func charge(_ claim: BudgetClaims.Claim, now: BootTime) -> Grant {
         advance(now)
         guard now >= pausedUntil else {
             _ = claims.serve(claim, available: 0, now: now)
@@ -62,16 +62,16 @@ struct AppBudget: Sendable {
     }
 
     /// Grants nothing until `time`, because the provider has reported that the whole quota is used up.
-    mutating func pause(until time: Int64) { pausedUntil = max(pausedUntil, time) }
+    mutating func pause(until time: BootTime) { pausedUntil = max(pausedUntil, time) }
 
-    mutating func noteThrottled(_ destination: Destination, now: Int64) {
+    mutating func noteThrottled(_ destination: Destination, now: BootTime) {
         advance(now)
         throttle.noteThrottled(destination)
     }
 
     /// Sets this node's share of `cluster_per_second` (nil for no limit), valid until the lease ends at `end`. The
     /// burst is divided among the nodes like the rate, and is at most one second of the share.
-    mutating func use(_ share: CeilingShare?, until end: Int64, now: Int64) {
+    mutating func use(_ share: CeilingShare?, until end: BootTime, now: BootTime) {
         advance(now)
         leaseEnd = end
         cluster = share.map { share in
@@ -82,7 +82,7 @@ struct AppBudget: Sendable {
 
     /// Estimates the rate that the app could use on this node: 1.25 times its recent rate, plus the rate that would
     /// clear its backlog in a third of a second, capped at the node's own limit.
-    mutating func measureDemand(now: Int64) -> SendDemand {
+    mutating func measureDemand(now: BootTime) -> SendDemand {
         advance(now)
         if now - recent.since >= Self.demandMilliseconds {
             recent = (now, 0, Double(max(0, recent.sent)) * 1000 / Double(now - recent.since))
@@ -93,7 +93,7 @@ struct AppBudget: Sendable {
             startsPerSecond: min(3 * Double(claims.starts), localPerSecond))
     }
 
-    mutating func usage(now: Int64) -> BudgetUsage {
+    mutating func usage(now: BootTime) -> BudgetUsage {
         advance(now)
         var usage = BudgetUsage()
         usage.sharePerSecond = cluster.map { now < leaseEnd ? $0.perSecond : 0 }
@@ -111,7 +111,7 @@ struct AppBudget: Sendable {
         throttle.noteSent(count)
     }
 
-    private mutating func advance(_ now: Int64) {
+    private mutating func advance(_ now: BootTime) {
         node.refill(bootMilliseconds: now)
         cluster?.refill(bootMilliseconds: now)
         throttled?.refill(bootMilliseconds: now)
@@ -128,7 +128,7 @@ struct AppBudget: Sendable {
 extension TokenBucket {
     /// A full bucket. It holds at least one request plus 20 ms of its rate, or a sender that wakes late would lose
     /// rate.
-    fileprivate init(perSecond: Double, burst: Double, at now: Int64) {
+    fileprivate init(perSecond: Double, burst: Double, at now: BootTime) {
         self.init(
             capacity: Int64(max(burst, 1 + perSecond / 50) * Double(Self.unit)),
             rate: max(1, Int64((perSecond * 1000).rounded())), at: now)

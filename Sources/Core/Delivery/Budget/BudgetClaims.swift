@@ -1,3 +1,5 @@
+import CarillonPrimitives
+
 /// The `Outlet`s (groups of lanes) that wait for one app's budget, on all sending threads. Scarce budget is reserved
 /// for them in turn, so an outlet with a large audience cannot take it all by asking first.
 struct BudgetClaims: Sendable {
@@ -17,7 +19,7 @@ struct BudgetClaims: Sendable {
     private struct Entry: Sendable {
         var claim: Claim
         var reserved: Int = 0
-        var askedAt: Int64
+        var askedAt: BootTime
     }
 
     /// A claim that is not renewed for this long is dropped, so a stalled thread reserves no budget.
@@ -32,7 +34,7 @@ struct BudgetClaims: Sendable {
 
     /// Returns how many of the `available` requests the claim may send now. If that is fewer than it wanted, the claim
     /// stays queued for the rest.
-    mutating func serve(_ claim: Claim, available: Int, now: Int64) -> Int {
+    mutating func serve(_ claim: Claim, available: Int, now: BootTime) -> Int {
         if entries.isEmpty, available >= claim.wanted { return claim.wanted }
         if let known = position(of: claim.claimant) {
             (entries[known].claim, entries[known].askedAt) = (claim, now)
@@ -51,7 +53,7 @@ struct BudgetClaims: Sendable {
 
     mutating func remove(_ claimant: Int) { entries.removeAll { $0.claim.claimant == claimant } }
 
-    mutating func expire(now: Int64) {
+    mutating func expire(now: BootTime) {
         if !entries.isEmpty { entries.removeAll { now - $0.askedAt > Self.lifeMilliseconds } }
     }
 

@@ -2,7 +2,7 @@ package import CarillonPrimitives
 
 /// The rate limits of a node's apps. Every request is charged here as it leaves, whatever caused it.
 ///
-/// All sending threads of a node use one budget, through a `SendBudgetAccess`. Times are milliseconds since boot.
+/// All sending threads of a node use one budget, through a `SendBudgetAccess`.
 package struct SendBudget: Sendable {
     package let provider: PushProvider
     /// Maps an app to the app whose budget it uses, because the two share a Firebase project.
@@ -19,7 +19,7 @@ package struct SendBudget: Sendable {
 
     /// Applies this node's shares of `cluster_per_second`, which come with its lease. An app without a share has no
     /// cluster-wide limit.
-    package mutating func use(_ lease: SendingLease, now: Int64) {
+    package mutating func use(_ lease: SendingLease, now: BootTime) {
         let shares: [CeilingShare] = lease.shares.filter { $0.provider == provider }
         members = shares.first?.members ?? members
         for share in shares { _ = index(of: share.app, now) }
@@ -30,19 +30,19 @@ package struct SendBudget: Sendable {
     }
 
     /// The request rate that each app could use on this node now, by app index.
-    package mutating func measureDemand(now: Int64) -> [SendDemand] {
+    package mutating func measureDemand(now: BootTime) -> [SendDemand] {
         apps.indices.map { apps[$0].measureDemand(now: now) }
     }
 
     /// An app's limits and how much of them it uses.
-    package mutating func usage(of app: UInt16, now: Int64) -> BudgetUsage { self[app, now].usage(now: now) }
+    package mutating func usage(of app: UInt16, now: BootTime) -> BudgetUsage { self[app, now].usage(now: now) }
 
-    subscript(app: UInt16, now: Int64) -> AppBudget {
+    subscript(app: UInt16, now: BootTime) -> AppBudget {
         mutating get { apps[index(of: app, now)] }
         _modify { yield &apps[index(of: app, now)] }
     }
 
-    private mutating func index(of app: UInt16, _ now: Int64) -> Int {
+    private mutating func index(of app: UInt16, _ now: BootTime) -> Int {
         let app: UInt16 = payers.isEmpty ? app : payers[app] ?? app
         while apps.count <= Int(app) { apps.append(AppBudget(settings.app(UInt16(apps.count)), now: now)) }
         return Int(app)

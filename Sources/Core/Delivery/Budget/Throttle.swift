@@ -1,3 +1,5 @@
+import CarillonPrimitives
+
 /// Lowers an app's rate while many destinations get 429, and raises it again when they stop.
 ///
 /// It halves the measured rate, because the configured one may be far above what is sent. A few throttled destinations
@@ -14,13 +16,13 @@ struct Throttle: Sendable {
     private(set) var perSecond: Double?
     private(set) var sentLastSecond: Int = 0
     private(set) var slowdowns: Int = 0
-    private var secondBegan: Int64
+    private var secondBegan: BootTime
     private var sent: Int = 0
     private var rejected: Int = 0
     private var destinations: [Destination] = []
     private var calmSeconds: Int = 0
 
-    init(now: Int64) { secondBegan = now }
+    init(now: BootTime) { secondBegan = now }
 
     mutating func noteSent(_ count: Int) { sent = max(0, sent + count) }
 
@@ -32,7 +34,7 @@ struct Throttle: Sendable {
 
     /// Lowers or raises `perSecond` for each whole second that has ended since the last call. Returns false if none
     /// has. `limit` is the configured rate.
-    mutating func advance(now: Int64, limit: Double) -> Bool {
+    mutating func advance(now: BootTime, limit: Double) -> Bool {
         let seconds = (now - secondBegan) / 1000
         guard seconds > 0 else { return false }
         secondBegan += seconds * 1000

@@ -1,11 +1,11 @@
-/// A binary heap of table slots by time, in which a slot can be moved and taken out in O(log n).
+/// A binary heap of table slots by a key, such as a time, in which a slot can be moved and taken out in O(log n).
 ///
 /// The position of each slot is kept in an array that the caller passes in. Several heaps over one table can share that
 /// array, because a slot is in at most one of them at a time. Ties are broken by `order`, so the result does not depend
 /// on the order of insertion.
-struct SlotHeap: Sendable {
+struct SlotHeap<Key: Comparable & Sendable>: Sendable {
     struct Node: Sendable {
-        var key: Int64
+        var key: Key
         var order: UInt64
         var slot: Int32
 
@@ -15,9 +15,6 @@ struct SlotHeap: Sendable {
         }
     }
 
-    /// Position of a slot that is in no heap.
-    static let nowhere: Int32 = -1
-
     private(set) var nodes: [Node] = []
 
     var isEmpty: Bool { nodes.isEmpty }
@@ -25,23 +22,23 @@ struct SlotHeap: Sendable {
     var first: Node? { nodes.first }
 
     /// Puts a slot in, which must be in no heap.
-    mutating func insert(_ slot: Int, key: Int64, order: UInt64, positions: inout [Int32]) {
-        precondition(positions[slot] == Self.nowhere, "slot \(slot) is in a heap already")
+    mutating func insert(_ slot: Int, key: Key, order: UInt64, positions: inout [Int32]) {
+        precondition(positions[slot] == HeapPosition.nowhere, "slot \(slot) is in a heap already")
         nodes.append(Node(key: key, order: order, slot: Int32(slot)))
         positions[slot] = Int32(nodes.count - 1)
         siftUp(nodes.count - 1, &positions)
     }
 
     /// The value by which a slot is sorted, such as its due time; nil if the slot is in no heap.
-    func key(of slot: Int, positions: [Int32]) -> Int64? {
-        positions[slot] == Self.nowhere ? nil : nodes[Int(positions[slot])].key
+    func key(of slot: Int, positions: [Int32]) -> Key? {
+        positions[slot] == HeapPosition.nowhere ? nil : nodes[Int(positions[slot])].key
     }
 
     /// Takes out a slot, which must be in this heap.
     mutating func remove(_ slot: Int, positions: inout [Int32]) {
         let index = Int(positions[slot])
         precondition(index >= 0 && index < nodes.count && nodes[index].slot == slot, "slot \(slot) is not in this heap")
-        positions[slot] = Self.nowhere
+        positions[slot] = HeapPosition.nowhere
         let last = nodes.removeLast()
         guard index < nodes.count else { return }
         nodes[index] = last
@@ -95,4 +92,10 @@ struct SlotHeap: Sendable {
         nodes[index] = node
         positions[Int(node.slot)] = Int32(index)
     }
+}
+
+/// The special value among the `positions` of a `SlotHeap`.
+enum HeapPosition {
+    /// Position of a slot that is in no heap.
+    static let nowhere: Int32 = -1
 }

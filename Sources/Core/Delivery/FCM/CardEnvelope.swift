@@ -1,3 +1,5 @@
+package import CarillonPrimitives
+
 /// What an FCM message carries besides the event, so that any message can create its card. Many items share one.
 package final class CardEnvelope: Hashable, Sendable {
     package struct Content: Hashable, Sendable {
@@ -5,8 +7,8 @@ package final class CardEnvelope: Hashable, Sendable {
         package var instance: UInt32
         package var generation: UInt16
         package var floor: UInt16
-        /// When the card's start was accepted, in milliseconds since 1970.
-        package var began: Int64?
+        /// When the card's start was accepted.
+        package var began: WallTime?
         /// The payload of the start, which has the attributes; empty if that is no longer known.
         package var start: [UInt8] = []
         /// Whether FCM should store the message for only a minute, because a newer state or a resend will follow.

@@ -1,8 +1,9 @@
+import CarillonPrimitives
+
 /// Keeps each Android device below FCM's limits, over all its activities: 240 messages a minute, 5,000 an hour, and 100
 /// that are stored while it is offline.
 ///
-/// The activities may have different owners, so each node uses an equal share of the limits. Times are in milliseconds
-/// since boot.
+/// The activities may have different owners, so each node uses an equal share of the limits.
 final class DevicePacer {
     enum Message {
         /// A start, an end, an alert or an important update.
@@ -14,8 +15,8 @@ final class DevicePacer {
 
     /// When a device's two burst allowances will be full again: that for all messages, and that for `fleeting` ones.
     private struct Refill {
-        var all: Int64
-        var fleeting: Int64
+        var all: BootTime
+        var fleeting: BootTime
     }
 
     /// How many messages a device may get at once. With 1.3 more a second, that makes at most 238 in a minute and 4,840
@@ -36,18 +37,19 @@ final class DevicePacer {
     var nodes: Int = 1
     /// The allowances of the devices that got a message recently, by the hash of their FCM token.
     private var refills: [Int: Refill] = [:]
-    private var sweepAt: Int64 = .min
+    private var sweepAt: BootTime = .distantPast
     /// Until when each key (`PushItem.keyHandle`) has a message held back, for diagnoses.
-    private(set) var heldUntil: [UInt64: Int64] = [:]
+    private(set) var heldUntil: [UInt64: BootTime] = [:]
 
-    func recordHold(of keyHandle: UInt64, until time: Int64) {
+    func recordHold(of keyHandle: UInt64, until time: BootTime) {
         heldUntil[keyHandle] = max(heldUntil[keyHandle] ?? time, time)
     }
 
     /// How long the device's next message has to wait; 0 if it may leave.
-    func wait(for device: Int, _ message: Message, now: Int64) -> Int64 {
+    func wait(for device: Int, _ message: Message, now: BootTime) -> Int64 {
         guard let refill = refills[device] else { return 0 }
-        var time: Int64 = refill.all - (message == .urgent ? Self.burst : Self.plainBurst) * Self.intervalMilliseconds
+        var time: BootTime =
+            refill.all - (message == .urgent ? Self.burst : Self.plainBurst) * Self.intervalMilliseconds
         time += interval
         if message == .fleeting {
             let allowed: Int64 = Self.fleetingBurst * Self.fleetingIntervalMilliseconds
@@ -56,14 +58,14 @@ final class DevicePacer {
         return max(0, time - now)
     }
 
-    func charge(_ device: Int, isFleeting: Bool, now: Int64) {
+    func charge(_ device: Int, isFleeting: Bool, now: BootTime) {
         let refill: Refill = refills[device] ?? Refill(all: now, fleeting: now)
         refills[device] = Refill(
             all: max(refill.all, now) + interval,
             fleeting: max(refill.fleeting, now) + (isFleeting ? fleetingInterval : 0))
     }
 
-    func sweep(now: Int64) {
+    func sweep(now: BootTime) {
         guard now >= sweepAt else { return }
         heldUntil = heldUntil.filter { $0.value > now }
         (refills, sweepAt) = (

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import LiveActivity
 
 /// Renders the bodies of FCM requests. Requests for the same message in the same second differ only in their target.
@@ -16,7 +17,7 @@ struct FCMBodies {
         /// Leaves out the payloads, which are too long to hash for every request.
         func hash(into hasher: inout Hasher) {
             hasher.combine(item.payload.count)
-            hasher.combine(item.envelope?.content.began ?? 0)
+            hasher.combine((item.envelope?.content.began ?? .zero).milliseconds)
             item.envelope?.content.activity.withUnsafeBytes { hasher.combine(bytes: $0) }
         }
     }

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Codes
 package import LiveActivity
 
@@ -33,14 +34,14 @@ package struct FCMMessage {
         let aps: RawObject? = Self.aps(of: item.payload)
         let alert: [UInt8]? = item.quiet || Self.hasBlankAlert(aps, event: item.event) ? nil : aps?["alert"]
         isHighPriority = item.priority == 10 || item.event != .update || alert != nil
-        ttlSeconds = Self.ttl(of: item, isFleeting: card.isFleeting, nowSeconds)
+        ttlSeconds = Self.ttl(of: item, isFleeting: card.isFleeting, nowSeconds: nowSeconds)
         let isRemoval: Bool = item.offer.subject == .dismissal
         data = [("carillon", isRemoval ? "remove" : item.event.name)]
         add("activity", card.activity)
         data += [("instance", String(card.instance)), ("generation", String(card.generation))]
         data.append(("timestamp", String(item.timestampSeconds)))
         if card.floor > 0 { data.append(("floor", String(card.floor))) }
-        if let began = card.began { data.append(("began", String(began))) }
+        if let began = card.began { data.append(("began", String(began.milliseconds))) }
         guard !isRemoval else { return }
         add("state", aps?["content-state"])
         add("alert", alert)
@@ -67,7 +68,7 @@ package struct FCMMessage {
     package static func fits(_ payload: [UInt8], activity: [UInt8], event: EventKind) -> Bool {
         guard payload.count + activity.count + additionsMax > bytesMax else { return true }
         var card = CardEnvelope.Content(activity: activity, instance: .max, generation: .max, floor: .max)
-        (card.began, card.start) = (9_999_999_999_999, payload)
+        (card.began, card.start) = (WallTime(milliseconds: 9_999_999_999_999), payload)
         var item = PushItem(
             keyHandle: 0, sequence: 0, timestampSeconds: 9_999_999_999, event: event, important: false, quiet: false,
             priority: 5, expirationSeconds: 0, expiresAtMilliseconds: nil, payload: payload,
@@ -115,7 +116,7 @@ package struct FCMMessage {
         date.flatMap { Double(String(decoding: $0, as: UTF8.self)) }.map { Int64(min(max(0, $0), dateMax)) }
     }
 
-    private static func ttl(of item: PushItem, isFleeting: Bool, _ now: Int64) -> Int64 {
+    private static func ttl(of item: PushItem, isFleeting: Bool, nowSeconds now: Int64) -> Int64 {
         let own: Int64 = min(max(0, item.expirationSeconds - now), storedSecondsMax)
         if item.event == .end, item.expiresAtMilliseconds == nil, own > 0 { return max(own, cardSeconds) }
         return isFleeting && now - item.timestampSeconds < fleetingAgeSecondsMax ? min(own, fleetingSeconds) : own

@@ -114,7 +114,7 @@ final class Lane {
     /// How many connections fell silent with a request of this lane open, since its last response. After the first, a
     /// silence counts only if APNs accepted another lane's request since the previous one.
     private(set) var silences = 0
-    private var silencedAt = Int64.min
+    private var silencedAt = BootTime.distantPast
 
     /// Whether its last item's timestamp grew too old while it waited. The core offers that item again with a fresh
     /// timestamp, and the lane then skips ahead in its queue. Otherwise it would never be sent from a queue whose wait
@@ -129,7 +129,7 @@ final class Lane {
     // Links of the `LaneList` that the lane is in, if any: the store's idle lanes or an outlet's failing lanes.
     unowned var previous: Lane?
     unowned var next: Lane?
-    var idleSince: Int64 = 0
+    var idleSince: BootTime = .zero
 
     init(key: Key, slot: Int) {
         self.key = key
@@ -156,9 +156,9 @@ final class Lane {
 
     /// Counts in `silences` that the request's connection stopped responding. `servedAt` is when APNs last accepted a
     /// request of any lane, so that a general outage is not blamed on this lane.
-    func noteSilence(_ now: Moment, servedAt: Int64) {
+    func noteSilence(_ now: Moment, servedAt: BootTime) {
         if silences == 0 || servedAt >= silencedAt { silences += 1 }
-        silencedAt = now.bootMilliseconds
+        silencedAt = now.boot
     }
 
     /// Whether the lane's request seems to make connections stop responding, even those that carry nothing else.
@@ -355,13 +355,13 @@ extension PushItem {
 
     func isExpired(_ now: Moment) -> Bool {
         guard let expiresAtMilliseconds else { return false }
-        return expiresAtMilliseconds <= now.wallMilliseconds
+        return expiresAtMilliseconds <= now.wall
     }
 
     func isStale(_ now: Moment, _ ageMaxMilliseconds: Int64) -> Bool {
         let (milliseconds, overflow) = timestampSeconds.multipliedReportingOverflow(by: 1000)
         guard !overflow else { return timestampSeconds < 0 }
-        let (age, ageOverflow) = now.wallMilliseconds.subtractingReportingOverflow(milliseconds)
+        let (age, ageOverflow) = now.wall.milliseconds.subtractingReportingOverflow(milliseconds)
         return ageOverflow ? milliseconds < 0 : age > ageMaxMilliseconds
     }
 }

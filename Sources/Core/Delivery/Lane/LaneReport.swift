@@ -1,3 +1,5 @@
+public import CarillonPrimitives
+
 /// What became of one `PushItem` on one destination. Lanes send these reports to the core in batches.
 public struct LaneReport: Sendable, Hashable {
     /// What became of an item on one destination.
@@ -13,7 +15,7 @@ public struct LaneReport: Sendable, Hashable {
         /// APNs refused it permanently. `reason` is Apple's, or else `HTTP <status>`.
         indirect case failed(status: UInt16, reason: String)
         /// The destination is dead (410, BadDeviceToken …); `sinceMilliseconds` is APNs' timestamp when it gave one.
-        indirect case gone(status: UInt16, reason: String, sinceMilliseconds: Int64?)
+        indirect case gone(status: UInt16, reason: String, sinceMilliseconds: WallTime?)
         /// The item was sent and the response was lost. It is not sent again, because there is a newer item, it has
         /// expired, or it is a start or an ordinary notification, which APNs gets at most once.
         case unknown

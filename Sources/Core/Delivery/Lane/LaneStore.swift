@@ -19,11 +19,11 @@ struct LaneStore: ~Copyable {
     private var appCount: Int = 1
     private var otherEnvironments: [UInt16: Destination.Environment] = [:]
     /// The lanes that back off, by the time at which they go on.
-    private var resting = SlotHeap()
+    private var resting = SlotHeap<BootTime>()
     private var positions: [Int32] = []
     /// Lanes without work that remember a problem, longest idle first.
     private var idle = LaneList()
-    private var latest = Int64.min
+    private var latest = BootTime.distantPast
 
     init(settings: LaneSettings) {
         lanesMax = settings.lanesMax
@@ -33,8 +33,8 @@ struct LaneStore: ~Copyable {
     var count: Int { index.count }
 
     /// When the next backoff ends or the next idle lane is forgotten.
-    var nextDeadline: Int64 {
-        let next: Int64 = resting.first?.key ?? .max
+    var nextDeadline: BootTime {
+        let next: BootTime = resting.first?.key ?? .distantFuture
         return idle.first.map { min(next, $0.idleSince + lingerMilliseconds) } ?? next
     }
 
@@ -62,7 +62,7 @@ struct LaneStore: ~Copyable {
         let lane = Lane(key: key, slot: free.popLast().map(Int.init) ?? slots.count)
         if lane.slot == slots.count {
             slots.append(nil)
-            positions.append(SlotHeap.nowhere)
+            positions.append(HeapPosition.nowhere)
         }
         slots[lane.slot] = lane
         index.insert(hash: key.indexHash, position: lane.slot)
@@ -94,18 +94,18 @@ struct LaneStore: ~Copyable {
     // MARK: Resting lanes
 
     /// Notes when a lane's backoff ends. Of two lanes with the same time, the one with the lower `order` goes first.
-    mutating func beginRest(_ lane: Lane, until: Int64, order: UInt64) {
+    mutating func beginRest(_ lane: Lane, until: BootTime, order: UInt64) {
         resting.insert(lane.slot, key: until, order: order, positions: &positions)
     }
 
     mutating func endRest(_ lane: Lane) { resting.remove(lane.slot, positions: &positions) }
 
     /// When the lane's backoff ends; nil if it has none.
-    func endOfRest(_ lane: Lane) -> Int64? { resting.key(of: lane.slot, positions: positions) }
+    func endOfRest(_ lane: Lane) -> BootTime? { resting.key(of: lane.slot, positions: positions) }
 
     /// The first lane whose backoff is over.
     func firstRested(now: Moment) -> Lane? {
-        guard let node = resting.first, node.key <= now.bootMilliseconds else { return nil }
+        guard let node = resting.first, node.key <= now.boot else { return nil }
         return slots[Int(node.slot)]
     }
 
@@ -116,7 +116,7 @@ struct LaneStore: ~Copyable {
         lane.phase = .idle
         guard lane.remembersProblem else { return forget(lane) }
         // The list stays sorted by time even if a clock reading goes backwards.
-        latest = max(latest, now.bootMilliseconds)
+        latest = max(latest, now.boot)
         lane.idleSince = latest
         idle.append(lane)
     }
@@ -126,7 +126,7 @@ struct LaneStore: ~Copyable {
 
     /// Forgets the lanes that have been idle for `lingerMilliseconds`.
     mutating func forgetIdle(now: Moment) {
-        let idleUntil: Int64 = now.bootMilliseconds - lingerMilliseconds
+        let idleUntil: BootTime = now.boot - lingerMilliseconds
         while let lane = idle.first, lane.idleSince <= idleUntil { forget(lane) }
     }
 
@@ -147,7 +147,7 @@ struct LaneStore: ~Copyable {
     func assertPlaces(of lanes: [Lane]) {
         assert(lanes.count == count && count <= lanesMax, "the table has too many lanes")
         for lane in lanes {
-            let isInHeap: Bool = positions[lane.slot] != SlotHeap.nowhere
+            let isInHeap: Bool = positions[lane.slot] != HeapPosition.nowhere
             assert(isInHeap == (lane.rest != nil), "the heap differs from the resting lanes")
         }
         let listed: [Lane] = idle.all

@@ -100,10 +100,10 @@ public final class LaneTable {
     /// The recent successes and refusals of an `Outlet` (group of lanes); nil or empty before its first request.
     public func record(of outlet: Outlet) -> RefusalRecord? { outlets.record(of: outlet.index) }
 
-    /// When to call `tick` next, in milliseconds since boot; nil if nothing is scheduled.
-    public var nextDeadline: Int64? {
-        let next: Int64 = min(store.nextDeadline, outlets.nextTrial)
-        return next == .max ? nil : next
+    /// When to call `tick` next; nil if nothing is scheduled.
+    public var nextDeadline: BootTime? {
+        let next: BootTime = min(store.nextDeadline, outlets.nextTrial)
+        return next == .distantFuture ? nil : next
     }
 
     // MARK: Inputs
@@ -161,9 +161,9 @@ public final class LaneTable {
             }
             if isPaused { lane.giveBackForPause(&reports) }
             let device: Int? = pacer == nil || !lane.hasWork ? nil : DevicePacer.device(of: lane.destination)
-            if let device, let wait = pacer?.wait(for: device, lane.nextMessage, now: now.bootMilliseconds), wait > 0 {
+            if let device, let wait = pacer?.wait(for: device, lane.nextMessage, now: now.boot), wait > 0 {
                 if let keyHandle = lane.keyHandle {
-                    pacer?.recordHold(of: keyHandle, until: now.bootMilliseconds + wait)
+                    pacer?.recordHold(of: keyHandle, until: now.boot + wait)
                 }
                 sleep(lane, for: (wait, .paced), now: now)
                 continue
@@ -176,7 +176,7 @@ public final class LaneTable {
                 continue
             }
             left -= 1
-            if let device { pacer?.charge(device, isFleeting: shared.item.isFleeting, now: now.bootMilliseconds) }
+            if let device { pacer?.charge(device, isFleeting: shared.item.isFleeting, now: now.boot) }
             sends.append(LaneSend(id: depart(lane), destination: lane.destination, shared: shared))
         }
     }
@@ -413,7 +413,7 @@ public final class LaneTable {
     private func sleep(_ lane: Lane, for delay: RetryDelays.Delay, now: Moment) {
         serial += 1
         lane.phase = .resting(delay.rest)
-        store.beginRest(lane, until: now.bootMilliseconds + delay.milliseconds, order: serial)
+        store.beginRest(lane, until: now.boot + delay.milliseconds, order: serial)
         if delay.rest.isShared { outlets.addFailing(lane, now: now) }
     }
 
@@ -427,7 +427,7 @@ public final class LaneTable {
             endRest(lane)
             enqueue(lane, again: false)
         case .resting(.serverError):
-            let latest = now.bootMilliseconds + settings.newsWaitMilliseconds
+            let latest = now.boot + settings.newsWaitMilliseconds
             guard let due = store.endOfRest(lane), due > latest else { return }
             store.endRest(lane)
             serial += 1

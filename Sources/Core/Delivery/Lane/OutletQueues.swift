@@ -9,9 +9,9 @@ struct OutletQueues: ~Copyable {
         /// Lanes whose backoff another lane's success can end (`Lane.Rest.isShared`), longest waiting first.
         var failing = LaneList()
         /// When the first lane in `failing` retries early to test for a recovery.
-        var tryAt = Int64.max
+        var tryAt = BootTime.distantFuture
         /// When the current run of failures began; nil after a success.
-        var failingSince: Int64?
+        var failingSince: BootTime?
         var refusals = RefusalRecord()
     }
 
@@ -65,17 +65,17 @@ struct OutletQueues: ~Copyable {
     var failing: [Int] { failingOutlets.all }
 
     /// When the next failing lane is tried.
-    var nextTrial: Int64 { failingOutlets.all.reduce(.max) { min($0, outlets[$1].tryAt) } }
+    var nextTrial: BootTime { failingOutlets.all.reduce(.distantFuture) { min($0, outlets[$1].tryAt) } }
 
     func firstFailing(_ outlet: Int) -> Lane? { outlets[outlet].failing.first }
 
     mutating func addFailing(_ lane: Lane, now: Moment) {
         let outlet: Int = lane.outlet
         if outlets[outlet].failing.isEmpty {
-            outlets[outlet].tryAt = now.bootMilliseconds + trialWait(of: lane)
-            outlets[outlet].failingSince = now.bootMilliseconds
+            outlets[outlet].tryAt = now.boot + trialWait(of: lane)
+            outlets[outlet].failingSince = now.boot
         } else if outlets[outlet].failingSince == nil {
-            outlets[outlet].failingSince = now.bootMilliseconds
+            outlets[outlet].failingSince = now.boot
         }
         outlets[outlet].failing.append(lane)
         failingOutlets.insert(outlet)
@@ -88,8 +88,8 @@ struct OutletQueues: ~Copyable {
 
     /// Returns the lane that should test now whether APNs has recovered, if one is due, and schedules the next trial.
     mutating func beginTrial(_ outlet: Int, now: Moment) -> Lane? {
-        guard outlets[outlet].tryAt <= now.bootMilliseconds, let lane = firstFailing(outlet) else { return nil }
-        outlets[outlet].tryAt = now.bootMilliseconds + trialWait(of: lane)
+        guard outlets[outlet].tryAt <= now.boot, let lane = firstFailing(outlet) else { return nil }
+        outlets[outlet].tryAt = now.boot + trialWait(of: lane)
         return lane
     }
 
@@ -98,7 +98,7 @@ struct OutletQueues: ~Copyable {
     mutating func endFailures(_ outlet: Int, now: Moment) -> Bool {
         guard !failingOutlets.all.isEmpty, let since = outlets[outlet].failingSince else { return false }
         outlets[outlet].failingSince = nil
-        return now.bootMilliseconds - since >= problemMillisecondsMin
+        return now.boot - since >= problemMillisecondsMin
     }
 
     private func trialWait(of lane: Lane) -> Int64 {
@@ -120,7 +120,7 @@ struct OutletQueues: ~Copyable {
     }
 
     /// When APNs last accepted a request of the lane's outlet.
-    func acceptedAt(beside lane: Lane) -> Int64 { outlets[Outlet(lane.destination).index].refusals.acceptedAt }
+    func acceptedAt(beside lane: Lane) -> BootTime { outlets[Outlet(lane.destination).index].refusals.acceptedAt }
 
     // MARK: Assertions
 

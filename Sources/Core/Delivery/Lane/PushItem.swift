@@ -1,3 +1,4 @@
+public import CarillonPrimitives
 public import LiveActivity
 
 /// One version of an event, ready to be sent to one or many destinations: all that a request needs but the destination.
@@ -33,8 +34,8 @@ public struct PushItem: Sendable, Hashable {
     public var priority: UInt8
     /// `apns-expiration` in seconds since 1970; 0 is one attempt, not stored.
     public var expirationSeconds: Int64
-    /// When the event expires and is no longer sent, in milliseconds since 1970; nil if it never does.
-    public var expiresAtMilliseconds: Int64?
+    /// When the event expires and is no longer sent; nil if it never does.
+    public var expiresAtMilliseconds: WallTime?
     /// The payload as the producer wrote it.
     public var payload: [UInt8]
     /// The positions of the timestamp and the alert in the payload.
@@ -62,7 +63,7 @@ public struct PushItem: Sendable, Hashable {
     /// Makes an item from its parts.
     public init(
         keyHandle: UInt64, sequence: UInt64, timestampSeconds: Int64, event: EventKind, important: Bool, quiet: Bool,
-        priority: UInt8, expirationSeconds: Int64, expiresAtMilliseconds: Int64?, payload: [UInt8],
+        priority: UInt8, expirationSeconds: Int64, expiresAtMilliseconds: WallTime?, payload: [UInt8],
         layout: PayloadLayout
     ) {
         self.keyHandle = keyHandle

@@ -1,14 +1,14 @@
-import CarillonPrimitives
+public import CarillonPrimitives
 
 /// The recent successes and refusals of one app's pushes to tokens, or of its broadcasts. A single refusal may be the
 /// fault of one event, but refusals without any success mean that the app's devices get no updates.
 public struct RefusalRecord: Hashable, Sendable {
     /// The refusals since the last success.
     public struct Streak: Hashable, Sendable {
-        /// When the first refusal came, in milliseconds since boot.
-        public var since: Int64
-        /// When the latest refusal came, in milliseconds since boot.
-        public var last: Int64
+        /// When the first refusal came.
+        public var since: BootTime
+        /// When the latest refusal came.
+        public var last: BootTime
         /// The reason of the last refusal.
         public var reason: String
         /// Whether the refusals hit more than one destination, or more than one event of a channel.
@@ -19,8 +19,8 @@ public struct RefusalRecord: Hashable, Sendable {
         fileprivate var sequence: UInt64
     }
 
-    /// When APNs last accepted a request, in milliseconds since boot.
-    public private(set) var acceptedAt = Int64.min
+    /// When APNs last accepted a request.
+    public private(set) var acceptedAt = BootTime.distantPast
     /// The refusals since `acceptedAt`, if any.
     public private(set) var streak: Streak?
 
@@ -28,7 +28,7 @@ public struct RefusalRecord: Hashable, Sendable {
     public init() {}
 
     mutating func accept(_ now: Moment) {
-        acceptedAt = now.bootMilliseconds
+        acceptedAt = now.boot
         if streak != nil { streak = nil }
     }
 
@@ -36,11 +36,11 @@ public struct RefusalRecord: Hashable, Sendable {
         let reason = response.text(now: now)
         guard var known = streak else {
             streak = Streak(
-                since: now.bootMilliseconds, last: now.bootMilliseconds, reason: reason, destination: destination,
+                since: now.boot, last: now.boot, reason: reason, destination: destination,
                 keyHandle: item.keyHandle, sequence: item.sequence)
             return
         }
-        known.last = now.bootMilliseconds
+        known.last = now.boot
         known.reason = reason
         // A channel stands for many devices, so refusals of two of its events count like refusals for two tokens.
         let isOther = (known.keyHandle, known.sequence) != (item.keyHandle, item.sequence)
@@ -62,7 +62,7 @@ public struct RefusalRecord: Hashable, Sendable {
 
     /// For how many milliseconds every request has been refused; nil after a success, or if the last refusal is more
     /// than `lately` milliseconds old.
-    public func refusedMilliseconds(now: Int64, within lately: Int64) -> Int64? {
+    public func refusedMilliseconds(now: BootTime, within lately: Int64) -> Int64? {
         guard let streak, now - streak.last <= lately else { return nil }
         return max(0, now - max(streak.since, acceptedAt))
     }

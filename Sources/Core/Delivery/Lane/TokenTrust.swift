@@ -10,7 +10,7 @@ final class TokenTrust {
     private struct Registrant {
         /// How many more bad tokens are tolerated from this producer.
         var badTokenBudget: TokenBucket
-        var distrustedUntil = Int64.min
+        var distrustedUntil = BootTime.distantPast
     }
 
     /// Hashes of accepted tokens, in two sets that rotate to bound memory. A collision merely lets an unproven token
@@ -40,14 +40,14 @@ final class TokenTrust {
     /// tokens itself. It only covers the offers that the core made before it got the report.
     private var provenUpdateTokens = Proven(hashesPerSetMax: 12_000)
     private var registrants: [UInt32: Registrant] = [:]
-    /// The latest time passed in, in milliseconds since boot.
-    private var now = Int64.min
+    /// The latest time passed in.
+    private var now = BootTime.distantPast
     /// Whether new tokens get separate connections (`LaneSettings.provesTokens`). If not, all count as proven.
     private let isUsed: Bool
 
     init(isUsed: Bool) { self.isUsed = isUsed }
 
-    func advance(_ now: Moment) { self.now = max(self.now, now.bootMilliseconds) }
+    func advance(_ now: Moment) { self.now = max(self.now, now.boot) }
 
     /// The `Outlet.index` of the group whose connections the lane should use, by the trust in its token and requests.
     func outlet(of lane: Lane) -> Int {

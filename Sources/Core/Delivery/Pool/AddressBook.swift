@@ -10,7 +10,7 @@ public struct AddressBook<Address: Hashable & Sendable>: Sendable {
 
     /// The address that connected last. It stays first after a lost connection, which need not be its fault.
     private var best: Address?
-    private var failedAt: [Address: Int64] = [:]
+    private var failedAt: [Address: BootTime] = [:]
 
     /// Makes an empty book.
     public init() {}
@@ -22,13 +22,15 @@ public struct AddressBook<Address: Hashable & Sendable>: Sendable {
         var taken: Set<Address> = []
         let found = found.filter { taken.insert($0).inserted }
         let others = found.filter { $0 != best }
-        let failed = others.filter { hasFailed($0, now) }.sorted { failedAt[$0, default: 0] < failedAt[$1, default: 0] }
+        let failed = others.filter { hasFailed($0, now) }.sorted {
+            failedAt[$0, default: .zero] < failedAt[$1, default: .zero]
+        }
         let unknown = others.filter { !hasFailed($0, now) }
         return found.filter { $0 == best } + Self.inTurns(unknown, family) + failed
     }
 
     private func hasFailed(_ address: Address, _ now: Moment) -> Bool {
-        failedAt[address].map { now.bootMilliseconds - $0 < Self.memoryMilliseconds } ?? false
+        failedAt[address].map { now.boot - $0 < Self.memoryMilliseconds } ?? false
     }
 
     /// Interleaves the address families (IPv4 and IPv6): the first address of each, then the second of each, and so on.
@@ -51,7 +53,7 @@ public struct AddressBook<Address: Hashable & Sendable>: Sendable {
     /// fail, it is likely to work again once the network recovers.
     public mutating func failed(_ address: Address, now: Moment) {
         if failedAt.count >= Self.addressesMax { failedAt = [:] }
-        failedAt[address] = now.bootMilliseconds
+        failedAt[address] = now.boot
     }
 
     /// Notes that connections to the address open but do not serve requests, so that other addresses go first.

@@ -16,7 +16,7 @@ public struct AddressRace<Address: Hashable & Sendable>: Sendable {
 
     private struct Runner: Sendable {
         let address: Address
-        let since: Int64
+        let since: BootTime
         var isHeard = false
     }
 
@@ -29,7 +29,7 @@ public struct AddressRace<Address: Hashable & Sendable>: Sendable {
     private var waiting: ArraySlice<Address>
     /// The connection attempts in progress: at most two, the older one first.
     private var running: [Runner] = []
-    private var pausesUntil = Int64.min
+    private var pausesUntil = BootTime.distantPast
 
     /// Creates a race that tries each address once, in the given order.
     public init(_ addresses: [Address]) { waiting = addresses[...] }
@@ -37,10 +37,10 @@ public struct AddressRace<Address: Hashable & Sendable>: Sendable {
     /// Whether the race has failed: no attempt is running and no address is left to try.
     public var isLost: Bool { waiting.isEmpty && running.isEmpty }
 
-    /// When `step` is next due, in milliseconds since boot; nil if no address is waiting.
-    public var nextDeadline: Int64? {
+    /// When `step` is next due; nil if no address is waiting.
+    public var nextDeadline: BootTime? {
         guard !waiting.isEmpty else { return nil }
-        guard let last = running.last else { return 0 }
+        guard let last = running.last else { return .zero }
         let alone = last.isHeard ? Self.timeoutMilliseconds : Self.aloneMilliseconds
         var due = max(last.since + alone, pausesUntil)
         if running.count > 1 { due = max(due, running[0].since + Self.timeoutMilliseconds) }
@@ -50,14 +50,14 @@ public struct AddressRace<Address: Hashable & Sendable>: Sendable {
     /// Returns the next action; call it until it returns nil. `mayOpenBeside` is whether the connection rate limit
     /// allows a parallel attempt now.
     public mutating func step(now: Moment, mayOpenBeside: Bool) -> Step? {
-        guard let due = nextDeadline, due <= now.bootMilliseconds, let next = waiting.first else { return nil }
+        guard let due = nextDeadline, due <= now.boot, let next = waiting.first else { return nil }
         guard running.isEmpty || mayOpenBeside else {
-            pausesUntil = now.bootMilliseconds + Self.aloneMilliseconds
+            pausesUntil = now.boot + Self.aloneMilliseconds
             return nil
         }
         if running.count > 1 { return .drop(running.removeFirst().address) }
         waiting.removeFirst()
-        running.append(Runner(address: next, since: now.bootMilliseconds))
+        running.append(Runner(address: next, since: now.boot))
         return .open(next)
     }
 

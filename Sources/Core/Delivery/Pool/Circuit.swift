@@ -7,8 +7,8 @@ struct Circuit: Sendable {
     enum State: Sendable, Equatable {
         /// Requests are sent; `refusals` counts consecutive refusals.
         case closed(refusals: Int)
-        /// Nothing is sent until this time, in milliseconds since boot.
-        case open(untilMilliseconds: Int64)
+        /// Nothing is sent until this time.
+        case open(untilMilliseconds: BootTime)
         /// One request at a time tests the credentials.
         case trying
     }
@@ -19,7 +19,7 @@ struct Circuit: Sendable {
 
     var isOpen: Bool { if case .open = state { true } else { false } }
     var isTrying: Bool { state == .trying }
-    var deadline: Int64? { if case .open(let until) = state { until } else { nil } }
+    var deadline: BootTime? { if case .open(let until) = state { until } else { nil } }
 
     /// Notes that APNs refused the credentials. If that stops sending, returns for how many milliseconds; else nil.
     /// With `once`, sending stops without waiting for `refusalsMax` refusals.
@@ -32,7 +32,7 @@ struct Circuit: Sendable {
         case .closed, .trying:
             openings = min(openings + 1, 64)
             let wait = settings.circuit.delay(failures: openings, random: &random)
-            state = .open(untilMilliseconds: now.bootMilliseconds + wait)
+            state = .open(untilMilliseconds: now.boot + wait)
             return wait
         }
     }
@@ -49,7 +49,7 @@ struct Circuit: Sendable {
 
     /// Allows test requests (`trying`) once the pause after a refusal is over.
     mutating func tick(_ now: Moment) {
-        if let deadline, deadline <= now.bootMilliseconds { state = .trying }
+        if let deadline, deadline <= now.boot { state = .trying }
     }
 
     /// Ends the pause after a refusal and allows test requests (`trying`) at once, because the credentials have

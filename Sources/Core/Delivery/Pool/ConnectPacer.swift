@@ -8,17 +8,17 @@ struct ConnectPacer: Sendable {
     private var failures: Int = 0
     /// Consecutive attempts that failed to connect at all.
     private var misses: Int = 0
-    private var connectNotBefore = Int64.min
+    private var connectNotBefore = BootTime.distantPast
     /// The rate limit on new connections.
     private var churn: TokenBucket
-    private var nextRefundAt = Int64.min
+    private var nextRefundAt = BootTime.distantPast
     private var isChurnReported: Bool = false
     /// The number of replacements since a connection last proved healthy, which sets the backoff between them.
     private var replacementsSinceHealthy: Int = 0
-    private var replaceNotBefore = Int64.min
+    private var replaceNotBefore = BootTime.distantPast
 
     init(settings: PoolSettings, now: Moment) {
-        churn = TokenBucket(settings.churn, bootMilliseconds: now.bootMilliseconds)
+        churn = TokenBucket(settings.churn, bootMilliseconds: now.boot)
     }
 
     // MARK: Opening
@@ -27,11 +27,11 @@ struct ConnectPacer: Sendable {
     var hasMissed: Bool { misses > 0 }
     var hasFailed: Bool { failures > 0 || hasMissed }
     /// When the backoff and the rate limit allow a new connection.
-    var mayConnectAt: Int64 { max(connectNotBefore, churn.nextTokenAt) }
+    var mayConnectAt: BootTime { max(connectNotBefore, churn.nextTokenAt) }
 
     /// Returns whether a connection may be opened now, and if so counts it against the rate limit.
     mutating func admit(now: Moment, effects: inout [PoolEffect]) -> Bool {
-        guard now.bootMilliseconds >= connectNotBefore else { return false }
+        guard now.boot >= connectNotBefore else { return false }
         guard isWithinRate(now: now) else {
             if !isChurnReported { effects.append(.report(.churnLimited)) }
             isChurnReported = true
@@ -44,7 +44,7 @@ struct ConnectPacer: Sendable {
 
     /// Whether the rate limit allows one more connection.
     mutating func isWithinRate(now: Moment) -> Bool {
-        churn.refill(bootMilliseconds: now.bootMilliseconds)
+        churn.refill(bootMilliseconds: now.boot)
         return churn.holds(1)
     }
 
@@ -56,9 +56,9 @@ struct ConnectPacer: Sendable {
 
     /// Takes back the charge for a connection that was put to use, unless another was refunded just before.
     mutating func refund(now: Moment, settings: PoolSettings) {
-        guard now.bootMilliseconds >= nextRefundAt else { return }
-        nextRefundAt = now.bootMilliseconds + settings.refundIntervalMilliseconds
-        churn.refill(bootMilliseconds: now.bootMilliseconds)
+        guard now.boot >= nextRefundAt else { return }
+        nextRefundAt = now.boot + settings.refundIntervalMilliseconds
+        churn.refill(bootMilliseconds: now.boot)
         churn.give()
     }
 
@@ -76,38 +76,38 @@ struct ConnectPacer: Sendable {
         if isReached { failures = min(failures + 1, 64) } else { misses = min(misses + 1, 64) }
         var wait: Int64 = settings.connect.delay(failures: isReached ? failures : misses, random: &random)
         if !isReached { wait = min(wait, settings.unreachableWaitMilliseconds) }
-        connectNotBefore = max(connectNotBefore, now.bootMilliseconds + wait)
+        connectNotBefore = max(connectNotBefore, now.boot + wait)
     }
 
     /// Ends the backoff after failed connections.
     mutating func forgetFailures() {
         failures = 0
         misses = 0
-        connectNotBefore = .min
+        connectNotBefore = .distantPast
     }
 
     // MARK: Replacing
 
     /// When a degraded connection may be replaced. A poor connection is better than none, so the rate limit must allow
     /// two new connections: the replacement and one more.
-    var mayReplaceAt: Int64 { max(replaceNotBefore, connectNotBefore, churn.nextAt(2)) }
+    var mayReplaceAt: BootTime { max(replaceNotBefore, connectNotBefore, churn.nextAt(2)) }
 
     mutating func mayReplace(now: Moment) -> Bool {
-        churn.refill(bootMilliseconds: now.bootMilliseconds)
-        return mayReplaceAt <= now.bootMilliseconds
+        churn.refill(bootMilliseconds: now.boot)
+        return mayReplaceAt <= now.boot
     }
 
-    func isReplacementPaused(now: Moment) -> Bool { now.bootMilliseconds < replaceNotBefore }
+    func isReplacementPaused(now: Moment) -> Bool { now.boot < replaceNotBefore }
 
     mutating func pauseReplacement(now: Moment, settings: PoolSettings, random: inout SplitMix64) {
         replacementsSinceHealthy = min(replacementsSinceHealthy + 1, 64)
         replaceNotBefore =
-            now.bootMilliseconds + settings.replacement.delay(failures: replacementsSinceHealthy, random: &random)
+            now.boot + settings.replacement.delay(failures: replacementsSinceHealthy, random: &random)
     }
 
     /// Ends the backoff between replacements, because a connection has proved healthy.
     mutating func noteHealthy() {
         replacementsSinceHealthy = 0
-        replaceNotBefore = .min
+        replaceNotBefore = .distantPast
     }
 }

@@ -46,7 +46,7 @@ public enum Degradation: UInt8, Hashable, Sendable, CaseIterable {
 struct ConnectionHealth: Sendable {
     /// How many requests in a row have failed with a server error, a reset or a timeout.
     private(set) var failures = 0
-    private var failedSince: Int64 = 0
+    private var failedSince: BootTime = .zero
     /// How many requests were served (`Verdict.isServed`) since the last failure.
     private(set) var servedInARow = 0
     private var cause = Degradation.serverErrors
@@ -55,7 +55,7 @@ struct ConnectionHealth: Sendable {
 
     // Late requests are detected without a timestamp per request. Time is divided into laps. If more requests had
     // started before the previous lap than have ended by now, at least that many have waited longer than a lap.
-    private var lapEndsAt: Int64
+    private var lapEndsAt: BootTime
     private var started = Marked()
     private var served = Marked()
     private var failed = Marked()
@@ -77,16 +77,16 @@ struct ConnectionHealth: Sendable {
     }
 
     init(now: Moment, settings: PoolSettings) {
-        lapEndsAt = now.bootMilliseconds + settings.lateAfterMilliseconds
+        lapEndsAt = now.boot + settings.lateAfterMilliseconds
     }
 
     private mutating func turn(_ now: Moment, _ settings: PoolSettings) {
-        guard now.bootMilliseconds >= lapEndsAt else { return }
-        let skipping = now.bootMilliseconds - lapEndsAt >= settings.lateAfterMilliseconds
+        guard now.boot >= lapEndsAt else { return }
+        let skipping = now.boot - lapEndsAt >= settings.lateAfterMilliseconds
         started.mark(skipping: skipping)
         served.mark(skipping: skipping)
         failed.mark(skipping: skipping)
-        lapEndsAt = now.bootMilliseconds + settings.lateAfterMilliseconds
+        lapEndsAt = now.boot + settings.lateAfterMilliseconds
     }
 
     /// How many requests the connection has served since it was opened.
@@ -118,7 +118,7 @@ struct ConnectionHealth: Sendable {
     mutating func fail(_ degradation: Degradation, _ now: Moment, _ settings: PoolSettings) {
         end(now, settings)
         if degradation == .resets, expectedResets > 0 { return expectedResets -= 1 }
-        if failures == 0 { failedSince = now.bootMilliseconds }
+        if failures == 0 { failedSince = now.boot }
         failures += 1
         failed.now += 1
         servedInARow = 0
@@ -132,14 +132,14 @@ struct ConnectionHealth: Sendable {
     mutating func diagnose(_ now: Moment, _ settings: PoolSettings) -> Degradation? {
         turn(now, settings)
         if failures >= settings.failuresMax { return cause }
-        if failures > 1, failedSince + settings.failingMilliseconds <= now.bootMilliseconds { return cause }
+        if failures > 1, failedSince + settings.failingMilliseconds <= now.boot { return cause }
         // Occasional failures are tolerated, but not a third of all recent requests.
         if failed.recent >= 2 * settings.failuresMax, failed.recent * 2 >= served.recent { return cause }
         return late > 0 && late * 4 >= served.recent ? .late : nil
     }
 
-    /// When to call `diagnose` again even if no request ends, in milliseconds since boot; nil if there is no need.
-    func deadline(_ settings: PoolSettings) -> Int64? {
+    /// When to call `diagnose` again even if no request ends; nil if there is no need.
+    func deadline(_ settings: PoolSettings) -> BootTime? {
         let lateness = started.now > ended ? lapEndsAt : nil
         guard failures > 1 else { return lateness }
         let failing = failedSince + settings.failingMilliseconds

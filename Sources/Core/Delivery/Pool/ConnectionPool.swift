@@ -45,7 +45,7 @@ public final class ConnectionPool {
     private var waiting: Int = 0
     /// The most requests that were waiting or in flight at once, in the period that ends at `shrinkAt`.
     private var peakDemand: Int = 0
-    private var shrinkAt: Int64 = .min
+    private var shrinkAt: BootTime = .distantPast
     private var isStarted: Bool = false
     private var isShuttingDown: Bool = false
     private var random: SplitMix64
@@ -131,10 +131,10 @@ public final class ConnectionPool {
         return connections.leastLoaded(avoiding: isBulk ? spareIndex : nil)
     }
 
-    /// When to call `tick` next, in milliseconds since boot; nil if nothing is scheduled.
-    public var nextDeadline: Int64? {
+    /// When to call `tick` next; nil if nothing is scheduled.
+    public var nextDeadline: BootTime? {
         var next = circuit.deadline
-        func consider(_ time: Int64?) {
+        func consider(_ time: BootTime?) {
             if let time { next = next.map { min($0, time) } ?? time }
         }
         for at in connections.indices {
@@ -275,7 +275,7 @@ public final class ConnectionPool {
         guard let at = connections.find(id) else { return counters.ignored += 1 }
         if connections[at].isOpen { refundOpening(at, now) }
         let connection = connections.remove(at: at)
-        noteLoss(now.bootMilliseconds)
+        noteLoss(now.boot)
         // Only a connection that ends before its first response indicates a problem at the peer.
         if connection.isLive, !connection.isProven {
             noteFailure(now, isReached: connection.isOpen)
@@ -308,7 +308,7 @@ public final class ConnectionPool {
         unpark()
         circuit.tick(now)
         for at in connections.indices { check(at, now) }
-        if shrinkAt <= now.bootMilliseconds {
+        if shrinkAt <= now.boot {
             connections.shrink(to: peakDemand, now: now, effects: &effects)
             beginDemandPeriod(now)
         }
@@ -354,17 +354,17 @@ public final class ConnectionPool {
             assert(!isShuttingDown && !circuit.isOpen, "a stopped pool opens a connection")
             counters.connects += 1
             connections.connect(timeoutMilliseconds: pacer.connectTimeout(settings), now: now, effects: &effects)
-            noteLoss(now.bootMilliseconds)
+            noteLoss(now.boot)
             beginDemandPeriod(now)
         }
     }
 
     private func beginDemandPeriod(_ now: Moment) {
         peakDemand = waiting + inUse
-        shrinkAt = now.bootMilliseconds + settings.shrinkAfterMilliseconds
+        shrinkAt = now.boot + settings.shrinkAfterMilliseconds
     }
 
-    private func noteLoss(_ time: Int64) {
+    private func noteLoss(_ time: BootTime) {
         if !connections.isConnected { outage.noteLoss(since: time) }
     }
 
@@ -459,7 +459,7 @@ public final class ConnectionPool {
         pacer.pauseReplacement(now: now, settings: settings, random: &random)
         counters.replaced[Int(degradation.rawValue)] += 1
         effects.append(.report(.replaced(connections[at].id, degradation, response: response)))
-        connections[at].givenUpAt = now.bootMilliseconds
+        connections[at].givenUpAt = now.boot
         connections.drain(at, now: now, effects: &effects)
         connections.closeIfDrained(at, effects: &effects)
     }
@@ -468,25 +468,25 @@ public final class ConnectionPool {
 
     private func check(_ at: Int, _ now: Moment) {
         switch connections[at].phase {
-        case .connecting(let deadline) where deadline <= now.bootMilliseconds:
+        case .connecting(let deadline) where deadline <= now.boot:
             noteFailure(now, isReached: false)
             outage.noteProblem(OutageRecord.unreachable, now: now, metRequests: false)
             connections.close(at, reason: .connectTimeout, effects: &effects)
-        case .draining(let deadline) where deadline <= now.bootMilliseconds:
+        case .draining(let deadline) where deadline <= now.boot:
             connections.close(at, reason: .drainTimeout, effects: &effects)
-        case .draining where connections.takeBackDeadline(at).map { $0 <= now.bootMilliseconds } ?? false:
+        case .draining where connections.takeBackDeadline(at).map { $0 <= now.boot } ?? false:
             connections.close(at, reason: .sick, effects: &effects)
         case .open, .draining: checkLife(at, now)
         case .connecting, .closing: break
         }
-        if waiting > 0, let starved = connections.starvedDeadline(at), starved <= now.bootMilliseconds {
+        if waiting > 0, let starved = connections.starvedDeadline(at), starved <= now.boot {
             connections[at].degradation = .noStreams
         }
         examine(at, nil, now)
     }
 
     private func checkLife(_ at: Int, _ now: Moment) {
-        guard let deadline = connections[at].lifeDeadline(settings), deadline <= now.bootMilliseconds else { return }
+        guard let deadline = connections[at].lifeDeadline(settings), deadline <= now.boot else { return }
         if let askedAt = connections[at].pingedAt {
             connections.close(at, reason: .silent, effects: &effects)
             outage.noteProblem("connections stop responding", now: now, metRequests: connections[at].inUse > 0)

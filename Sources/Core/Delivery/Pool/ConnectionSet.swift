@@ -9,7 +9,7 @@ struct ConnectionSet: ~Copyable {
     private var lastID: UInt64 = 0
     private var spare = SpareConnection()
     /// When a request was served last.
-    private var servedAt = Int64.min
+    private var servedAt = BootTime.distantPast
 
     init(settings: PoolSettings) { self.settings = settings }
 
@@ -55,7 +55,7 @@ struct ConnectionSet: ~Copyable {
     /// The index of the `SpareConnection`; nil if there is none.
     var spareIndex: Int? { spare.index(in: connections, settings) }
 
-    mutating func noteSmallPush(now: Moment) { spare.noteSmallPush(now: now.bootMilliseconds) }
+    mutating func noteSmallPush(now: Moment) { spare.noteSmallPush(now: now.boot) }
 
     /// The least loaded connection with room. The one at index `avoided` comes last.
     func leastLoaded(avoiding avoided: Int?) -> ConnectionID? {
@@ -78,7 +78,7 @@ struct ConnectionSet: ~Copyable {
     /// Notes a served request, and returns whether its connection is open and has no late request.
     mutating func serve(_ at: Int, now: Moment) -> Bool {
         guard connections[at].serve(now, settings) else { return false }
-        servedAt = now.bootMilliseconds
+        servedAt = now.boot
         return true
     }
 
@@ -86,7 +86,7 @@ struct ConnectionSet: ~Copyable {
 
     /// Marks the connections that have been idle for long as quiet, and gives up a spare that is no longer needed.
     mutating func noteSilence(now: Moment) {
-        spare.expire(now: now.bootMilliseconds)
+        spare.expire(now: now.boot)
         for at in connections.indices { connections[at].noteSilence(now, settings) }
     }
 
@@ -97,7 +97,7 @@ struct ConnectionSet: ~Copyable {
     }
 
     mutating func ping(_ at: Int, now: Moment, effects: inout [PoolEffect]) {
-        connections[at].pingedAt = now.bootMilliseconds
+        connections[at].pingedAt = now.boot
         effects.append(.ping(connections[at].id))
     }
 
@@ -108,7 +108,7 @@ struct ConnectionSet: ~Copyable {
         lastID += 1
         let id = ConnectionID(rawValue: lastID)
         assert(connections.allSatisfy { $0.id.rawValue < lastID }, "a connection ID is used twice")
-        let deadline: Int64 = now.bootMilliseconds + timeoutMilliseconds
+        let deadline: BootTime = now.boot + timeoutMilliseconds
         connections.append(PooledConnection(id: id, deadline: deadline, now: now, settings: settings))
         effects.append(.connect(id))
     }
@@ -155,10 +155,10 @@ struct ConnectionSet: ~Copyable {
     // MARK: Deadlines
 
     /// When the connection has been in its phase for too long. `hasWaiting` says whether requests wait for room.
-    func deadline(_ at: Int, hasWaiting: Bool) -> Int64? {
+    func deadline(_ at: Int, hasWaiting: Bool) -> BootTime? {
         switch connections[at].phase {
         case .connecting(let deadline): deadline
-        case .draining(let deadline): min(deadline, takeBackDeadline(at) ?? .max)
+        case .draining(let deadline): min(deadline, takeBackDeadline(at) ?? .distantFuture)
         case .open: hasWaiting ? starvedDeadline(at) : nil
         case .closing: nil
         }
@@ -166,13 +166,13 @@ struct ConnectionSet: ~Copyable {
 
     /// When to close a replaced connection so that its remaining requests are retried; nil until another connection has
     /// served a request.
-    func takeBackDeadline(_ at: Int) -> Int64? {
+    func takeBackDeadline(_ at: Int) -> BootTime? {
         guard let givenUpAt = connections[at].givenUpAt, servedAt > givenUpAt else { return nil }
         return givenUpAt + settings.takeBackAfterMilliseconds
     }
 
     /// When a connection whose peer allows no streams counts as degraded, if requests wait.
-    func starvedDeadline(_ at: Int) -> Int64? {
+    func starvedDeadline(_ at: Int) -> BootTime? {
         guard connections[at].isOpen, connections[at].degradation == nil else { return nil }
         return connections[at].starvedSince.map { $0 + settings.starvedAfterMilliseconds }
     }

@@ -8,17 +8,17 @@ struct OutageRecord: Sendable {
     /// Since when and why all attempts have failed; nil while the pool is healthy.
     private(set) var problem: PoolProblem?
     /// Since when there is no connection that is open; nil while there is one.
-    private var lostAt: Int64?
+    private var lostAt: BootTime?
     /// Since when connecting has failed while requests waited or after an earlier connection had opened. Nil once a
     /// connection opens.
-    private var missedAt: Int64?
+    private var missedAt: BootTime?
     private var hasBeenOpen: Bool = false
 
     /// `Reach.lost` with its times; nil while a connection is open, and before the first attempt.
     var loss: Reach? { lostAt.map { .lost(since: $0, missedSince: missedAt) } }
 
     /// Notes that no connection has been open since `time`.
-    mutating func noteLoss(since time: Int64) {
+    mutating func noteLoss(since time: BootTime) {
         if lostAt == nil { lostAt = time }
     }
 
@@ -26,14 +26,14 @@ struct OutageRecord: Sendable {
     /// makes idle nodes report an outage of APNs too, so that nodes do not pass shards back and forth.
     mutating func noteMissed(hasWaiting: Bool, now: Moment) {
         guard missedAt == nil, lostAt != nil, hasWaiting || hasBeenOpen else { return }
-        missedAt = now.bootMilliseconds
+        missedAt = now.boot
     }
 
     mutating func noteProblem(_ reason: String, now: Moment, metRequests: Bool = true) {
-        let former: PoolProblem? = problem.flatMap { $0.isRecent(bootMilliseconds: now.bootMilliseconds) ? $0 : nil }
+        let former: PoolProblem? = problem.flatMap { $0.isRecent(bootMilliseconds: now.boot) ? $0 : nil }
         problem = PoolProblem(
-            sinceBootMilliseconds: former?.sinceBootMilliseconds ?? now.bootMilliseconds, reason: reason,
-            lastBootMilliseconds: now.bootMilliseconds, metRequests: metRequests || former?.metRequests == true)
+            sinceBootMilliseconds: former?.sinceBootMilliseconds ?? now.boot, reason: reason,
+            lastBootMilliseconds: now.boot, metRequests: metRequests || former?.metRequests == true)
     }
 
     mutating func noteOpened() {

@@ -1,3 +1,5 @@
+public import CarillonPrimitives
+
 /// Identifies one connection of a pool. A pool never reuses an ID.
 public struct ConnectionID: RawRepresentable, Hashable, Sendable {
     /// Counts up from 1.
@@ -79,12 +81,12 @@ public enum PoolReport: Hashable, Sendable {
 
 /// A period in which all of a pool's attempts to connect or send have failed.
 public struct PoolProblem: Hashable, Sendable {
-    /// When it began, in milliseconds since boot.
-    public var sinceBootMilliseconds: Int64
+    /// When it began.
+    public var sinceBootMilliseconds: BootTime
     /// What went wrong last, in words.
     public var reason: String
-    /// When the latest failure happened, in milliseconds since boot.
-    public var lastBootMilliseconds: Int64
+    /// When the latest failure happened.
+    public var lastBootMilliseconds: BootTime
     /// Whether requests were affected. If not, the problem ends as soon as a connection works.
     var metRequests: Bool
 
@@ -93,7 +95,7 @@ public struct PoolProblem: Hashable, Sendable {
 
     /// Whether the last failure is recent enough to report. Waiting requests are retried within `recentMilliseconds`,
     /// so after that the affected events have expired or moved elsewhere.
-    public func isRecent(bootMilliseconds: Int64) -> Bool {
+    public func isRecent(bootMilliseconds: BootTime) -> Bool {
         bootMilliseconds - lastBootMilliseconds <= Self.recentMilliseconds
     }
 

@@ -3,10 +3,10 @@ import CarillonPrimitives
 /// What a pool knows about one connection.
 struct PooledConnection: Sendable {
     enum Phase: Sendable, Equatable {
-        case connecting(deadline: Int64)
+        case connecting(deadline: BootTime)
         case open
         /// Takes no more requests; closed when the last has ended.
-        case draining(deadline: Int64)
+        case draining(deadline: BootTime)
         /// The pool has emitted `close` and waits for `closed`.
         case closing
 
@@ -30,13 +30,13 @@ struct PooledConnection: Sendable {
     var isProven = false
     var inUse = 0
     private(set) var started = 0
-    private var heardAt: Int64
-    var pingedAt: Int64?
+    private var heardAt: BootTime
+    var pingedAt: BootTime?
     /// Whether the connection was idle for `quietAfterMilliseconds`. It then takes no request until the peer is heard.
     private var isQuiet = false
     /// Since when a request has waited for this quiet connection to answer a PING.
-    private(set) var wokenAt: Int64?
-    private(set) var starvedSince: Int64?
+    private(set) var wokenAt: BootTime?
+    private(set) var starvedSince: BootTime?
     /// A score that error responses raise and successes lower, never below 0. At `penaltyMax`, `isDistrusted` is set.
     var penalty = 0
     var isDistrusted = false
@@ -46,12 +46,12 @@ struct PooledConnection: Sendable {
     /// Whether `claimRefund` has already succeeded for this connection.
     private var isRewarded = false
     /// When the pool began to drain it because it is degraded.
-    var givenUpAt: Int64?
+    var givenUpAt: BootTime?
 
-    init(id: ConnectionID, deadline: Int64, now: Moment, settings: PoolSettings) {
+    init(id: ConnectionID, deadline: BootTime, now: Moment, settings: PoolSettings) {
         self.id = id
         phase = .connecting(deadline: deadline)
-        heardAt = now.bootMilliseconds
+        heardAt = now.boot
         health = ConnectionHealth(now: now, settings: settings)
     }
 
@@ -80,7 +80,7 @@ struct PooledConnection: Sendable {
 
     mutating func startRequest(_ now: Moment, _ settings: PoolSettings) {
         // Silence counts from here: an idle connection may have been quiet for long.
-        if inUse == 0 { heardAt = max(heardAt, now.bootMilliseconds) }
+        if inUse == 0 { heardAt = max(heardAt, now.boot) }
         inUse += 1
         started += 1
         health.start(now, settings)
@@ -91,18 +91,18 @@ struct PooledConnection: Sendable {
         if let limit, limit < inUse { health.expectResets(inUse - limit) }
         peerLimit = limit.map { max(0, $0) }
         let isStarved = peerLimit == 0
-        starvedSince = isStarved ? starvedSince ?? now.bootMilliseconds : nil
+        starvedSince = isStarved ? starvedSince ?? now.boot : nil
         if !isStarved, degradation == .noStreams { degradation = nil }
     }
 
     mutating func drain(_ now: Moment, _ settings: PoolSettings) {
-        phase = .draining(deadline: now.bootMilliseconds + settings.drainTimeoutMilliseconds)
+        phase = .draining(deadline: now.boot + settings.drainTimeoutMilliseconds)
     }
 
     // MARK: Signs of life
 
     mutating func heard(_ now: Moment) {
-        heardAt = max(heardAt, now.bootMilliseconds)
+        heardAt = max(heardAt, now.boot)
         pingedAt = nil
         isQuiet = false
         wokenAt = nil
@@ -111,18 +111,18 @@ struct PooledConnection: Sendable {
     /// Marks an open connection without requests as quiet if the peer has been silent for long.
     mutating func noteSilence(_ now: Moment, _ settings: PoolSettings) {
         guard isOpen, inUse == 0 else { return }
-        isQuiet = now.bootMilliseconds - heardAt >= settings.quietAfterMilliseconds
+        isQuiet = now.boot - heardAt >= settings.quietAfterMilliseconds
     }
 
     /// Begins to wait for a sign of life if the connection `isQuiet`; returns true if a PING has to be sent for that.
     mutating func wake(_ now: Moment) -> Bool {
         guard isQuiet, wokenAt == nil else { return false }
-        wokenAt = now.bootMilliseconds
+        wokenAt = now.boot
         return pingedAt == nil
     }
 
     /// When to send a PING or, if one is outstanding, to close the connection.
-    func lifeDeadline(_ settings: PoolSettings) -> Int64? {
+    func lifeDeadline(_ settings: PoolSettings) -> BootTime? {
         guard isOpen || isDraining else { return nil }
         if let wokenAt { return wokenAt + settings.wakeTimeoutMilliseconds }
         if let pingedAt { return pingedAt + settings.pongTimeoutMilliseconds }

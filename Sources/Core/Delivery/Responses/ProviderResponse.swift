@@ -8,12 +8,12 @@ public struct ProviderResponse: Hashable, Sendable {
     public var reason: Reason?
     /// The `retry-after` header in milliseconds; nil if absent. Apple does not document it, but it is honored.
     public var retryAfterMilliseconds: Int64?
-    /// `timestamp` of a 410 body: when APNs knew the token was dead, in milliseconds since 1970.
-    public var sinceMilliseconds: Int64?
+    /// `timestamp` of a 410 body: when APNs knew the token was dead.
+    public var sinceMilliseconds: WallTime?
 
     /// Makes a response.
     public init(
-        status: UInt16, reason: Reason? = nil, retryAfterMilliseconds: Int64? = nil, sinceMilliseconds: Int64? = nil
+        status: UInt16, reason: Reason? = nil, retryAfterMilliseconds: Int64? = nil, sinceMilliseconds: WallTime? = nil
     ) {
         self.status = status
         self.reason = reason
@@ -32,8 +32,8 @@ public struct ProviderResponse: Hashable, Sendable {
     /// `text`, followed by the time until which a `retry-after` is honoured, so that operators see why nothing is sent.
     public func text(now: Moment) -> String {
         guard let asked = waitMilliseconds, asked > 0 else { return text }
-        let end = now.wallMilliseconds + asked
-        let second = Int(end / 1000 % 86_400)
+        let end = now.wall + asked
+        let second = Int(end.seconds % 86_400)
         let time = [second / 3600, second / 60 % 60, second % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }
         return "\(text) with Retry-After, backing off until \(time.joined(separator: ":")) UTC"
     }

@@ -1,3 +1,5 @@
+public import CarillonPrimitives
+
 /// How to react to a response (Docs/APNs.md 3.4).
 public enum Reaction: Hashable, Sendable {
     /// Done: 2xx, or a delete of a channel that is gone already.
@@ -6,8 +8,8 @@ public enum Reaction: Hashable, Sendable {
     case fix
     /// Refused for an unknown reason. The request is retried, unless a newer item waits.
     case unclear
-    /// Forget the token, unless it was registered after `sinceMilliseconds` (since 1970), if APNs gave that time.
-    case dropToken(sinceMilliseconds: Int64?)
+    /// Forget the token, unless it was registered after `sinceMilliseconds`, if APNs gave that time.
+    case dropToken(sinceMilliseconds: WallTime?)
     /// Sign a new provider token, at most once in 20 minutes, and use a new connection. For FCM, fetch a new access
     /// token.
     case signAgain

@@ -1,5 +1,6 @@
-/// Limits a route's requests in flight for large audiences (`PushItem.isBulk`) while they delay small pushes. Times are
-/// in milliseconds since boot.
+import CarillonPrimitives
+
+/// Limits a route's requests in flight for large audiences (`PushItem.isBulk`) while they delay small pushes.
 ///
 /// Requests beyond the current rate times the usual latency only queue: in socket buffers, at the host, and as
 /// responses that the sending loop must read first. The window keeps that queue near `ResponseDelay`'s target. It
@@ -7,7 +8,7 @@
 struct BulkWindow {
     /// The requests that have departed since the last decision. Earlier ones say nothing about its effect.
     private struct Round {
-        var since: Int64 = .min
+        var since: BootTime = .distantPast
         var peak: Int = 0
         var responses: Int = 0
         var milliseconds: Int64 = 0
@@ -35,22 +36,22 @@ struct BulkWindow {
     private var isLoaded: Bool { inFlight > floor + floor / 4 }
 
     /// Removes the limit if small pushes no longer need it.
-    mutating func expire(now: Int64) { if !delay.asksToYield(now: now) { (size, shrinks) = (nil, 0) } }
+    mutating func expire(now: BootTime) { if !delay.asksToYield(now: now) { (size, shrinks) = (nil, 0) } }
 
-    mutating func noteRequest(now: Int64) {
+    mutating func noteRequest(now: BootTime) {
         inFlight += 1
         round.peak = max(round.peak, inFlight)
         if isLoaded { delay.noteLoad(now: now) }
     }
 
     /// Notes the end of a request, with or without a response.
-    mutating func noteEnd(now: Int64) {
+    mutating func noteEnd(now: BootTime) {
         if isLoaded { delay.noteLoad(now: now) }
         inFlight -= 1
     }
 
     /// Notes a response, and decides on the size once a whole window of them has arrived.
-    mutating func noteResponse(departedAt: Int64, now: Int64) {
+    mutating func noteResponse(departedAt: BootTime, now: BootTime) {
         guard departedAt >= round.since else { return }
         round.responses += 1
         round.milliseconds += now - departedAt

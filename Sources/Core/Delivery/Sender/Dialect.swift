@@ -14,7 +14,7 @@ final class Dialect {
     func body(of shared: SharedItem, to destination: Destination, now: Moment) -> [UInt8]? {
         switch provider {
         case .apns: apnsBodies.body(of: shared)
-        case .fcm: fcmBodies.body(of: shared.item, to: destination, nowSeconds: now.wallMilliseconds / 1_000)
+        case .fcm: fcmBodies.body(of: shared.item, to: destination, nowSeconds: now.wall.seconds)
         }
     }
 
@@ -30,7 +30,7 @@ final class Dialect {
     }
 
     /// Applies a 429 to the app's budget, unless it concerns only one device or the provider token.
-    static func slowDown(_ budget: inout AppBudget, after response: ProviderResponse, to: Destination, _ now: Int64) {
+    static func slowDown(_ budget: inout AppBudget, after response: ProviderResponse, to: Destination, now: BootTime) {
         switch response.reason?.text {
         case "TooManyProviderTokenUpdates", FCMClassifier.deviceQuota: break
         case FCMClassifier.projectQuota: budget.pause(until: now + (response.waitMilliseconds ?? 0))

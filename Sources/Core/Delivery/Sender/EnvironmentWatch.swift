@@ -1,6 +1,8 @@
+package import CarillonPrimitives
+
 /// Limits how long pushes wait for an app's other APNs environment (sandbox or production), and remembers why it
 /// failed. Such pushes share their events with the app's default environment, which must not wait out an outage of the
-/// other. Times are milliseconds since boot.
+/// other.
 package struct EnvironmentWatch: Sendable {
     /// How long pushes wait for the environment before they are given up. It allows for DNS, TLS and the first
     /// response.
@@ -10,16 +12,16 @@ package struct EnvironmentWatch: Sendable {
     private static let failingTimeoutMilliseconds: Int64 = 1_000
 
     /// When to give up the waiting pushes; nil if none waits.
-    private(set) var deadline: Int64?
+    private(set) var deadline: BootTime?
     /// The latest failure, unless APNs has served a request since.
-    package private(set) var failure: (reason: String, at: Int64)?
+    package private(set) var failure: (reason: String, at: BootTime)?
 
-    mutating func record(isWaiting: Bool, now: Int64) {
+    mutating func record(isWaiting: Bool, now: BootTime) {
         let timeout: Int64 = failure == nil ? Self.timeoutMilliseconds : Self.failingTimeoutMilliseconds
         deadline = isWaiting ? deadline ?? now + timeout : nil
     }
 
-    mutating func record(_ verdict: Verdict, now: Int64) {
+    mutating func record(_ verdict: Verdict, now: BootTime) {
         if verdict.blamesEnvironment {
             noteFailure(verdict.response.text, now: now)
         } else if verdict.isServed {
@@ -27,7 +29,7 @@ package struct EnvironmentWatch: Sendable {
         }
     }
 
-    mutating func noteFailure(_ reason: String, now: Int64) {
+    mutating func noteFailure(_ reason: String, now: BootTime) {
         failure = (reason, now)
         deadline = deadline.map { min($0, now + Self.failingTimeoutMilliseconds) }
     }

@@ -1,3 +1,5 @@
+import CarillonPrimitives
+
 /// The requests in flight on one sending loop, in the order in which they were sent.
 ///
 /// All requests have the same timeout, so the next to expire is always at the front of a linked list, and nothing has
@@ -15,8 +17,8 @@ struct FlightTable {
         var operation: Operation
         var link: LinkID
         var departure: Departure
-        /// When the request was sent, in milliseconds since boot.
-        var departedAt: Int64
+        /// When the request was sent.
+        var departedAt: BootTime
         /// The size of the request's payload.
         var bytes = 0
         var subject: PushSubject?
@@ -79,7 +81,7 @@ struct FlightTable {
     }
 
     /// Marks the oldest request as cancelled and returns it, if it was sent by `time`. Each is returned once.
-    mutating func expire(departedBy time: Int64) -> (id: FlightID, flight: Flight)? {
+    mutating func expire(departedBy time: BootTime) -> (id: FlightID, flight: Flight)? {
         guard oldest >= 0 else { return nil }
         let index = Int(oldest)
         guard let flight = slots[index].flight, flight.departedAt <= time else { return nil }
@@ -88,8 +90,8 @@ struct FlightTable {
         return (id(at: index), flight)
     }
 
-    /// When the oldest request that is not cancelled was sent, in milliseconds since boot; nil if there is none.
-    var oldestDeparture: Int64? {
+    /// When the oldest request that is not cancelled was sent; nil if there is none.
+    var oldestDeparture: BootTime? {
         oldest >= 0 ? slots[Int(oldest)].flight?.departedAt : nil
     }
 

@@ -17,12 +17,12 @@ public final class PoolRoute {
     public let pool: ConnectionPool
     /// Limits the requests for large audiences while they delay small pushes.
     var window: BulkWindow
-    /// When APNs last accepted a request, in milliseconds since boot.
-    var acceptedAt = Int64.min
+    /// When APNs last accepted a request.
+    var acceptedAt = BootTime.distantPast
     /// Selects which of `outlets` is served first. It advances with every dispatch, so that they take turns.
     var turn = 0
-    /// When to ask the budget again, in milliseconds since boot; nil unless lanes wait for it.
-    var budgetRetryAt: Int64?
+    /// When to ask the budget again; nil unless lanes wait for it.
+    var budgetRetryAt: BootTime?
     /// Limits how long pushes wait for this route; nil unless it leads to the app's other APNs environment.
     package internal(set) var watch: EnvironmentWatch?
     /// Whether the pool was last told that lanes wait. If not, it opens no connection for them.
@@ -72,7 +72,7 @@ public final class PoolRoute {
         pool.need(waiting: waiting, now: now)
     }
 
-    func noteResponse(to flight: FlightTable.Flight, now: Int64) {
+    func noteResponse(to flight: FlightTable.Flight, now: BootTime) {
         if flight.isBulk { window.noteEnd(now: now) }
         window.delay.noteResponse(departedAt: flight.departedAt, isSmall: !flight.isBulk, now: now)
         if flight.isBulk { window.noteResponse(departedAt: flight.departedAt, now: now) }

@@ -1,5 +1,6 @@
-/// Measures whether large audiences delay the responses to small pushes at one host. Times are in milliseconds since
-/// boot.
+import CarillonPrimitives
+
+/// Measures whether large audiences delay the responses to small pushes at one host.
 ///
 /// It learns the host's usual latency from requests that had no large audience beside them. A host that is slow for
 /// everyone therefore causes no delay here. Those requests can be slow because the node is busy, so faster responses
@@ -19,12 +20,12 @@ final class ResponseDelay {
     /// How many small pushes have missed the target under load.
     private(set) var lateCount: Int = 0
     private var samples: Double = 0
-    private var loadedAt: Int64 = .min
-    private var smallAt: Int64 = .min
+    private var loadedAt: BootTime = .distantPast
+    private var smallAt: BootTime = .distantPast
     private var hasBeenLate: Bool = false
 
     /// Whether large audiences must keep to their `BulkWindow`.
-    func asksToYield(now: Int64) -> Bool {
+    func asksToYield(now: BootTime) -> Bool {
         hasBeenLate && now < smallAt + Self.smallMemoryMilliseconds && now < loadedAt + Self.loadMemoryMilliseconds
     }
 
@@ -32,12 +33,12 @@ final class ResponseDelay {
     func noteLoaded(meanMilliseconds: Double) { usualMilliseconds = min(usualMilliseconds, meanMilliseconds) }
 
     /// Notes that enough requests are in flight to queue behind each other.
-    func noteLoad(now: Int64) {
+    func noteLoad(now: BootTime) {
         hasBeenLate = asksToYield(now: now)
         loadedAt = now
     }
 
-    func noteResponse(departedAt: Int64, isSmall: Bool, now: Int64) {
+    func noteResponse(departedAt: BootTime, isSmall: Bool, now: BootTime) {
         if isSmall { (hasBeenLate, smallAt) = (asksToYield(now: now), now) }
         let excess = Double(now - departedAt) - usualMilliseconds
         if departedAt > loadedAt {

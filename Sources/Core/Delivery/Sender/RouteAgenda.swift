@@ -1,3 +1,5 @@
+import CarillonPrimitives
+
 /// The routes that a turn must visit, by their indices, so that idle apps cost it nothing.
 ///
 /// A route is *active* or *parked*. `Sender` parks one only if visiting it would have no effect. It becomes active
@@ -8,13 +10,13 @@ final class RouteAgenda {
     /// The routes that were parked since the last `takeChanged`.
     private var newlyParked = SortedIndices()
     /// The parked routes that have a deadline.
-    private var deadlines = SlotHeap()
+    private var deadlines = SlotHeap<BootTime>()
     private var positions: [Int32] = []
     /// The route of each `Outlet.index`.
     private var routesByOutlet: [Int?] = []
 
-    /// The earliest deadline of a parked route, in milliseconds since boot.
-    var nextDeadline: Int64? { deadlines.first?.key }
+    /// The earliest deadline of a parked route.
+    var nextDeadline: BootTime? { deadlines.first?.key }
 
     /// Adds the next route, which begins active.
     func addRoute(for outlets: [Outlet]) {
@@ -23,11 +25,11 @@ final class RouteAgenda {
             routesByOutlet[outlet.index] = positions.count
         }
         active.insert(positions.count)
-        positions.append(SlotHeap.nowhere)
+        positions.append(HeapPosition.nowhere)
     }
 
     func activate(_ route: Int) {
-        if positions[route] != SlotHeap.nowhere { deadlines.remove(route, positions: &positions) }
+        if positions[route] != HeapPosition.nowhere { deadlines.remove(route, positions: &positions) }
         active.insert(route)
     }
 
@@ -35,11 +37,11 @@ final class RouteAgenda {
         if outlet < routesByOutlet.count, let route = routesByOutlet[outlet] { activate(route) }
     }
 
-    func activateDue(now: Int64) {
+    func activateDue(now: BootTime) {
         while let first = deadlines.first, first.key <= now { activate(Int(first.slot)) }
     }
 
-    func park(_ route: Int, until deadline: Int64?) {
+    func park(_ route: Int, until deadline: BootTime?) {
         active.remove(route)
         newlyParked.insert(route)
         if let deadline { deadlines.insert(route, key: deadline, order: UInt64(route), positions: &positions) }

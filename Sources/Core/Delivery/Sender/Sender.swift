@@ -43,7 +43,7 @@ public final class Sender {
     /// What is known about large requests getting lost on the network, by app index. An app has an entry only from a
     /// suspicious loss until a request of that size arrives.
     private var sizeLimits: [UInt16: SizeLimit] = [:]
-    private var laneTickedAt = Int64.min
+    private var laneTickedAt = BootTime.distantPast
     private var random: SplitMix64
     private var effects: [SenderEffect] = []
     /// The last result of `reach`; nil if a route's reach has changed since.
@@ -153,24 +153,24 @@ public final class Sender {
     /// How many requests are under way.
     public var inFlight: Int { flights.count }
 
-    /// Until when each key (`PushItem.keyHandle`) waits for an Android device's rate limit, in milliseconds since boot.
-    package var pacedUntil: [UInt64: Int64] { lanes.pacer?.heldUntil ?? [:] }
+    /// Until when each key (`PushItem.keyHandle`) waits for an Android device's rate limit.
+    package var pacedUntil: [UInt64: BootTime] { lanes.pacer?.heldUntil ?? [:] }
 
     /// The key, version and destination of a request; nil if the request is not in flight.
     public func subject(of id: FlightID) -> PushSubject? { flights.subject(of: id) }
 
-    /// When to call `tick` next, in milliseconds since boot; nil if nothing is scheduled.
-    public var nextDeadline: Int64? {
-        var next = lanes.nextDeadline.map { max($0, laneTickedAt + Self.laneTickMilliseconds) } ?? .max
+    /// When to call `tick` next; nil if nothing is scheduled.
+    public var nextDeadline: BootTime? {
+        var next = lanes.nextDeadline.map { max($0, laneTickedAt + Self.laneTickMilliseconds) } ?? .distantFuture
         if let departure = flights.oldestDeparture { next = min(next, departure + timeoutMilliseconds) }
-        next = min(next, agenda.nextDeadline ?? .max)
+        next = min(next, agenda.nextDeadline ?? .distantFuture)
         for index in activeRoutes {
             let route: PoolRoute = routes[index]
             next = min(
-                min(next, route.pool.nextDeadline ?? .max),
-                min(route.budgetRetryAt ?? .max, route.watch?.deadline ?? .max))
+                min(next, route.pool.nextDeadline ?? .distantFuture),
+                min(route.budgetRetryAt ?? .distantFuture, route.watch?.deadline ?? .distantFuture))
         }
-        return next < .max ? next : nil
+        return next < .distantFuture ? next : nil
     }
 
     /// How many lanes wait for a connection of the route.
@@ -220,22 +220,22 @@ public final class Sender {
 
     /// Ends the backoffs and waits that are over, and cancels requests that have timed out. Call it at `nextDeadline`.
     public func tick(now: Moment) {
-        lanes.pacer?.sweep(now: now.bootMilliseconds)
-        if lanes.nextDeadline ?? .max <= now.bootMilliseconds {
+        lanes.pacer?.sweep(now: now.boot)
+        if lanes.nextDeadline ?? .distantFuture <= now.boot {
             lanes.tick(now: now)
-            laneTickedAt = now.bootMilliseconds
+            laneTickedAt = now.boot
         }
-        agenda.activateDue(now: now.bootMilliseconds)
+        agenda.activateDue(now: now.boot)
         for index in activeRoutes {
             let route: PoolRoute = routes[index]
-            if route.pool.nextDeadline ?? .max <= now.bootMilliseconds { route.pool.tick(now: now) }
-            if route.budgetRetryAt ?? .max <= now.bootMilliseconds { route.budgetRetryAt = nil }
-            guard route.watch?.deadline ?? .max <= now.bootMilliseconds else { continue }
-            route.watch?.noteFailure(route.pool.problem?.reason ?? "APNs does not respond", now: now.bootMilliseconds)
-            route.watch?.record(isWaiting: false, now: now.bootMilliseconds)
+            if route.pool.nextDeadline ?? .distantFuture <= now.boot { route.pool.tick(now: now) }
+            if route.budgetRetryAt ?? .distantFuture <= now.boot { route.budgetRetryAt = nil }
+            guard route.watch?.deadline ?? .distantFuture <= now.boot else { continue }
+            route.watch?.noteFailure(route.pool.problem?.reason ?? "APNs does not respond", now: now.boot)
+            route.watch?.record(isWaiting: false, now: now.boot)
             lanes.abandon(route.outlets[0], now: now)
         }
-        while let (id, flight) = flights.expire(departedBy: now.bootMilliseconds - timeoutMilliseconds) {
+        while let (id, flight) = flights.expire(departedBy: now.boot - timeoutMilliseconds) {
             effects.append(.cancel(id, flight.link))
         }
     }
@@ -262,7 +262,7 @@ public final class Sender {
             index = next
             let route: PoolRoute = routes[index]
             route.budgetRetryAt = nil
-            route.window.expire(now: now.bootMilliseconds)
+            route.window.expire(now: now.boot)
             defer {
                 if route.trust == .otherEnvironment { watchBacklog(of: route, now) }
                 if waiting(for: route) == 0, route.isAtRest { park(index) }
@@ -289,7 +289,7 @@ public final class Sender {
 
     private func watchBacklog(of route: PoolRoute, _ now: Moment) {
         let isWaiting: Bool = route.budgetRetryAt == nil && waiting(for: route) > 0
-        route.watch?.record(isWaiting: isWaiting, now: now.bootMilliseconds)
+        route.watch?.record(isWaiting: isWaiting, now: now.boot)
     }
 
     /// The number of waiting requests to report to the pool, which decides from it whether to open more connections. It
@@ -298,14 +298,14 @@ public final class Sender {
         let waiting = route.budgetRetryAt == nil ? waiting(for: route) : 0
         if waiting > 1, route.pool.bulkRoom > 0 { return 1 }
         guard waiting > 1, let budget else { return waiting }
-        let usage = budget.withBudget { $0.usage(of: route.app, now: now.bootMilliseconds) }
+        let usage = budget.withBudget { $0.usage(of: route.app, now: now.boot) }
         return min(waiting, max(1, Int(usage.limitPerSecond)))
     }
 
     /// Asks the budget for up to `room` requests, lets the lanes of `outlet` choose as many as it grants, and refunds
     /// what they do not use.
     private func chooseRequests(_ outlet: Outlet, of route: PoolRoute, room: Int, _ now: Moment) {
-        let (ready, boot) = (lanes.readyCount(outlet), now.bootMilliseconds)
+        let (ready, boot) = (lanes.readyCount(outlet), now.boot)
         guard room > 0 else { return }
         guard let budget else { return lanes.dispatch(outlet, atMost: room, now: now) }
         let claim = BudgetClaims.Claim(
@@ -318,7 +318,7 @@ public final class Sender {
         if unused > 0 || grant.retryAt != nil && lanes.readyCount(outlet) == 0 {
             budget.withBudget { $0[outlet.app, boot].refund(unused, from: claim.claimant) }
         } else if let retryAt = grant.retryAt {
-            route.budgetRetryAt = min(route.budgetRetryAt ?? .max, retryAt)
+            route.budgetRetryAt = min(route.budgetRetryAt ?? .distantFuture, retryAt)
         }
     }
 
@@ -348,11 +348,11 @@ public final class Sender {
         guard let link else { return lanes.failed(send.id, .unprocessed, now: now) }
         let route: PoolRoute = routes[link.route]
         route.pool.requestStarted(link.connection, now: now)
-        if shared.item.isBulk { route.window.noteRequest(now: now.bootMilliseconds) }
+        if shared.item.isBulk { route.window.noteRequest(now: now.boot) }
         let id = flights.insert(
             FlightTable.Flight(
                 send: send.id, operation: Operation(destination.kind), link: link, departure: departure,
-                departedAt: now.bootMilliseconds, bytes: body.count,
+                departedAt: now.boot, bytes: body.count,
                 subject: PushSubject(keyHandle: shared.item.keyHandle, sequence: shared.item.sequence, to: destination),
                 isBulk: shared.item.isBulk))
         effects.append(.request(PushRequest(id: id, link: link, destination: destination, shared: shared, body: body)))
@@ -371,16 +371,16 @@ public final class Sender {
             if sizeLimits[route.app] == nil { effects.append(.sizesArrive(route: flight.link.route)) }
         }
         let verdict = dialect.verdict(on: response, to: flight.operation)
-        if verdict.isAccepted { route.acceptedAt = now.bootMilliseconds }
+        if verdict.isAccepted { route.acceptedAt = now.boot }
         if route.trust == .otherEnvironment {
-            route.watch?.record(verdict, now: now.bootMilliseconds)
+            route.watch?.record(verdict, now: now.boot)
         } else if response.status == 429, let subject = flight.subject {
-            let boot = now.bootMilliseconds
+            let boot = now.boot
             budget?.withBudget {
-                Dialect.slowDown(&$0[route.app, boot], after: response, to: subject.destination, boot)
+                Dialect.slowDown(&$0[route.app, boot], after: response, to: subject.destination, now: boot)
             }
         }
-        route.noteResponse(to: flight, now: now.bootMilliseconds)
+        route.noteResponse(to: flight, now: now.boot)
         route.pool.requestFinished(flight.link.connection, .answered(verdict), now: now)
         lanes.answered(flight.send, verdict, now: now)
         return (verdict, flight.departure)
@@ -395,9 +395,9 @@ public final class Sender {
         guard let flight = flights.remove(id) else { return false }
         let route = routes[flight.link.route]
         let end: RequestEnd = flight.isCancelled ? .timedOut : isCutOff ? .cutOff : .reset
-        if flight.isBulk { route.window.noteEnd(now: now.bootMilliseconds) }
+        if flight.isBulk { route.window.noteEnd(now: now.boot) }
         route.pool.requestFinished(flight.link.connection, end, now: now)
-        if mayHaveArrived { route.watch?.noteFailure("APNs does not respond", now: now.bootMilliseconds) }
+        if mayHaveArrived { route.watch?.noteFailure("APNs does not respond", now: now.boot) }
         let failure: SendFailure =
             !mayHaveArrived ? .unprocessed : silenced.contains(flight.link) ? .silenced : .unknown
         // A stuck request is alone on its connection, so its size may be why the connection fell silent.

@@ -46,7 +46,7 @@ package final class SenderTurn {
     package func holdsLease(_ io: some SenderIO) -> Bool {
         // One reading serves both, so that a renewed lease never goes with the pauses of an earlier one.
         let (lease, now): (SendingLease, Moment) = io.readLease()
-        pauses.observe(lease, now: now.bootMilliseconds)
+        pauses.observe(lease, now: now.boot)
         return lease.isHeld(at: now)
     }
 

@@ -10,8 +10,8 @@ public struct SendingLease: Hashable, Sendable {
     /// means that the clock was set or the machine was paused.
     public static let stepMilliseconds: Int64 = 500
 
-    /// When the lease ends, in milliseconds since boot; `Int64.max` if it never does.
-    public var untilBootMilliseconds: Int64
+    /// When the lease ends; `.distantFuture` if it never does.
+    public var untilBootMilliseconds: BootTime
     /// The offset to add to the boot clock to get the cluster's agreed time; nil if clocks are not checked.
     public var clockMilliseconds: Int64?
     /// This node's share of each app's cluster-wide rate limit. The shares expire with the lease.
@@ -20,24 +20,23 @@ public struct SendingLease: Hashable, Sendable {
     package var pausedApps: Set<UInt16> = []
 
     /// Makes a lease; without `clockMilliseconds` the wall clock counts as right, whatever it shows.
-    public init(untilBootMilliseconds: Int64, clockMilliseconds: Int64? = nil) {
+    public init(untilBootMilliseconds: BootTime, clockMilliseconds: Int64? = nil) {
         self.untilBootMilliseconds = untilBootMilliseconds
         self.clockMilliseconds = clockMilliseconds
     }
 
     /// Whether the lease is valid at `now`, an uncorrected reading of the machine's clocks.
     public func isHeld(at now: Moment) -> Bool {
-        guard untilBootMilliseconds < .max else { return true }
-        guard let clockMilliseconds else { return now.bootMilliseconds < untilBootMilliseconds }
+        guard untilBootMilliseconds < .distantFuture else { return true }
+        guard let clockMilliseconds else { return now.boot < untilBootMilliseconds }
         let step = now.clockMilliseconds &- clockMilliseconds
         return step.magnitude <= Self.stepMilliseconds.magnitude
-            && now.bootMilliseconds + max(0, step) < untilBootMilliseconds
+            && now.boot + max(0, step) < untilBootMilliseconds
     }
 
     /// `now` with its wall time replaced by the agreed time.
     public func corrected(_ now: Moment) -> Moment {
         guard let clockMilliseconds else { return now }
-        return Moment(
-            wallMilliseconds: now.bootMilliseconds &+ clockMilliseconds, bootMilliseconds: now.bootMilliseconds)
+        return Moment(wall: now.boot.wallTime(offset: clockMilliseconds), boot: now.boot)
     }
 }

@@ -76,7 +76,8 @@ extension Gateway {
             case .restartCards: return cards(.restart)
             case .endCards: return cards(.end)
             case .checkCard(let generation): return cards(.check(generation: generation))
-            case .moveStarts(let id, let time, _): return schedule(.move(notBeforeMilliseconds: time), id)
+            case .moveStarts(let id, let time, _):
+                return schedule(.move(notBeforeMilliseconds: WallTime(milliseconds: time)), id)
             case .cancelStarts(let id): return schedule(.cancel, id)
             case .endActivity(let removes):
                 return .request(

@@ -43,7 +43,7 @@ extension Gateway {
         let tokens: [[UInt8]] = requests.flatMap(\.message.updateTokens)
         search(for: tokens, of: requests, needsAll: false, core, now: now) { gateway, held, core, now in
             for request in requests {
-                let since: Int64 = request.call.since ?? now.bootMilliseconds
+                let since: BootTime = request.call.since ?? now.boot
                 if let refusal = gateway.refusal(ofWaiting: request.message, since: since, core, now: now) {
                     gateway.finish(request, .nack(refusal))
                 } else {

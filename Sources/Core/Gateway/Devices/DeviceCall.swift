@@ -143,7 +143,7 @@ final class DeviceCall {
                 "kind": .string(token.destination.kindName),
                 "token": .string(PushToken.abbreviation(ofAddress: token.destination.address)),
                 "attributes_type": text(token.attributesType),
-                "registered_at_ms": .integer(token.registeredAtMilliseconds),
+                "registered_at_ms": .integer(token.registeredAtMilliseconds.milliseconds),
                 "quarantine": .string(token.fault?.name ?? ""),
                 "environment": .string(TokenEnvironment(token.destination.environment)?.rawValue ?? ""),
             ]

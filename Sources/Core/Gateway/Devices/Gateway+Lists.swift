@@ -22,7 +22,7 @@ extension Gateway {
         let rights: DeviceRights = settings.access.deviceRights(user: session.user, isAdmin: false, app: request.app)
         guard let list = Self.list(in: line, app, rights, now: now), core.owner.isRoutine(list) else { return false }
         effects.append(.input(.cardLists([list])))
-        if core.present.count > 1 { listRelay.add(line, of: call.user, app: request.app, now: now.bootMilliseconds) }
+        if core.present.count > 1 { listRelay.add(line, of: call.user, app: request.app, now: now.boot) }
         var result = BulkResult()
         result.accepted = 1
         finish(
@@ -32,7 +32,7 @@ extension Gateway {
     }
 
     mutating func relayLists(_ core: NodeCore, now: Moment) {
-        for batch in listRelay.takeDue(now: now.bootMilliseconds) {
+        for batch in listRelay.takeDue(now: now.boot) {
             let request: ProducerMessage = .devices(DeviceRequest(app: batch.app, .update(batch.lines)))
             let forward = Forward(
                 request: ListRelay.request, hops: 0, user: batch.user, session: 0, content: .frames(request.frames()))
@@ -64,6 +64,6 @@ extension Gateway {
         else { return nil }
         return CardList(
             device: DeviceName(app: app, user: line.user, device: line.device), cards: cards,
-            reportedAt: now.wallMilliseconds - ListRelay.transitMilliseconds)
+            reportedAt: now.wall - ListRelay.transitMilliseconds)
     }
 }

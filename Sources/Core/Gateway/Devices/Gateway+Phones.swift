@@ -17,14 +17,14 @@ extension Gateway {
     }
 
     mutating func watchPhones(_ core: NodeCore, now: Moment) {
-        guard let deadline = phoneQueue.deadline, deadline <= now.bootMilliseconds || stage != .serving else { return }
+        guard let deadline = phoneQueue.deadline, deadline <= now.boot || stage != .serving else { return }
         releasePhones(core, now: now)
     }
 
     /// Routes the queued requests. Update tokens go first, and those of one split activity share one search.
     private mutating func releasePhones(_ core: NodeCore, now: Moment) {
         var (tokens, others): ([[SplitRequest]], [PhoneQueue.Entry]) = ([], [])
-        for entry in phoneQueue.takeAll(now: now.bootMilliseconds) {
+        for entry in phoneQueue.takeAll(now: now.boot) {
             if let nack = refusal(ofWaiting: entry.request, since: entry.since, core, now: now) {
                 finish(pending(entry.request.sequence, .activity, entry.call), .nack(nack))
             } else if let request = searchable(entry, core) {

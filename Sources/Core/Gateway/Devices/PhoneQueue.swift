@@ -8,8 +8,8 @@ struct PhoneQueue {
     struct Entry {
         let request: ProducerMessage
         let call: Call
-        /// When the request reached this node, in milliseconds since boot.
-        let since: Int64
+        /// When the request reached this node.
+        let since: BootTime
     }
 
     /// The most requests that wait. Each holds a connection and a unit of its session's credit.
@@ -20,9 +20,9 @@ struct PhoneQueue {
     private var entries: [Entry] = []
     private var hasToken: Bool = false
     private var gathering: Gathering
-    /// When requests are due if no update token is among them, in milliseconds since boot. They may wait two and a half
-    /// times as long, because no push depends on them at once.
-    private var othersDueAt: Int64 = 0
+    /// When requests are due if no update token is among them. They may wait two and a half times as long, because no
+    /// push depends on them at once.
+    private var othersDueAt: BootTime = .zero
 
     init(gatherMilliseconds: Int64) {
         let window: Int64 = min(Self.tokenMillisecondsMax, 10 * gatherMilliseconds)
@@ -31,8 +31,8 @@ struct PhoneQueue {
 
     var count: Int { entries.count }
     var isFull: Bool { entries.count >= Self.countMax }
-    /// When the requests are due, in milliseconds since boot; nil if there are none.
-    var deadline: Int64? { entries.isEmpty ? nil : hasToken ? max(0, gathering.until) : othersDueAt }
+    /// When the requests are due; nil if there are none.
+    var deadline: BootTime? { entries.isEmpty ? nil : hasToken ? max(.zero, gathering.until) : othersDueAt }
 
     mutating func add(_ entry: Entry, isToken: Bool) {
         entries.append(entry)
@@ -40,7 +40,7 @@ struct PhoneQueue {
     }
 
     /// Removes and returns all requests in their order of arrival, whether they are due or not.
-    mutating func takeAll(now: Int64) -> [Entry] {
+    mutating func takeAll(now: BootTime) -> [Entry] {
         gathering.took(entries.count, isAll: true, now: now)
         othersDueAt = now + (max(now, gathering.until) - now) * 5 / 2
         defer { (entries, hasToken) = ([], false) }

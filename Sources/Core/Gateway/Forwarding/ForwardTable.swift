@@ -1,4 +1,5 @@
 import CarillonDelivery
+import CarillonPrimitives
 import Wire
 
 /// Tracks forwarded requests until they get a response, time out or their node is gone. When the table is full, further
@@ -30,7 +31,7 @@ struct ForwardTable {
     }
 
     private var entries = NumberMap<Entry>()
-    private var line: [(deadline: Int64, origin: UInt64)] = []
+    private var line: [(deadline: BootTime, origin: UInt64)] = []
     private var head = 0
     private var counts: [Destination: Int] = [:]
     private var countsByUser: [[UInt8]: Int] = [:]
@@ -39,8 +40,8 @@ struct ForwardTable {
 
     var count: Int { entries.count }
     var hasDetours: Bool { !detours.isEmpty }
-    /// When the oldest request times out, in milliseconds since boot.
-    var nextDeadline: Int64? { entries.isEmpty || head >= line.count ? nil : line[head].deadline }
+    /// When the oldest request times out.
+    var nextDeadline: BootTime? { entries.isEmpty || head >= line.count ? nil : line[head].deadline }
     private var isFull: Bool { entries.count >= Self.capacity || line.count - head >= 2 * Self.capacity }
 
     /// Whether another request of the caller named `user` may be forwarded.
@@ -52,7 +53,7 @@ struct ForwardTable {
     /// On a detour, `member` is the relaying node.
     mutating func add(
         _ origin: UInt64, of user: [UInt8] = [], to member: Member, shard: UInt16? = nil, secondShard: UInt16? = nil,
-        isDetour: Bool = false, now: Int64
+        isDetour: Bool = false, now: BootTime
     ) {
         let destination = Destination(node: member.id, generation: member.incarnation.generation)
         let entry = Entry(
@@ -102,7 +103,7 @@ struct ForwardTable {
     }
 
     /// Removes and returns the requests that have timed out.
-    mutating func expire(now: Int64) -> [UInt64] {
+    mutating func expire(now: BootTime) -> [UInt64] {
         var over: [UInt64] = []
         while head < line.count, line[head].deadline <= now || entries[line[head].origin] == nil {
             let origin = line[head].origin
@@ -125,8 +126,9 @@ struct ForwardTable {
 
     /// Removes and returns the requests to nodes that have stopped or restarted, oldest first. Those that were
     /// sent after `time` stay.
-    mutating func abandon(sentUpTo time: Int64 = .max, where isGone: (NodeID, _ generation: UInt64) -> Bool) -> [UInt64]
-    {
+    mutating func abandon(
+        sentUpTo time: BootTime = .distantFuture, where isGone: (NodeID, _ generation: UInt64) -> Bool
+    ) -> [UInt64] {
         let gone = Set(counts.keys.filter { isGone($0.node, $0.generation) })
         guard !gone.isEmpty else { return [] }
         var over: [UInt64] = []

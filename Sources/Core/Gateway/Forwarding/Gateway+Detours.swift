@@ -17,7 +17,7 @@ extension Gateway {
         towards member: Member, for request: OutgoingRequest, _ call: Call, _ core: NodeCore, now: Moment
     ) -> Member? {
         var neighbour = member
-        if gaps.contains(member.name, now: now.bootMilliseconds) {
+        if gaps.contains(member.name, now: now.boot) {
             guard !call.isOnDetour, let third = third(besides: member.id, core, now: now) else { return nil }
             neighbour = third
         }
@@ -43,7 +43,7 @@ extension Gateway {
     mutating func refuseOrAskAnother(
         _ request: OutgoingRequest, _ call: Call, _ fault: Fault, _ core: NodeCore, now: Moment
     ) {
-        let boot = now.bootMilliseconds
+        let boot = now.boot
         guard core.leaseUntil <= boot, call.hops == 0, gaps.areThere(now: boot), forwards.hasRoom(for: call.user),
             let third = third(besides: nil, core, now: now),
             forwards.keepsOrder(of: request, for: third.id, by: third.id)
@@ -59,6 +59,6 @@ extension Gateway {
         }
         guard !connected.isEmpty else { return nil }
         let coordinator = connected.first { $0.member.id == coordinatorID }
-        return (coordinator ?? connected[Int(now.bootMilliseconds / Self.turnMilliseconds) % connected.count]).member
+        return (coordinator ?? connected[Int(now.boot.milliseconds / Self.turnMilliseconds) % connected.count]).member
     }
 }

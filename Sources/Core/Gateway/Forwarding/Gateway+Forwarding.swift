@@ -36,19 +36,19 @@ extension Gateway {
     mutating func handOn(
         _ request: OutgoingRequest, _ call: Call, by neighbour: Member, isDetour: Bool, _ core: NodeCore, now: Moment
     ) {
-        let origin = remember(request.sequence, request.kind, call, receipts: request.receipts)
+        let origin = remember(request.sequence, kind: request.kind, call: call, receipts: request.receipts)
         counters.forwards += 1
         if isDetour { counters.detours += 1 }
         forwards.add(
             origin, of: call.user, to: neighbour, shard: request.shard, secondShard: request.secondShard,
-            isDetour: isDetour, now: now.bootMilliseconds)
+            isDetour: isDetour, now: now.boot)
         var forward = Forward(
             request: origin, hops: isDetour ? Call.detour : call.isOnDetour ? 1 : call.hops, user: call.user,
             session: UInt64(RequestTable.session(of: origin)), content: request.content)
         forward.part = call.part
         // A move does not make this node give up a request on a detour. The relay records its own index.
         forward.routedAtIndex = isDetour ? nil : core.stateIndex
-        forward.heldMilliseconds = call.since.map { UInt16(clamping: now.bootMilliseconds - $0) } ?? 0
+        forward.heldMilliseconds = call.since.map { UInt16(clamping: now.boot - $0) } ?? 0
         effects.append(.send(.forward(forward), to: neighbour))
     }
 
@@ -60,21 +60,21 @@ extension Gateway {
     /// Refuses forwarded requests that have timed out, whose shard has moved, or whose node is gone.
     mutating func watchForwards(_ core: NodeCore, now: Moment) {
         guard forwards.count > 0 else { return }
-        for origin in forwards.expire(now: now.bootMilliseconds) { giveUp(origin, "The shard's owner did not respond") }
+        for origin in forwards.expire(now: now.boot) { giveUp(origin, "The shard's owner did not respond") }
         if forwardPlacement != core.state.placement.version {
             forwardPlacement = core.state.placement.version
             let placement = core.state.placement
             let moved = forwards.abandonMoved { placement[$0].owner }
             for origin in moved { giveUp(origin, "The shard moved to another node") }
         }
-        guard now.bootMilliseconds >= forwardSweepAt else { return }
-        forwardSweepAt = now.bootMilliseconds + 50
+        guard now.boot >= forwardSweepAt else { return }
+        forwardSweepAt = now.boot + 50
         let stopped = forwards.abandon { node, generation in
             guard let row = core.member(node) else { return true }
             return row.state == .left || row.member.incarnation.generation != generation
         }
         // A node that only seems dead may yet carry out a young request, after its caller's next one.
-        let silent = forwards.abandon(sentUpTo: now.bootMilliseconds - Self.waitMillisecondsMax) { node, _ in
+        let silent = forwards.abandon(sentUpTo: now.boot - Self.waitMillisecondsMax) { node, _ in
             core.member(node)?.state == .dead
         }
         for origin in stopped + silent { giveUp(origin, "The shard's owner stopped or restarted") }
@@ -170,7 +170,7 @@ extension Gateway {
             node: header.sender, generation: header.generation, request: forward.request, session: forward.session)
         let hops = forward.hops == Call.detour ? Call.detour : forward.hops &+ 1
         let age = Int64(forward.heldMilliseconds) + core.age(ofMessage: header, now: now)
-        var call = Call(caller: .peer(peer), user: forward.user, hops: hops, since: now.bootMilliseconds - age)
+        var call = Call(caller: .peer(peer), user: forward.user, hops: hops, since: now.boot - age)
         let mayBeOutdated: Bool = age > Self.waitMillisecondsMax
         switch forward.content {
         case .frames where forward.request == ListRelay.request: if !mayBeOutdated { takeLists(forward, now: now) }

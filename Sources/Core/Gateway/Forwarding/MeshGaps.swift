@@ -1,3 +1,5 @@
+package import CarillonPrimitives
+
 /// Tracks live members that this node has had no connection to for a while. A third node may still reach them.
 package struct MeshGaps {
     /// How long a member must be disconnected before requests to it are relayed. It is long enough for a dead member to
@@ -5,21 +7,21 @@ package struct MeshGaps {
     static let timeoutMilliseconds: Int64 = 3_000
     private static let everyMilliseconds: Int64 = 500
 
-    /// When each member was first seen disconnected, in milliseconds since boot, by name.
-    private var since: [String: Int64] = [:]
-    private var lookAt = Int64.min
+    /// When each member was first seen disconnected, by name.
+    private var since: [String: BootTime] = [:]
+    private var lookAt = BootTime.distantPast
 
     /// Whether it is time to check again which members are connected.
-    package func isDue(now: Int64) -> Bool { now >= lookAt }
+    package func isDue(now: BootTime) -> Bool { now >= lookAt }
 
     /// Records which live members are disconnected now, by name. All others count as connected.
-    package mutating func look(_ names: [String], now: Int64) {
+    package mutating func look(_ names: [String], now: BootTime) {
         lookAt = now + Self.everyMilliseconds
         since = Dictionary(names.map { ($0, since[$0] ?? now) }, uniquingKeysWith: min)
     }
 
     /// Whether this live member has been disconnected for at least `timeoutMilliseconds`.
-    package func contains(_ name: String, now: Int64) -> Bool {
+    package func contains(_ name: String, now: BootTime) -> Bool {
         since[name].map { now - $0 >= Self.timeoutMilliseconds } ?? false
     }
 
@@ -27,5 +29,5 @@ package struct MeshGaps {
     func isConnected(_ name: String) -> Bool { since[name] == nil }
 
     /// Whether any live member has been disconnected for `timeoutMilliseconds`.
-    func areThere(now: Int64) -> Bool { since.values.contains { now - $0 >= Self.timeoutMilliseconds } }
+    func areThere(now: BootTime) -> Bool { since.values.contains { now - $0 >= Self.timeoutMilliseconds } }
 }

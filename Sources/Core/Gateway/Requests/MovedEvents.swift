@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Wire
 
 /// Events of this node's sessions whose keys moved to another owner before they were settled. The new owners do not
@@ -19,19 +20,19 @@ struct MovedEvents {
         let mayHaveArrived: Bool
         let session: UInt32
         fileprivate let producer: String
-        /// When the last query was sent, in milliseconds since 1970.
-        fileprivate(set) var askedAtMilliseconds: Int64 = 0
+        /// When the last query was sent.
+        fileprivate(set) var askedAtMilliseconds: WallTime = .zero
         fileprivate var isAsked = false
-        fileprivate var dueAt = Int64.min
+        fileprivate var dueAt = BootTime.distantPast
         fileprivate var pause = MovedEvents.lookMilliseconds
-        /// When polling for this event stops, in milliseconds since boot: `followMilliseconds` after its first query.
-        fileprivate var endsAt = Int64.max
+        /// When polling for this event stops: `followMilliseconds` after its first query.
+        fileprivate var endsAt = BootTime.distantFuture
     }
 
     private var events: [UInt64: Event] = [:]
     private var countsByProducer: [String: Int] = [:]
     private var last: UInt64 = 0
-    private var lookAt = Int64.min
+    private var lookAt = BootTime.distantPast
     /// How many queries wait for their responses.
     private(set) var askedCount = 0
 
@@ -48,7 +49,7 @@ struct MovedEvents {
 
     /// Returns the events whose status to query now, and marks them as asked. New ones come first, because a busy key
     /// soon forgets an event, and then the longest overdue. The caller must call `answered` for each.
-    mutating func takeDue(now: Int64, wallMilliseconds: Int64) -> [(number: UInt64, event: Event)] {
+    mutating func takeDue(now: BootTime, wallMilliseconds: WallTime) -> [(number: UInt64, event: Event)] {
         guard !events.isEmpty, now >= lookAt else { return [] }
         lookAt = now + Self.lookMilliseconds
         let due = events.filter { !$0.value.isAsked && $0.value.dueAt <= now }

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Codes
 import Wire
 
@@ -17,15 +18,15 @@ struct NewChannels {
         let inspection: Inspection
         let call: Call
         let app: UInt16
-        /// When the event reached this node, in milliseconds since boot.
-        let since: Int64
+        /// When the event reached this node.
+        let since: BootTime
 
         fileprivate var weight: Int { 1 + (publish.timeline?.count ?? 0) }
     }
 
     private struct Channel {
         var events: [Waiting] = []
-        let until: Int64
+        let until: BootTime
         /// Whether the coordinator has confirmed the channel, which it does once the name's owner knows it.
         var isConfirmed: Bool = false
         /// Why the channel could not be created.
@@ -46,7 +47,7 @@ struct NewChannels {
         count < Self.eventsMax && countsByUser[user, default: 0] < Self.userEventsMax
     }
 
-    mutating func add(_ event: Waiting, for key: Key, now: Int64) {
+    mutating func add(_ event: Waiting, for key: Key, now: BootTime) {
         countsByUser[event.call.user, default: 0] += event.weight
         count += event.weight
         channels[key, default: Channel(until: now + Self.timeoutMilliseconds)].events.append(event)
@@ -64,7 +65,7 @@ struct NewChannels {
     }
 
     /// Removes and returns the events whose wait is over. `refusal` is nil if their channel now exists.
-    mutating func takeDone(now: Int64, _ isMade: (Key) -> Bool) -> [(events: [Waiting], refusal: Nack?)] {
+    mutating func takeDone(now: BootTime, _ isMade: (Key) -> Bool) -> [(events: [Waiting], refusal: Nack?)] {
         var done: [(events: [Waiting], refusal: Nack?)] = []
         for (key, channel) in channels {
             let isThere = channel.isConfirmed && isMade(key)

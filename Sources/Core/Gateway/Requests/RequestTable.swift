@@ -1,4 +1,5 @@
 import CarillonDelivery
+import CarillonPrimitives
 package import Wire
 
 /// The source of a request, to which its response is returned.
@@ -51,9 +52,8 @@ struct Call {
     /// The shard of the partition that the request is addressed to, or `Shard.registry` for the split activity itself.
     /// Nil if no part has been chosen.
     var part: UInt16?
-    /// The earliest time at which the request can have reached the cluster, in milliseconds since boot; nil for a
-    /// request of the gateway's own.
-    var since: Int64?
+    /// The earliest time at which the request can have reached the cluster; nil for a request of the gateway's own.
+    var since: BootTime?
     /// What the event log records of the request; nil unless its caller has a session on this node.
     var subject: RequestSubject?
 
@@ -118,8 +118,8 @@ struct PendingRequest {
     var warnings: [WireFinding] = []
     /// What the event log records of the request; nil unless its caller has a session on this node.
     var subject: RequestSubject?
-    /// When this node gives up waiting for its own core, in milliseconds since boot.
-    var deadline = Int64.max
+    /// When this node gives up waiting for its own core.
+    var deadline = BootTime.distantFuture
 }
 
 /// Pending requests by origin, the ID that the core returns with its reply.
@@ -137,13 +137,13 @@ struct RequestTable {
     private static let searchMilliseconds: Int64 = 100
 
     private var pending = NumberMap<PendingRequest>()
-    private var searchAt = Int64.max
+    private var searchAt = BootTime.distantFuture
     private var lastSerial: UInt32 = 0
     private static let receiptsBit: UInt64 = 1 << 31
 
     var count: Int { pending.count }
-    /// When `takeLate` may next find a request, in milliseconds since boot.
-    var nextDeadline: Int64? { pending.isEmpty || searchAt == .max ? nil : searchAt }
+    /// When `takeLate` may next find a request.
+    var nextDeadline: BootTime? { pending.isEmpty || searchAt == .distantFuture ? nil : searchAt }
 
     mutating func add(_ request: PendingRequest, session: UInt32, receipts: Bool = false) -> UInt64 {
         lastSerial = (lastSerial &+ 1) & 0x7FFF_FFFF
@@ -159,10 +159,11 @@ struct RequestTable {
     func user(of origin: UInt64) -> [UInt8] { pending[origin]?.user ?? [] }
 
     /// Removes and returns the requests whose deadline has passed.
-    mutating func takeLate(now: Int64) -> [PendingRequest] {
+    mutating func takeLate(now: BootTime) -> [PendingRequest] {
         guard now >= searchAt else { return [] }
         let late = pending.all.filter { $0.value.deadline <= now }.map { $0.key }.sorted().compactMap { remove($0) }
-        searchAt = max(pending.all.lazy.map { $0.value.deadline }.min() ?? .max, now + Self.searchMilliseconds)
+        searchAt = max(
+            pending.all.lazy.map { $0.value.deadline }.min() ?? .distantFuture, now + Self.searchMilliseconds)
         return late
     }
 

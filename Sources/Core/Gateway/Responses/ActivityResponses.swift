@@ -20,7 +20,7 @@ extension ActivityReport {
         funnel = response.funnel.map { FunnelView($0) }
         (scheduled, scheduledCount) = (response.scheduled, response.scheduledCount)
         timeline = response.timeline
-        (endsAtMilliseconds, isCancelled) = (response.endsAt, response.isCancelled)
+        (endsAtMilliseconds, isCancelled) = (response.endsAt?.milliseconds, response.isCancelled)
     }
 }
 
@@ -37,7 +37,7 @@ extension TokenView {
             attributesType: String(decoding: token.attributesType, as: UTF8.self),
             user: String(decoding: token.name.user, as: UTF8.self),
             device: String(decoding: token.name.device, as: UTF8.self),
-            registeredAtMilliseconds: token.registeredAtMilliseconds, isBehind: token.isBehind,
+            registeredAtMilliseconds: token.registeredAtMilliseconds.milliseconds, isBehind: token.isBehind,
             quarantine: token.fault?.name ?? "")
         environment = TokenEnvironment(token.destination.environment)
         isAndroid = token.destination.provider == .fcm
@@ -49,7 +49,7 @@ extension StartView {
         self.init(
             user: String(decoding: start.name.user, as: UTF8.self),
             device: String(decoding: start.name.device, as: UTF8.self), instance: start.instance,
-            state: start.state.name, sinceMilliseconds: start.sinceMilliseconds, reason: start.reason)
+            state: start.state.name, sinceMilliseconds: start.sinceMilliseconds.milliseconds, reason: start.reason)
         card = start.card?.rawValue ?? ""
     }
 }
@@ -68,7 +68,7 @@ extension GatewayMessage {
             json.member("reason", reason.rawValue)
         case .keep(let state, let began):
             json.member("keep", true)
-            if let began { json.member("began", began) }
+            if let began { json.member("began", began.milliseconds) }
             guard let state else { break }
             json.member("timestamp", state.timestampSeconds)
             json.name("payload")

@@ -1,5 +1,6 @@
 internal import CarillonAPI
 import CarillonActivityTypes
+import CarillonPrimitives
 import Codes
 import LiveActivity
 import Wire
@@ -75,7 +76,7 @@ extension GatewayMessage {
                 sequence: sequence, key: state.key, id: id, epoch: Int64(clamping: record.version.epoch),
                 version: Int64(clamping: record.version.sequence), stampSeconds: record.timestampSeconds,
                 event: record.event, important: record.important, revision: record.revision,
-                storedAtMilliseconds: record.acceptedAtMilliseconds, outcome: Outcome(state.outcome),
+                storedAtMilliseconds: record.acceptedAtMilliseconds.milliseconds, outcome: Outcome(state.outcome),
                 payload: Array(record.payload)))
     }
 

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Wire
 
 /// The request rate limit of one caller. It is a class because all sessions of the caller share it.
@@ -29,19 +30,19 @@ final class Allowance {
     }
 
     /// Charges one request; false if that would exceed the rate.
-    func charge(now bootMilliseconds: Int64) -> Bool {
+    func charge(now bootMilliseconds: BootTime) -> Bool {
         limits.requestsPerSecond == .max || requests.charge(now: bootMilliseconds)
     }
 
     /// Charges the remaining `weight - 1` of a request that `charge` has charged as one; false if that exceeds the
     /// rate. The charge is capped at half a second's worth, or a caller with a low rate could never afford the request.
-    func takeRest(ofWeight weight: Int, now bootMilliseconds: Int64) -> Bool {
+    func takeRest(ofWeight weight: Int, now bootMilliseconds: BootTime) -> Bool {
         limits.requestsPerSecond == .max
             || requests.charge(min(weight - 1, limits.requestsPerSecond / 2), now: bootMilliseconds)
     }
 
     /// Charges a command that the audit log records; false if there were too many.
-    func takeCommand(now bootMilliseconds: Int64) -> Bool {
+    func takeCommand(now bootMilliseconds: BootTime) -> Bool {
         limits.requestsPerSecond == .max || commands.charge(now: bootMilliseconds)
     }
 }

@@ -6,12 +6,12 @@ package import Wire
 /// A message that is read after its connection has closed, as when a script sends one request and exits.
 package struct Leftover: Sendable {
     let sender: Principal
-    /// The earliest time at which it can have reached this node, in milliseconds since boot.
-    let since: Int64
+    /// The earliest time at which it can have reached this node.
+    let since: BootTime
     /// Whether this node has closed the connection.
     let wasCut: Bool
 
-    package init(of sender: Principal, since: Int64, wasCut: Bool) {
+    package init(of sender: Principal, since: BootTime, wasCut: Bool) {
         (self.sender, self.since, self.wasCut) = (sender, since, wasCut)
     }
 }
@@ -25,7 +25,7 @@ extension Gateway {
         _ core: NodeCore, now: Moment
     ) {
         guard let reason = reasonToRefuse(leftover, now: now) else {
-            return receive(message, from: connection, core, since: leftover.since, now: now) { leftover.sender }
+            return receive(message, from: connection, core: core, since: leftover.since, now: now) { leftover.sender }
         }
         counters.messages += 1
         let items: [Result<ProducerMessage, WireFault>] =
@@ -41,8 +41,8 @@ extension Gateway {
     }
 
     /// Whether a leftover that arrived at `since` is too old to be carried out.
-    package static func isLeftoverLate(since: Int64, now: Moment) -> Bool {
-        now.bootMilliseconds - since > waitMillisecondsMax
+    package static func isLeftoverLate(since: BootTime, now: Moment) -> Bool {
+        now.boot - since > waitMillisecondsMax
     }
 
     /// Closes the session of an earlier connection that had this one's number, as happens without certificates.
@@ -57,7 +57,7 @@ extension Gateway {
         if leftover.wasCut { return "\(settings.node) had closed the connection, at a limit or for a revoked key" }
         // During a pause, messages wait in the kernel, where `since` does not see them.
         let isLate: Bool =
-            Self.isLeftoverLate(since: leftover.since, now: now) || now.bootMilliseconds < staleRequestsUntil
+            Self.isLeftoverLate(since: leftover.since, now: now) || now.boot < staleRequestsUntil
         return isLate ? "The sender had disconnected, and its request may have waited for over 2.5 s" : nil
     }
 }

@@ -1,3 +1,5 @@
+package import CarillonPrimitives
+
 /// Finds the CURVE keys behind *hidden* connections, which chose a routing identity and have delivered no message.
 ///
 /// If the identity was already in use, libzmq never frees the connection or the data that came over it. A limit per
@@ -13,8 +15,8 @@ package struct HiddenConnections: Sendable {
         /// How many hidden connections were certainly this CURVE key's, because they sent a message after being
         /// counted.
         var proven = 0
-        /// When `charged` last rose, in milliseconds since boot.
-        var chargedAt: Int64?
+        /// When `charged` last rose.
+        var chargedAt: BootTime?
 
         var count: Int { proven + min(silent, charged) }
     }
@@ -33,7 +35,7 @@ package struct HiddenConnections: Sendable {
 
     private var accounts: [String: Account] = [:]
     /// The connections without a message that no call of `counted` has covered yet, oldest first.
-    private var uncounted: [(connection: UInt64, key: String, at: Int64)] = []
+    private var uncounted: [(connection: UInt64, key: String, at: BootTime)] = []
     private var highestCount = 0
 
     /// Whether the CURVE key's suspected and proven hidden connections exceed both `connections` and `limitMin`.
@@ -43,14 +45,14 @@ package struct HiddenConnections: Sendable {
     }
 
     /// The count that `hasTooMany` judges, or 0 if it has not risen for an hour, as after the client was corrected.
-    func recentCount(of key: String, now: Int64) -> Int {
+    func recentCount(of key: String, now: BootTime) -> Int {
         guard let account = accounts[key], let at = account.chargedAt, now - at < Self.reportMilliseconds else {
             return 0
         }
         return account.count
     }
 
-    mutating func opened(_ connection: UInt64, with key: String, now: Int64) {
+    mutating func opened(_ connection: UInt64, with key: String, now: BootTime) {
         accounts[key, default: Account()].silent += 1
         uncounted.append((connection, key, now))
     }
@@ -66,13 +68,13 @@ package struct HiddenConnections: Sendable {
     package mutating func noteHidden(with key: String) { accounts[key]?.proven += 1 }
 
     /// Whether the listener should count its hidden connections now, and pass the result to `counted`.
-    package func isCountDue(now: Int64) -> Bool {
+    package func isCountDue(now: BootTime) -> Bool {
         uncounted.count >= Self.batch && now - uncounted[Self.batch - 1].at >= Self.graceMilliseconds
     }
 
     /// Takes the listener's count of hidden connections. Any rise above the highest count so far is charged to each
     /// CURVE key that has connections in `uncounted`, at most one for each such connection.
-    package mutating func counted(_ count: Int, now: Int64) {
+    package mutating func counted(_ count: Int, now: BootTime) {
         let rise = max(0, count - highestCount)
         highestCount += rise
         for (key, own) in Dictionary(grouping: uncounted, by: { $0.key }) {

@@ -1,3 +1,4 @@
+package import CarillonPrimitives
 package import Codes
 
 /// Accounts for what each producer and admin uses of this node, over all its connections and CURVE keys, and applies
@@ -8,11 +9,11 @@ package struct QuotaTracker: Sendable {
     package struct Connection: Sendable {
         let descriptor: Int32
         let name: String?
-        let acceptedAt: Int64
+        let acceptedAt: BootTime
         let waitingBytes: Int
 
         /// Describes a connection. `name` is the certificate's name, or nil until the first message arrives.
-        package init(descriptor: Int32, name: String?, acceptedAt: Int64, waitingBytes: Int) {
+        package init(descriptor: Int32, name: String?, acceptedAt: BootTime, waitingBytes: Int) {
             self.descriptor = descriptor
             self.name = name
             self.acceptedAt = acceptedAt
@@ -25,12 +26,12 @@ package struct QuotaTracker: Sendable {
     private struct Silent {
         let connection: UInt64
         let userID: String
-        let at: Int64
+        let at: BootTime
         /// Whether this may be a connection that was closed for sending too many bytes before its first message.
         var isSuspect = false
 
         /// Whether an open socket that was accepted at this time could be this connection, judged by time alone.
-        func canBe(acceptedAt: Int64) -> Bool { [acceptedAt].hasNeighbour(of: at) }
+        func canBe(acceptedAt: BootTime) -> Bool { [acceptedAt].hasNeighbour(of: at) }
     }
 
     private struct Account {
@@ -43,13 +44,13 @@ package struct QuotaTracker: Sendable {
         var silent: [Silent] = []
         /// Lower and upper bounds on how many of the `silent` connections were open at the last check.
         var open = (certain: 0, possible: 0)
-        var suspendedUntil: Int64 = 0
+        var suspendedUntil: BootTime = .zero
         var suspendedMilliseconds: Int64 = 0
         /// How many of this caller's connections, open or closed, are suspected of a flood and have sent no message.
         var suspects = 0
         var refused = [UInt64](repeating: 0, count: CallerLimit.allCases.count)
         /// Why and when the caller's latest handshake was refused.
-        var lastRefusal: (cause: HandshakeRefusal, at: Int64)?
+        var lastRefusal: (cause: HandshakeRefusal, at: BootTime)?
 
         /// Applies changed limits, which resets the rate limits.
         mutating func use(_ limits: ListenerLimits) {
@@ -69,7 +70,7 @@ package struct QuotaTracker: Sendable {
             return false
         }
 
-        mutating func refuseHandshake(_ cause: HandshakeRefusal, now: Int64) -> Bool {
+        mutating func refuseHandshake(_ cause: HandshakeRefusal, now: BootTime) -> Bool {
             lastRefusal = (cause, now)
             return refuse(cause.limit)
         }
@@ -96,10 +97,10 @@ package struct QuotaTracker: Sendable {
     private var accounts: [String: Account] = [:]
     /// The certificate name of each CURVE key that was allowed to connect as a caller, by the key's ZAP user ID.
     private var keyNames: [String: String] = [:]
-    /// When `forgetEnded` last compared the `silent` entries with the open connections, in milliseconds since boot.
-    private var lookedAt = Int64.min / 2
+    /// When `forgetEnded` last compared the `silent` entries with the open connections.
+    private var lookedAt = BootTime(milliseconds: Int64.min / 2)
     /// How many connections were cut for flooding, when the last one was, and the names it may have belonged to.
-    private var floods: (count: Int, at: Int64, names: [String]) = (0, 0, [])
+    private var floods: (count: Int, at: BootTime, names: [String]) = (0, .zero, [])
 
     /// Tracks connections that claimed a ZeroMQ routing identity and sent no message. It stays empty in the tracker for
     /// other nodes, because the mesh has no routing identities.
@@ -135,7 +136,7 @@ package struct QuotaTracker: Sendable {
     /// A silent connection may stay open: libzmq reconnects by itself after a node restarts, and an idle producer sends
     /// nothing. But it may have claimed an identity that libzmq will assign later, which only its first message would
     /// reveal (Docs/Security.md). So the silent connections of each name are limited.
-    package mutating func allows(_ connection: UInt64, of name: String, as userID: String = "", now: Int64) -> Bool {
+    package mutating func allows(_ connection: UInt64, of name: String, as userID: String = "", now: BootTime) -> Bool {
         let seenBefore = seenBefore
         return with(name) { account in
             let (most, perMinute): (Int, Int) = (account.limits.connections, account.limits.connectionsPerMinute)
@@ -160,7 +161,8 @@ package struct QuotaTracker: Sendable {
 
     /// Whether to allow a connection to the producers' port. Besides the checks of `allows`, it refuses a CURVE key
     /// that has too many `HiddenConnections`.
-    package mutating func allowsCaller(_ connection: UInt64, of name: String, as userID: String, now: Int64) -> Bool {
+    package mutating func allowsCaller(_ connection: UInt64, of name: String, as userID: String, now: BootTime) -> Bool
+    {
         guard !isShutOut(userID, of: name) else { return with(name) { $0.refuseHandshake(.keyBlocked, now: now) } }
         guard allows(connection, of: name, as: userID, now: now) else { return false }
         keyNames[userID] = name
@@ -193,7 +195,7 @@ package struct QuotaTracker: Sendable {
 
     /// Counts an HTTP request of a caller that has these `connections` and `bytes` in progress. Returns the fault for
     /// the limit that it exceeds, or nil.
-    package mutating func countRequest(of name: String, connections: Int, bytes: Int, now: Int64) -> Fault? {
+    package mutating func countRequest(of name: String, connections: Int, bytes: Int, now: BootTime) -> Fault? {
         let reached: (limit: CallerLimit, value: Int)? = with(name) { account in
             let limits = account.limits
             if connections > limits.httpRequests { return (.httpRequests, limits.httpRequests) }
@@ -214,7 +216,7 @@ package struct QuotaTracker: Sendable {
 
     /// The descriptors of connections to cut for buffering too much. libzmq puts no bound on the parts of an unfinished
     /// message, nor on data from a connection whose identity is already in use.
-    package mutating func excess(_ connections: [Connection], now: Int64) -> [Int32] {
+    package mutating func excess(_ connections: [Connection], now: BootTime) -> [Int32] {
         forgetEnded(silentSince: connections.filter { $0.name == nil }.map(\.acceptedAt), now: now)
         var cut: [Int32] = []
         var waiting: [String: [(descriptor: Int32, bytes: Int)]] = [:]
@@ -245,12 +247,12 @@ package struct QuotaTracker: Sendable {
     }
 
     /// Connections allowed before this time were either listed by the port at the last check or had closed.
-    private var seenBefore: Int64 { lookedAt - Self.noticeMilliseconds }
+    private var seenBefore: BootTime { lookedAt - Self.noticeMilliseconds }
 
     /// Drops silent entries that match no open connection, and estimates how many remain open per name. Only bounds are
     /// known: after a restart all clients connect at once, so accept times do not tell them apart. `silentSince` holds
     /// the accept times of the open connections that have sent no message.
-    package mutating func forgetEnded(silentSince: [Int64], now: Int64) {
+    package mutating func forgetEnded(silentSince: [BootTime], now: BootTime) {
         guard now >= lookedAt + Self.noticeMilliseconds / 2 else { return }
         lookedAt = now
         let open = silentSince.sorted()
@@ -273,7 +275,7 @@ package struct QuotaTracker: Sendable {
     /// Only the accept time hints at the caller, and an attacker can delay the handshake to cast suspicion on others.
     /// So a caller is suspended only if it is the sole candidate or has too many suspect connections. Every flood adds
     /// one to the attacker's count, and the attacker cannot open connections under another name.
-    private mutating func suspend(acceptedAt: Int64, now: Int64) {
+    private mutating func suspend(acceptedAt: BootTime, now: BootTime) {
         let names = accounts.filter { $0.value.silent.contains { $0.canBe(acceptedAt: acceptedAt) } }.keys.sorted()
         // After a day without floods, recount the suspects, so that honest producers do not collect them over months.
         if recentFloods(now: now) == nil {
@@ -294,7 +296,7 @@ package struct QuotaTracker: Sendable {
 
     /// Refuses a caller's new connections for a minute, or four times as long as last time, up to a day. A day without
     /// a suspension resets the length.
-    package mutating func suspend(_ name: String, now: Int64) {
+    package mutating func suspend(_ name: String, now: BootTime) {
         with(name) { account in
             _ = account.refuse(.hostile)
             guard now >= account.suspendedUntil else { return }
@@ -310,7 +312,7 @@ package struct QuotaTracker: Sendable {
 
     /// How many connections were ever cut for flooding, and the callers suspected of the last one; nil if there was
     /// none in the past day.
-    package func recentFloods(now: Int64) -> (count: Int, names: [String])? {
+    package func recentFloods(now: BootTime) -> (count: Int, names: [String])? {
         guard floods.count > 0, now - floods.at < Self.suspensionMillisecondsMax else { return nil }
         return (floods.count, floods.names)
     }
@@ -323,7 +325,7 @@ package struct QuotaTracker: Sendable {
 
     /// The producers whose handshakes were recently refused at a limit of theirs, sorted by name. Admins and readers
     /// are left out: their commands wait the limit out, and polling the status must not raise a warning.
-    package func limitedProducers(now: Int64) -> [(name: String, cause: HandshakeRefusal)] {
+    package func limitedProducers(now: BootTime) -> [(name: String, cause: HandshakeRefusal)] {
         settings.keys.sorted().compactMap { name in
             guard let (cause, at) = accounts[name]?.lastRefusal, cause.limit != .hostile else { return nil }
             return now - at < Self.refusalReportMilliseconds ? (name, cause) : nil
@@ -332,7 +334,7 @@ package struct QuotaTracker: Sendable {
 
     /// The callers that were recently charged with `HiddenConnections`, sorted by name, each with its worst key's count
     /// and the count above which a key is blocked.
-    package func hiddenSuspects(now: Int64) -> [(name: String, count: Int, most: Int)] {
+    package func hiddenSuspects(now: BootTime) -> [(name: String, count: Int, most: Int)] {
         let counts: [String: Int] = Dictionary(
             keyNames.map { ($0.value, hidden.recentCount(of: $0.key, now: now)) }, uniquingKeysWith: max)
         return counts.filter { $0.value > 0 }.sorted { $0.key < $1.key }.map { name, count in
@@ -364,10 +366,10 @@ extension CallerLimit {
     fileprivate var index: Int { Self.allCases.firstIndex(of: self) ?? 0 }
 }
 
-extension [Int64] {
+extension [BootTime] {
     /// Whether this sorted array has a time within `handshakeMilliseconds` of `time`, so that the two could be the
     /// accept time and the handshake time of one connection.
-    fileprivate func hasNeighbour(of time: Int64) -> Bool {
+    fileprivate func hasNeighbour(of time: BootTime) -> Bool {
         var (low, high) = (0, count)
         while low < high {
             let middle = (low + high) / 2

@@ -1,3 +1,5 @@
+package import CarillonPrimitives
+
 /// A rate limiter that allows bursts. Its only state is the time at which all requests so far will have been paid off
 /// at the steady rate.
 package struct RateLimit: Sendable {
@@ -12,8 +14,8 @@ package struct RateLimit: Sendable {
     }
 
     /// Charges `count` requests, capped at one burst. Returns false and charges nothing if that would exceed the limit.
-    package mutating func charge(_ count: Int = 1, now bootMilliseconds: Int64) -> Bool {
-        let now = bootMilliseconds * 1_000_000
+    package mutating func charge(_ count: Int = 1, now time: BootTime) -> Bool {
+        let now = time.milliseconds * 1_000_000
         let cost = min(costNanoseconds.multipliedReportingOverflow(by: Int64(count)).partialValue, windowNanoseconds)
         let paid = max(paidUntil, now) + cost
         guard paid - now <= windowNanoseconds else { return false }

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Wire
 
 /// The state of one connection of a caller, from its `hello` on. It is a class, so that it is looked up once for each
@@ -21,8 +22,8 @@ final class Session {
     /// The rate limit shared by all sessions of this caller.
     let allowance: Allowance
     var credit: NodeCredit
-    /// When the last request arrived, in milliseconds since boot.
-    var heardAtMilliseconds: Int64
+    /// When the last request arrived.
+    var heardAtMilliseconds: BootTime
     /// The `seq` of a `bye` that waits for the responses to earlier requests.
     var bye: Int64?
     /// Whether requests that change state are refused until the caller sends `hello` again. Set after the node was
@@ -34,7 +35,7 @@ final class Session {
 
     init(
         _ principal: Principal, connection: Connection, allowance: Allowance, credit: NodeCredit,
-        heardAtMilliseconds: Int64
+        heardAtMilliseconds: BootTime
     ) {
         self.connection = connection
         credential = principal.credential
@@ -100,7 +101,7 @@ final class SessionTable {
     }
 
     /// Opens a session, replacing any on the same connection; false if the table is full and none can be evicted.
-    func open(_ session: Session, now bootMilliseconds: Int64) -> Bool {
+    func open(_ session: Session, now bootMilliseconds: BootTime) -> Bool {
         if let former = byConnection[session.connection.number] { close(former) }
         if !session.hasReservedPlace, sessions.count >= capacity, !closeSilent(now: bootMilliseconds) { return false }
         repeat { lastSerial = lastSerial &+ 1 } while lastSerial == 0 || sessions[lastSerial] != nil
@@ -113,7 +114,7 @@ final class SessionTable {
 
     /// Whether a caller may open another session. At the limit, evicts one that has been silent for a while, since its
     /// network may be gone. Sessions that are `isGreetedByListener` have their listener's limits, and are left alone.
-    func makeRoom(for session: Session, most: Int, now bootMilliseconds: Int64) -> Bool {
+    func makeRoom(for session: Session, most: Int, now bootMilliseconds: BootTime) -> Bool {
         guard sessions.count >= most else { return true }
         let others = (byUser[session.userBytes] ?? []).filter {
             $0.connection != session.connection && !$0.isGreetedByListener
@@ -141,7 +142,7 @@ final class SessionTable {
         }
     }
 
-    private func closeSilent(now: Int64) -> Bool {
+    private func closeSilent(now: BootTime) -> Bool {
         let producers = sessions.values.filter { !$0.hasReservedPlace }
         guard let oldest = producers.min(by: { $0.heardAtMilliseconds < $1.heardAtMilliseconds }),
             now - oldest.heardAtMilliseconds > Self.silentMilliseconds

@@ -7,17 +7,17 @@ package struct StartGate: Sendable {
     /// How long after starting a node reads requests even if it cannot serve yet.
     static let waitMillisecondsMax: Int64 = 3_000
 
-    private let startedAtMilliseconds: Int64
+    private let startedAtMilliseconds: BootTime
     /// Whether the node has begun to read requests. The gate never closes again.
     package private(set) var isOpen = false
 
-    /// Makes a closed gate for a node that started at this time, in milliseconds since boot.
-    package init(startedAtMilliseconds: Int64) { self.startedAtMilliseconds = startedAtMilliseconds }
+    /// Makes a closed gate for a node that started at this time.
+    package init(startedAtMilliseconds: BootTime) { self.startedAtMilliseconds = startedAtMilliseconds }
 
     /// Opens the gate if the node can serve or has waited `waitMillisecondsMax`, and returns whether it is open.
     package mutating func opens(_ core: NodeCore, now: Moment) -> Bool {
         if isOpen { return true }
-        isOpen = core.isServing(now: now) || now.bootMilliseconds - startedAtMilliseconds > Self.waitMillisecondsMax
+        isOpen = core.isServing(now: now) || now.boot - startedAtMilliseconds > Self.waitMillisecondsMax
         return isOpen
     }
 }

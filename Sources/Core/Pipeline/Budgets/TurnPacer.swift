@@ -17,6 +17,6 @@ struct TurnPacer {
         defer { (requestCount, registryBatch) = (count, batch) }
         return spacing.interval(
             after: Int(count - requestCount), flushingNodes: batch == registryBatch ? 0 : core.present.count,
-            now: start.wallMilliseconds)
+            now: start.wall)
     }
 }

@@ -1,3 +1,5 @@
+import CarillonPrimitives
+
 /// Decides when the core rests between its turns, so that small requests share flushes and frames
 /// (Docs/Decisions/0015).
 ///
@@ -20,7 +22,7 @@ struct TurnSpacing: Sendable {
     private var measured: (requests: Int, turns: Int) = (0, 0)
     /// By how many requests the stream has lately fallen behind `keptShare`.
     private var shortfall: Double = 0
-    private var lastTurnAt: Int64 = 0
+    private var lastTurnAt: WallTime = .zero
     private var nextCycle: Int64 = 0
     private var hasFailed: Bool = false
 
@@ -31,10 +33,10 @@ struct TurnSpacing: Sendable {
 
     /// Records a turn that took `requests`, and returns the milliseconds from its start to the earliest next turn.
     /// `flushingNodes` is the number of nodes if all store its changes, as for the registry.
-    /// `now` is in milliseconds since 1970.
-    mutating func interval(after requests: Int, flushingNodes: Int, now: Int64) -> Int64 {
+    mutating func interval(after requests: Int, flushingNodes: Int, now: WallTime) -> Int64 {
         defer { lastTurnAt = now }
-        let (current, elapsed): (Int64, Int64) = now.quotientAndRemainder(dividingBy: Self.cycleMilliseconds)
+        let (current, elapsed): (Int64, Int64) = now.milliseconds.quotientAndRemainder(
+            dividingBy: Self.cycleMilliseconds)
         if current < cycle { nextCycle = current }
         if current != cycle { (cycle, measured, shortfall) = (current, (0, 0), 0) }
         guard elapsed >= Self.measureMilliseconds else {

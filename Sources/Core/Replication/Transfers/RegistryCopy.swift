@@ -1,3 +1,5 @@
+import CarillonPrimitives
+
 /// The progress of a long copy of the device registry. It lasts until the rows are on disk.
 struct RegistryCopy {
     private enum Write: Equatable {
@@ -11,20 +13,20 @@ struct RegistryCopy {
     private static let stalledMilliseconds: Int64 = 30_000
 
     private(set) var rows: Int = 0
-    private var stalledAt: Int64 = .min
+    private var stalledAt: BootTime = .distantPast
     private var lastWrite: Write = .durable
 
     var awaitsBatch: Bool { lastWrite == .open }
 
-    func isRunning(now: Int64) -> Bool { now < stalledAt || lastWrite != .durable }
+    func isRunning(now: BootTime) -> Bool { now < stalledAt || lastWrite != .durable }
 
     mutating func count(rows arrived: Int, isFirstChunk: Bool) { rows = (isFirstChunk ? 0 : rows) + arrived }
 
-    mutating func progressed(now: Int64) { stalledAt = now + Self.stalledMilliseconds }
+    mutating func progressed(now: BootTime) { stalledAt = now + Self.stalledMilliseconds }
 
     /// Has no effect after a transfer that was too short to be reported.
     mutating func merged() {
-        if stalledAt != .min { (stalledAt, lastWrite) = (.min, .open) }
+        if stalledAt != .distantPast { (stalledAt, lastWrite) = (.distantPast, .open) }
     }
 
     mutating func submitted(in batch: UInt64) { lastWrite = .submitted(batch: batch) }

@@ -18,7 +18,7 @@ final class RowsTransfer {
     var hasLookalike: Bool = false
     private(set) var chunkCount: UInt32 = 0
     /// When the peer last acknowledged a chunk, or chunks were resent.
-    private(set) var waitsSince: Int64
+    private(set) var waitsSince: BootTime
 
     private let shard: HeldShard
     private let base: ShardVersion
@@ -29,7 +29,7 @@ final class RowsTransfer {
     private var resends: Int = 0
     private var ignored: Int = 0
 
-    init(_ job: RowsJob, of shard: HeldShard, _ settings: ShardSettings, now: Int64) {
+    init(_ job: RowsJob, of shard: HeldShard, settings: ShardSettings, now: BootTime) {
         (self.job, self.shard, self.settings, waitsSince) = (job, shard, settings, now)
         (to, base, purge) = (shard.table.watermark, shard.table.base, shard.table.purge)
         snapshot = shard.table.snapshot(after: job.isWhole ? nil : job.from)
@@ -57,7 +57,7 @@ final class RowsTransfer {
     }
 
     /// Returns the credit that becomes free.
-    func acknowledge(upTo chunk: UInt32, now: Int64) -> Int {
+    func acknowledge(upTo chunk: UInt32, now: BootTime) -> Int {
         (waitsSince, resends, ignored) = (now, 0, 0)
         let before: Int = creditInUse
         while let next = underWay.first, next.chunk.piece <= chunk { underWay.removeFirst() }
@@ -65,7 +65,7 @@ final class RowsTransfer {
     }
 
     /// The chunks to resend after a timeout; nil if the transfer has failed.
-    func retry(peerRespondedAt: Int64, now: Int64) -> [RowsPiece]? {
+    func retry(peerRespondedAt: BootTime, now: BootTime) -> [RowsPiece]? {
         if resends > 0, peerRespondedAt >= waitsSince { ignored += 1 }
         guard isLong, resends < Self.resendsMax, ignored < Self.ignoredMax else { return nil }
         (waitsSince, resends) = (now, resends + 1)

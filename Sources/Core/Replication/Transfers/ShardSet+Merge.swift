@@ -20,13 +20,13 @@ final class RowsMerge {
 /// Applies a transfer over several turns. The table equals no version meanwhile, so whatever would change or report it
 /// calls `finishMerge` first. To other nodes, the last chunk has then merely arrived late.
 extension ShardSet {
-    func begin(_ merge: RowsMerge, now: Int64) {
+    func begin(_ merge: RowsMerge, now: BootTime) {
         merges.append(merge)
         advance(merge, now: now)
     }
 
     /// A shard that this node is taking over goes first, since nobody serves it meanwhile.
-    func advanceMerges(now: Int64) {
+    func advanceMerges(now: BootTime) {
         for merge in merges { shards[Int(merge.last.shard)].sourceSince = now }
         if merge(of: Shard.registry) != nil, registryCopy.isRunning(now: now) { registryCopy.progressed(now: now) }
         let urgent: RowsMerge? = merges.first { shards[Int($0.last.shard)].isLeading }
@@ -52,7 +52,7 @@ extension ShardSet {
         return true
     }
 
-    private func advance(_ merge: RowsMerge, now: Int64) {
+    private func advance(_ merge: RowsMerge, now: BootTime) {
         shards[Int(merge.last.shard)].sourceSince = now
         applyRows(of: merge, atMost: settings.rowsMergedPerTurn)
         if merge.surplus.isEmpty, merge.chunks.isEmpty { complete(merge) }

@@ -1,12 +1,15 @@
 import CarillonCoreTypes
+package import CarillonPrimitives
 import Wire
 
 /// Keeps shards away from a node that is copying a large device registry, because it could not start their cards.
 extension ShardSet {
     /// The number of rows that have arrived; nil unless this node is copying the registry.
-    package func registryRowsCopied(now: Int64) -> Int? { registryCopy.isRunning(now: now) ? registryCopy.rows : nil }
+    package func registryRowsCopied(now: BootTime) -> Int? {
+        registryCopy.isRunning(now: now) ? registryCopy.rows : nil
+    }
 
-    func noteRegistryCopy(_ chunk: RowsPiece, now: Int64) {
+    func noteRegistryCopy(_ chunk: RowsPiece, now: BootTime) {
         registryCopy.count(rows: chunk.rows.count, isFirstChunk: chunk.piece == 0)
         guard !chunk.isLast else { return }
         let isKnown: Bool = registryCopy.isRunning(now: now)
@@ -27,7 +30,7 @@ extension ShardSet {
     private var isOnlyCatchingUp: Bool { isValid(Shard.registry) && led.contains { $0.entry.owner == me } }
 
     /// Coordinators of 0.6 ignore this report from any node but the registry's owner.
-    func reportRegistryCopy(now: Int64) {
+    func reportRegistryCopy(now: BootTime) {
         let registry: HeldShard = shards[Int(Shard.registry)]
         if registryCopy.isRunning(now: now), !registry.isLeading { effects.append(.waiting([registry.placed])) }
     }

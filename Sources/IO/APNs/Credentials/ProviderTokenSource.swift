@@ -56,7 +56,7 @@ final class ProviderTokenSource: Sendable {
     }
 
     private func obtainToken(_ state: inout State, _ now: Moment) -> (Response, Fault?) {
-        switch state.schedule.decide(bootMilliseconds: now.bootMilliseconds, wallMilliseconds: now.wallMilliseconds) {
+        switch state.schedule.decide(bootMilliseconds: now.boot.milliseconds, wallMilliseconds: now.wall.milliseconds) {
         case .hold(let until): return (.hold(untilMilliseconds: until), nil)
         case .keep:
             if let token = state.token { return (.token(token), nil) }
@@ -66,25 +66,25 @@ final class ProviderTokenSource: Sendable {
     }
 
     private func sign(_ state: inout State, _ now: Moment) -> (Response, Fault?) {
-        guard now.bootMilliseconds >= state.failedUntilMilliseconds else {
+        guard now.boot.milliseconds >= state.failedUntilMilliseconds else {
             return (.hold(untilMilliseconds: state.failedUntilMilliseconds), nil)
         }
         do throws(Fault) {
-            let signed = try signer.sign(issuedAtSeconds: now.wallMilliseconds / 1000)
-            state.schedule.signed(bootMilliseconds: now.bootMilliseconds, wallMilliseconds: now.wallMilliseconds)
+            let signed = try signer.sign(issuedAtSeconds: now.wall.seconds)
+            state.schedule.signed(bootMilliseconds: now.boot.milliseconds, wallMilliseconds: now.wall.milliseconds)
             state.signings += 1
             let token = ProviderToken(serial: state.schedule.serial, token: signed)
             state.token = token
             return (.token(token), nil)
         } catch {
-            state.failedUntilMilliseconds = now.bootMilliseconds + Self.signingRetryMilliseconds
+            state.failedUntilMilliseconds = now.boot.milliseconds + Self.signingRetryMilliseconds
             return (.hold(untilMilliseconds: state.failedUntilMilliseconds), error)
         }
     }
 
     /// Notes that APNs called the token with this serial expired.
     func expired(serial: UInt32, _ now: Moment) {
-        state.withLock { $0.schedule.expired(serial: serial, bootMilliseconds: now.bootMilliseconds) }
+        state.withLock { $0.schedule.expired(serial: serial, bootMilliseconds: now.boot.milliseconds) }
     }
 
     /// Notes that APNs refused the token with this serial, for a reason other than expiry.

@@ -54,8 +54,8 @@ private final class FCMClient: ProviderClient {
 
     func prepare(_ pool: ConnectionPool, _ now: Moment) -> Int64? {
         source = context.source.withLock { $0 }
-        guard let current = source?.current(now: now.bootMilliseconds) else {
-            return now.bootMilliseconds + (source == nil ? 1_000 : Self.pollMilliseconds)
+        guard let current = source?.current(now: now.boot.milliseconds) else {
+            return now.boot.milliseconds + (source == nil ? 1_000 : Self.pollMilliseconds)
         }
         (request, serial) = current
         return nil
@@ -67,13 +67,13 @@ private final class FCMClient: ProviderClient {
     }
 
     func read(_ response: ClientResponse, _ now: Moment) -> ProviderResponse {
-        FCMAccess.read(response, nowMilliseconds: now.wallMilliseconds)
+        FCMAccess.read(response, nowMilliseconds: now.wall.milliseconds)
     }
 
     func record(_ verdict: Verdict, serial: UInt32, _ now: Moment) {
         switch verdict.reaction {
         case .accepted: hasAccepted = true
-        case .signAgain: source?.refused(serial: serial, now: now.bootMilliseconds)
+        case .signAgain: source?.refused(serial: serial, now: now.boot.milliseconds)
         case .configuration: host.reporter.raise(.token, .error, refusal(verdict.response.text), app: host.app)
         default: break
         }

@@ -147,7 +147,7 @@ package final class FCMService: Sendable {
             guard let source = context.source.withLock({ $0 }) else { return nil }
             var app = ProviderStatistics.App(
                 sumOf: parts[context.index] ?? [], among: contexts.count, now)
-            app.budget = budget.withBudget { $0.usage(of: context.index, now: now) }
+            app.budget = budget.withBudget { $0.usage(of: context.index, now: BootTime(milliseconds: now)) }
             app.tokenAgeMilliseconds = source.ageMilliseconds
             return FCMStatistics(
                 project: source.access.account.project, sending: app, failure: Self.failure(of: app, source))

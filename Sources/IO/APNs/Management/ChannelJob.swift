@@ -1,4 +1,5 @@
 internal import CarillonDelivery
+import CarillonPrimitives
 internal import Codes
 internal import LiveActivity
 
@@ -8,14 +9,14 @@ struct ChannelJob: Sendable {
 
     let operation: ChannelOperation
     let app: UInt16
-    /// When the caller must have a result, in milliseconds since boot.
-    let deadlineMilliseconds: Int64
+    /// When the caller must have a result.
+    let deadlineMilliseconds: BootTime
     /// Returns the result to the waiting caller. It must be resumed exactly once.
     let completion: Completion
-    /// When the current attempt times out, in milliseconds since boot.
-    var respondByMilliseconds = Int64.max
+    /// When the current attempt times out.
+    var respondByMilliseconds = BootTime.distantFuture
     /// The earlier of the two deadlines, at which a request in flight is cancelled.
-    var dueMilliseconds: Int64 { min(respondByMilliseconds, deadlineMilliseconds) }
+    var dueMilliseconds: BootTime { min(respondByMilliseconds, deadlineMilliseconds) }
     /// How many times a request for this job was handed to a connection.
     var attempts = 0
     /// The `apns-request-id`. All attempts share it, so that the operation can be traced at APNs.

@@ -62,7 +62,8 @@ final class ManagementLoop: Sendable {
         let time = settings.connectTimeoutMilliseconds + settings.requestTimeoutMilliseconds
         let result = await withCheckedContinuation { (completion: ChannelJob.Completion) in
             let job = ChannelJob(
-                operation: operation, app: app, deadlineMilliseconds: Clock.bootMilliseconds() + time,
+                operation: operation, app: app,
+                deadlineMilliseconds: .now() + time,
                 completion: completion)
             if !commands.post(.perform(job)) { job.fail(Fault(.apnsStopped)) }
         }
@@ -77,7 +78,7 @@ final class ManagementLoop: Sendable {
         var batch: [Command] = []
         while !stopping.withLock({ $0 }) {
             let next = sessions.compactMap { $0.session.nextDeadline }.min()
-            let wait = next.map { max(0, min($0 - Clock.bootMilliseconds(), 60_000)) } ?? 60_000
+            let wait = next.map { max(0, min($0 - BootTime.now(), 60_000)) } ?? 60_000
             var ready: [Poller.Readiness] = []
             poller.wait(milliseconds: Int32(wait)) { ready.append($0) }
             let now = Moment.now()
@@ -148,4 +149,9 @@ extension Moment {
     static func now() -> Moment {
         Moment(wallMilliseconds: Clock.wallMilliseconds(), bootMilliseconds: Clock.bootMilliseconds())
     }
+}
+
+extension BootTime {
+    /// Reads the system's boot clock.
+    static func now() -> BootTime { BootTime(milliseconds: Clock.bootMilliseconds()) }
 }

@@ -48,19 +48,19 @@ final class ManagementSession {
     private var opening: Opening?
     private let memory: AddressMemory
     private var waitsForWrite = false
-    private var phaseSince: Int64 = 0
-    private var lastUse: Int64 = 0
-    private var retryAt: Int64 = 0
+    private var phaseSince: BootTime = .zero
+    private var lastUse: BootTime = .zero
+    private var retryAt: BootTime = .zero
     /// Whether APNs has accepted the provider token on this connection, which may then carry several requests at once.
     private var proven = false
     /// The token source used on this connection. APNs binds a connection to the first signing key that it sees.
     private var signer: ProviderTokenSource?
     private var trust = ManagementTrust()
-    /// When the requests still open on a retiring connection are abandoned, in milliseconds since boot. Nil while the
-    /// connection takes new requests.
-    private var endsAt: Int64?
-    /// When the pause that APNs asked for ends, in milliseconds since boot.
-    private var restsUntil = Int64.min
+    /// When the requests still open on a retiring connection are abandoned. Nil while the connection takes new
+    /// requests.
+    private var endsAt: BootTime?
+    /// When the pause that APNs asked for ends.
+    private var restsUntil = BootTime.distantPast
     /// The response that asked for the pause, as text for error messages.
     private var restReason = ""
     private var waiting: [ChannelJob] = []
@@ -97,9 +97,9 @@ final class ManagementSession {
     func advance(_ now: Moment) {
         expire(now)
         switch phase {
-        case .closed: if !waiting.isEmpty, now.bootMilliseconds >= retryAt { open(now) }
+        case .closed: if !waiting.isEmpty, now.boot >= retryAt { open(now) }
         case .opening:
-            if now.bootMilliseconds - phaseSince <= settings.connectTimeoutMilliseconds {
+            if now.boot - phaseSince <= settings.connectTimeoutMilliseconds {
                 carryOn(now)
             } else {
                 lose(opening?.timeOut(now) ?? endpoint.connectTimeout, now)
@@ -107,15 +107,15 @@ final class ManagementSession {
         case .open:
             watch(now)
             submit(now)
-            if isIdle, now.bootMilliseconds - lastUse > Self.idleMilliseconds { retire(now) }
+            if isIdle, now.boot - lastUse > Self.idleMilliseconds { retire(now) }
         }
         flush(now)
     }
 
-    /// The next time at which something is due, in milliseconds since boot.
-    var nextDeadline: Int64? {
+    /// The next time at which something is due.
+    var nextDeadline: BootTime? {
         var next = (waiting.map(\.deadlineMilliseconds) + underWay.values.map(\.dueMilliseconds)).min()
-        func consider(_ time: Int64) { next = min(next ?? time, time) }
+        func consider(_ time: BootTime) { next = min(next ?? time, time) }
         switch phase {
         case .closed: if !waiting.isEmpty { consider(retryAt) }
         case .opening:
@@ -132,7 +132,7 @@ final class ManagementSession {
 
     /// Pings a silent connection, and aborts one that is dead or takes too long to drain.
     private func watch(_ now: Moment) {
-        let boot = now.bootMilliseconds
+        let boot = now.boot
         if let endsAt, boot >= endsAt { return cut(now) }
         guard !isIdle else { return }
         if trust.isDead(boot) {
@@ -148,7 +148,7 @@ final class ManagementSession {
     /// Replaces the connection after a request was not served, since a new one may work. Does nothing while
     /// replacements are backing off.
     private func distrust(_ reason: String, _ now: Moment) {
-        let boot = now.bootMilliseconds
+        let boot = now.boot
         guard phase == .open, endsAt == nil, trust.mayReplaceAt(boot) <= boot else { return }
         replace(reason, now)
         if let address { memory.update(endpoint) { $0.noteNotServing(address, now: now) } }
@@ -158,14 +158,14 @@ final class ManagementSession {
     /// Stops sending on the connection, and gives its open requests a moment to be answered before it is aborted.
     private func retire(_ now: Moment) {
         guard endsAt == nil else { return }
-        endsAt = now.bootMilliseconds + (underWay.isEmpty ? 0 : ManagementTrust.silenceMilliseconds)
+        endsAt = now.boot + (underWay.isEmpty ? 0 : ManagementTrust.silenceMilliseconds)
         connection?.shutdown()
     }
 
     private func replace(_ reason: String, _ now: Moment) {
-        trust.gaveUp(now.bootMilliseconds)
+        trust.gaveUp(now.boot)
         let replacement = ProviderStatistics.Replacement(
-            connection: connectionNumber, reason: reason, atMilliseconds: now.wallMilliseconds)
+            connection: connectionNumber, reason: reason, atMilliseconds: now.wall)
         for context in contexts { context.management.record(replacement) }
         let detail = "management connection \(connectionNumber): \(reason)"
         let fault = Fault(.apnsConnectionReplaced, detail, at: endpoint.authority)
@@ -250,14 +250,14 @@ final class ManagementSession {
 
     private func enter(_ phase: Phase, _ now: Moment) {
         self.phase = phase
-        phaseSince = now.bootMilliseconds
-        lastUse = now.bootMilliseconds
+        phaseSince = now.boot
+        lastUse = now.boot
     }
 
     /// Handles a failure to connect: fails all waiting jobs at once instead of letting them time out.
     private func lose(_ fault: Fault, _ now: Moment) {
         drop()
-        retryAt = now.bootMilliseconds + Self.reconnectMilliseconds
+        retryAt = now.boot + Self.reconnectMilliseconds
         contexts[0].reporter.raise(.management, .warning, fault, app: contexts[0].index)
         for job in waiting { job.fail(fault) }
         waiting = []
@@ -283,12 +283,12 @@ final class ManagementSession {
 
     private func submit(_ now: Moment) {
         guard let connection else { return }
-        if now.bootMilliseconds < restsUntil {
+        if now.boot < restsUntil {
             for job in waiting { job.fail(Fault(.apnsBusy, restReason, at: endpoint.authority)) }
             waiting = []
         }
         // A silent connection must answer a PING first, because a create whose response is lost may leak a channel.
-        while trust.isAwake(now.bootMilliseconds), let job = waiting.first, connection.canSubmit,
+        while trust.isAwake(now.boot), let job = waiting.first, connection.canSubmit,
             proven || underWay.isEmpty
         {
             let tokens = context(of: job).tokens
@@ -311,7 +311,7 @@ final class ManagementSession {
         var job = job
         job.attempts += 1
         job.tokenSerial = token.serial
-        job.respondByMilliseconds = now.bootMilliseconds + settings.requestTimeoutMilliseconds
+        job.respondByMilliseconds = now.boot + settings.requestTimeoutMilliseconds
         let requests = ManagementRequests(app: context(of: job).app, token: token)
         tag += 1
         let isTaken = connection.submit(requests.request(job.request, identifier: job.identifier), tag: tag)
@@ -323,10 +323,10 @@ final class ManagementSession {
     private func context(of job: ChannelJob) -> AppContext { contexts[place(of: job)] }
 
     private func expire(_ now: Moment) {
-        let overdue = { (job: ChannelJob) in job.deadlineMilliseconds <= now.bootMilliseconds }
+        let overdue = { (job: ChannelJob) in job.deadlineMilliseconds <= now.boot }
         for job in waiting where overdue(job) { job.fail(Fault(.apnsTimeout, at: endpoint.authority)) }
         waiting.removeAll(where: overdue)
-        for (tag, job) in underWay where job.dueMilliseconds <= now.bootMilliseconds {
+        for (tag, job) in underWay where job.dueMilliseconds <= now.boot {
             underWay[tag] = nil
             connection?.cancel(tag: tag)
             job.fail(Fault(job.isIdempotent ? .apnsTimeout : .apnsAnswerLost, "timeout", at: endpoint.authority))
@@ -348,26 +348,26 @@ final class ManagementSession {
         switch event {
         case .connected:
             enter(.open, now)
-            trust.heard(now.bootMilliseconds)
+            trust.heard(now.boot)
             contexts[0].reporter.clear(
                 .management, saying: Fault(.apnsReachable, at: endpoint.authority), app: contexts[0].index)
             submit(now)
         case .response(let response): answered(response, now)
         case .streamFailed(let tag, let failure): failed(tag, failure, now)
         case .closed(let fault): closed(fault, now)
-        case .pong: trust.heard(now.bootMilliseconds)
+        case .pong: trust.heard(now.boot)
         case .goAway: retire(now)
         case .peerLimit: break
         }
     }
 
     private func answered(_ response: ClientResponse, _ now: Moment) {
-        lastUse = now.bootMilliseconds
-        trust.heard(now.bootMilliseconds)
+        lastUse = now.boot
+        trust.heard(now.boot)
         guard let job = underWay.removeValue(forKey: response.tag) else { return }
         let context = context(of: job)
         if let date = response.headers["date"] {
-            context.reporter.observe(date: date, wallMilliseconds: now.wallMilliseconds)
+            context.reporter.observe(date: date, wallMilliseconds: now.wall)
         }
         let verdict = ResponseClassifier.classify(job.kind, ResponseReader.read(response))
         context.judge(verdict, tokenSerial: job.tokenSerial, now)
@@ -396,7 +396,7 @@ final class ManagementSession {
     private func later(_ job: ChannelJob, _ verdict: Verdict, _ context: AppContext, _ now: Moment) {
         if case .later(let wait) = verdict.reaction {
             if verdict.pace == .throttled || wait != nil {
-                let end = now.bootMilliseconds + (wait ?? Self.restMilliseconds)
+                let end = now.boot + (wait ?? Self.restMilliseconds)
                 // The response to another request must not shorten a pause that has begun.
                 if end > restsUntil {
                     restsUntil = end
@@ -429,7 +429,7 @@ final class ManagementSession {
         drop()
         // A connection that carried no request has used up no job's attempts, so only this delay prevents a tight loop
         // of reconnects.
-        if signer == nil { retryAt = max(retryAt, now.bootMilliseconds + Self.reconnectMilliseconds) }
+        if signer == nil { retryAt = max(retryAt, now.boot + Self.reconnectMilliseconds) }
         if !wasOpen { lose(fault ?? Fault(.apnsUnreachable, at: endpoint.authority), now) }
     }
 }

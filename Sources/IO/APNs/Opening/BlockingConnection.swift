@@ -55,10 +55,11 @@ final class BlockingConnection {
         }
         defer { opening.end() }
         opening.resolved(addresses, .now())
-        let deadline = Clock.bootMilliseconds() + timeoutMilliseconds
-        while Clock.bootMilliseconds() < deadline {
+        let deadline = BootTime.now() + timeoutMilliseconds
+        while BootTime.now() < deadline {
             if let fault = opening.advance(.now(), mayOpenBeside: true) { throw fault }
-            let wait = min(opening.nextDeadline ?? deadline, deadline) - Clock.bootMilliseconds()
+            let wait =
+                min(opening.nextDeadline ?? deadline, deadline) - BootTime.now()
             var ready: [Poller.Readiness] = []
             poller.wait(milliseconds: Int32(clamping: max(wait, 0))) { ready.append($0) }
             for readiness in ready {

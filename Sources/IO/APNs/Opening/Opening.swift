@@ -63,8 +63,8 @@ final class Opening {
     /// Whether the addresses of the host are known.
     var isResolved: Bool { race != nil }
 
-    /// When `advance` is due, in milliseconds since boot.
-    var nextDeadline: Int64? { race?.nextDeadline }
+    /// When `advance` is due.
+    var nextDeadline: BootTime? { race?.nextDeadline }
 
     /// Starts the race with the addresses from the DNS lookup.
     func resolved(_ addresses: [SocketAddress], _ now: Moment) {

@@ -1,5 +1,6 @@
 internal import CarillonDelivery
 internal import CarillonHTTP2
+import CarillonPrimitives
 
 /// Converts an HTTP/2 response into the `ProviderResponse` that Delivery classifies.
 enum ResponseReader {
@@ -11,7 +12,7 @@ enum ResponseReader {
         return ProviderResponse(
             status: status, reason: reason.map { Reason($0) },
             retryAfterMilliseconds: response.headers["retry-after"].flatMap { seconds($0) }.map { $0 * 1000 },
-            sinceMilliseconds: timestamp)
+            sinceMilliseconds: timestamp.map(WallTime.init(milliseconds:)))
     }
 
     /// Parses `retry-after` as a number of seconds, capped at a day; nil for anything else, such as a date.

@@ -1,4 +1,5 @@
 package import CarillonDelivery
+public import CarillonPrimitives
 public import Codes
 
 /// The APNs environment of an app. Tokens, channels and signing keys are valid in only one (Docs/APNs.md 1.1).
@@ -157,9 +158,9 @@ public struct APNsSettings: Sendable, Hashable {
     /// The first push after a pause leaves at once. 0 to 5000.
     public var coalescingMicroseconds: Int64 = 500
 
-    /// The end of the initial lease, in milliseconds since boot, until `ProviderService.lease` is called: `Int64.max`
-    /// if leases are not used, 0 on a node that needs one.
-    public var leasedUntilBootMilliseconds: Int64 = .max
+    /// The end of the initial lease until `ProviderService.lease` is called: `.distantFuture` if leases are not used, 0
+    /// on a node that needs one.
+    public var leasedUntilBootMilliseconds: BootTime = .distantFuture
     /// The rate limit of each app over all loops. The default is effectively unlimited.
     package var appBudget = Budget(capacity: .max, refillPerSecond: .max)
 

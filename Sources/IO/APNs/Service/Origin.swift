@@ -14,8 +14,8 @@ final class Origin {
     let route: PoolRoute
     /// The established connections. There are only a few, so a linear search is faster than a dictionary.
     var links: [SendLink] = []
-    /// While there is no usable provider or access token: when to ask again, in milliseconds since boot. Otherwise 0.
-    private(set) var heldUntilMilliseconds: Int64 = 0
+    /// While there is no usable provider or access token: when to ask again. Otherwise 0.
+    private(set) var heldUntilMilliseconds: BootTime = .zero
     var metrics = AppMetrics()
     /// The last connection that was replaced because it was degraded.
     var lastReplaced: ProviderStatistics.Replacement?
@@ -31,8 +31,8 @@ final class Origin {
 
     /// Has the client get its current provider or access token. Returns false if it has none, so nothing may be sent.
     func prepare(_ now: Moment) -> Bool {
-        let until: Int64? = client.prepare(pool, now)
-        heldUntilMilliseconds = until ?? 0
+        let until: BootTime? = client.prepare(pool, now).map(BootTime.init(milliseconds:))
+        heldUntilMilliseconds = until ?? .zero
         return until == nil
     }
 

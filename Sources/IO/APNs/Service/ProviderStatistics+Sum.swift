@@ -1,4 +1,5 @@
 internal import CarillonDelivery
+import CarillonPrimitives
 internal import CarillonTelemetry
 internal import Codes
 
@@ -15,16 +16,16 @@ extension ProviderStatistics.App {
             app.failedConnects += part.pool.failedConnects
             app.goAways += part.pool.goAways
             if let watch = part.otherEnvironment {
-                if let failure = watch.failure, boot - failure.at < Self.otherFailureMilliseconds {
+                if let failure = watch.failure, boot - failure.at.milliseconds < Self.otherFailureMilliseconds {
                     app.otherEnvironmentFailure = part.connectFault?.description ?? failure.reason
                 }
                 continue
             }
             if part.connections.isEmpty { app.connectFault = app.connectFault ?? part.connectFault }
-            if let last = part.lastReplaced, last.atMilliseconds > app.lastReplaced?.atMilliseconds ?? .min {
+            if let last = part.lastReplaced, last.atMilliseconds > app.lastReplaced?.atMilliseconds ?? .distantPast {
                 app.lastReplaced = last
             }
-            if let problem = part.problem, problem.isRecent(bootMilliseconds: boot),
+            if let problem = part.problem, problem.isRecent(bootMilliseconds: BootTime(milliseconds: boot)),
                 problem.milliseconds > app.problem?.milliseconds ?? .min
             {
                 app.problem = ProviderStatistics.Problem(milliseconds: problem.milliseconds, reason: problem.reason)
@@ -64,7 +65,7 @@ extension ProviderStatistics.App {
         let found = [\LoopMetrics.App.broadcasts, \.pushes].compactMap { way -> ProviderStatistics.Refusals? in
             let record = parts.reduce(RefusalRecord()) { $0.merged(with: $1[keyPath: way]) }
             guard let streak = record.streak,
-                let time = record.refusedMilliseconds(now: boot, within: refusalMilliseconds)
+                let time = record.refusedMilliseconds(now: BootTime(milliseconds: boot), within: refusalMilliseconds)
             else { return nil }
             return ProviderStatistics.Refusals(milliseconds: time, reason: streak.reason, isWide: streak.isWide)
         }

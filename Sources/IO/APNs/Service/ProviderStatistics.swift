@@ -1,4 +1,5 @@
 public import CarillonDelivery
+public import CarillonPrimitives
 public import Codes
 
 /// A snapshot of a node's sending to APNs and FCM: counters, connections and problems. It may be 100 ms old.
@@ -27,8 +28,8 @@ public struct ProviderStatistics: Sendable {
         public var connection: UInt64
         /// Why the connection was replaced, as text for operators.
         public var reason: String
-        /// When the connection was replaced, in milliseconds since 1970.
-        public var atMilliseconds: Int64
+        /// When the connection was replaced.
+        public var atMilliseconds: WallTime
     }
 
     /// A period in which every attempt has failed.

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 internal import Codes
 internal import Loops
 
@@ -90,9 +91,11 @@ final class Reporter: Sendable {
     }
 
     /// Compares a `Date` header with our clock. Cheap, but there is no need to call it for every response.
-    func observe(date: some Collection<UInt8>, wallMilliseconds: Int64) {
+    func observe(date: some Collection<UInt8>, wallMilliseconds: WallTime) {
         guard let server = HTTPDate.seconds(date) else { return }
-        let change = state.withLock { $0.skew.observe(serverSeconds: server, wallSeconds: wallMilliseconds / 1000) }
+        let change = state.withLock {
+            $0.skew.observe(serverSeconds: server, wallSeconds: wallMilliseconds.milliseconds / 1000)
+        }
         switch change {
         case nil: break
         case .agrees: sink(ProviderNotice(.info, Fault(.clockAgrees)))

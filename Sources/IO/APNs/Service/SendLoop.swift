@@ -33,8 +33,8 @@ final class SendLoop: Sendable {
     /// The node's lease, which must be valid for anything to be sent. All loops share it.
     let fence: SendFence
     let budget: LockedSendBudget
-    /// When a stopping loop abandons its requests in flight, in milliseconds since boot; nil until `stop` is called.
-    let stopDeadlineMilliseconds = Lock<Int64?>(nil)
+    /// When a stopping loop abandons its requests in flight; nil until `stop` is called.
+    let stopDeadlineMilliseconds = Lock<BootTime?>(nil)
 
     init(number: Int, settings: APNsSettings, fence: SendFence, budget: LockedSendBudget) {
         (self.number, provider) = (number, budget.withBudget { $0.provider })
@@ -57,7 +57,7 @@ final class SendLoop: Sendable {
 
     /// Tells the loop to take no more offers, and to end once its requests in flight finish or the deadline passes. It
     /// returns at once, so call `wait` afterwards.
-    func stop(deadlineMilliseconds: Int64) {
+    func stop(deadlineMilliseconds: BootTime) {
         stopDeadlineMilliseconds.withLock { $0 = deadlineMilliseconds }
         offers.close()
         thread.wakeup.signal()

@@ -53,7 +53,7 @@ extension SendWorker {
         }
         let reason = degradation.text + (response.map { " (\($0))" } ?? "")
         origins[index].lastReplaced = ProviderStatistics.Replacement(
-            connection: id.rawValue, reason: reason, atMilliseconds: now.wallMilliseconds)
+            connection: id.rawValue, reason: reason, atMilliseconds: now.wall)
         let host = origins[index].host
         let detail = "connection \(id.rawValue) for \(origins[index].client.subject): \(reason)"
         host.reporter.emit(

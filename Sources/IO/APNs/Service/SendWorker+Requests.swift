@@ -45,7 +45,7 @@ extension SendWorker {
             verdict, tokenSerial: departure.tokenSerial, nanoseconds: nanoseconds - departure.nanoseconds, now)
         if nanoseconds - lastDateNanoseconds >= 1_000_000_000, let date = response.headers["date"] {
             lastDateNanoseconds = nanoseconds
-            origin.host.reporter.observe(date: date, wallMilliseconds: now.wallMilliseconds)
+            origin.host.reporter.observe(date: date, wallMilliseconds: now.wall)
         }
     }
 
@@ -55,7 +55,7 @@ extension SendWorker {
         else { return }
         let traced = TracedResponse(
             subject: subject, status: reply.status, reason: reply.reason?.text ?? "",
-            atMilliseconds: now.wallMilliseconds, headers: response.headers)
+            atMilliseconds: now.wall.milliseconds, headers: response.headers)
         loop.responses.withLock { $0.append(traced) }
     }
 
@@ -76,7 +76,7 @@ extension SendWorker {
             "payloads of \(finding.lost) bytes or more time out while those up to \(finding.arrived) succeed: "
             + "the network drops large packets (MTU)"
         origin.lastReplaced = ProviderStatistics.Replacement(
-            connection: id.connection.rawValue, reason: reason, atMilliseconds: now.wallMilliseconds)
+            connection: id.connection.rawValue, reason: reason, atMilliseconds: now.wall)
         origin.host.reporter.raise(
             .size, .warning, Fault(.apnsConnectionReplaced, reason, at: origin.endpoint.authority),
             app: origin.host.app)

@@ -54,11 +54,11 @@ final class SendWorker: SenderIO {
     private var commands: [SendLoop.Command] = []
     private var lastTurnCount = 0
     private var lastTurnNanoseconds: Int64 = 0
-    private var publishedAt: Int64 = 0
+    private var publishedAt: BootTime = .zero
     /// Whether something has changed that the published metrics do not show yet.
     var isUnpublished = true
     private var reach = Reach.idle
-    private var stopDeadline: Int64?
+    private var stopDeadline: BootTime?
 
     init(_ loop: SendLoop, contexts: [any SendingApp], settings: APNsSettings, resolver: Resolver) {
         self.loop = loop
@@ -103,7 +103,7 @@ final class SendWorker: SenderIO {
             read(readiness)
             isUnpublished = true
         }
-        if sender.nextDeadline ?? .max <= now.bootMilliseconds { isUnpublished = true }
+        if sender.nextDeadline ?? .distantFuture <= now.boot { isUnpublished = true }
         senderTurn.run(self, isStopping: stopDeadline != nil)
         flush()
         confirmTokens()
@@ -113,7 +113,7 @@ final class SendWorker: SenderIO {
             lastTurnNanoseconds = Clock.monotonicNanoseconds()
             isUnpublished = true
         }
-        guard isUnpublished, now.bootMilliseconds - publishedAt >= Self.publishMilliseconds else { return }
+        guard isUnpublished, now.boot - publishedAt >= Self.publishMilliseconds else { return }
         trim(publish())
     }
 
@@ -143,13 +143,15 @@ final class SendWorker: SenderIO {
     }
 
     private func waitMilliseconds() -> Int32 {
-        var next = Int64.max
+        var next = BootTime.distantFuture
         let isOpen = senderTurn.holdsLease(self)
-        func consider(_ time: Int64?) { if let time { next = min(next, max(time, 0)) } }
+        func consider(_ time: BootTime?) {
+            if let time { next = min(next, max(time, .zero)) }
+        }
         consider(sender.nextDeadline)
         for route in sender.activeRoutes where stopDeadline == nil && isOpen {
             let origin: Origin = origins[route]
-            if origin.heldUntilMilliseconds == 0 {
+            if origin.heldUntilMilliseconds == .zero {
                 if sender.canDispatch(origin.route) { return 0 }
             } else if sender.waiting(for: origin.route) > 0 {
                 consider(origin.heldUntilMilliseconds)
@@ -159,10 +161,10 @@ final class SendWorker: SenderIO {
         if isUnpublished { consider(publishedAt + Self.publishMilliseconds) }
         // The end of a lease triggers no wake-up, so poll while there are requests whose connections might have to be
         // reset.
-        if sender.inFlight > 0 { consider(now.bootMilliseconds + Self.leaseLookMilliseconds) }
+        if sender.inFlight > 0 { consider(now.boot + Self.leaseLookMilliseconds) }
         consider(stopDeadline)
-        guard next < .max else { return 60_000 }
-        return Int32(min(max(next - Clock.bootMilliseconds(), 0), 60_000))
+        guard next < .distantFuture else { return 60_000 }
+        return Int32(min(max(next - BootTime.now(), 0), 60_000))
     }
 
     func readLease() -> (lease: SendingLease, now: Moment) { (loop.fence.current, .now()) }
@@ -230,7 +232,7 @@ final class SendWorker: SenderIO {
     }
 
     func advanceOpenings() {
-        for (tag, pending) in openings where pending.opening.nextDeadline ?? .max <= now.bootMilliseconds {
+        for (tag, pending) in openings where pending.opening.nextDeadline ?? .distantFuture <= now.boot {
             advance(tag, pending)
         }
         settle()
@@ -287,7 +289,7 @@ final class SendWorker: SenderIO {
 
     private var isDone: Bool {
         guard let stopDeadline else { return false }
-        return sender.inFlight == 0 || now.bootMilliseconds >= stopDeadline
+        return sender.inFlight == 0 || now.boot >= stopDeadline
     }
 
     private func closeAll() {
@@ -311,7 +313,7 @@ final class SendWorker: SenderIO {
     @discardableResult
     private func publish() -> [Int] {
         isUnpublished = false
-        publishedAt = now.bootMilliseconds
+        publishedAt = now.boot
         let changed: [Int] = sender.takeChangedRoutes()
         let parts: [LoopMetrics.App] = changed.map { route in
             let origin: Origin = origins[route]
@@ -326,7 +328,9 @@ final class SendWorker: SenderIO {
                 connectFault: origin.route.trust == .proven || origin.route.watch != nil ? origin.connectFault : nil,
                 otherEnvironment: origin.route.watch, yielding: origin.route.yielding)
         }
-        let totals = (sender.lanes.count, sender.lanes.counters, sender.inFlight, sender.pacedUntil)
+        let totals = (
+            sender.lanes.count, sender.lanes.counters, sender.inFlight, sender.pacedUntil.mapValues(\.milliseconds)
+        )
         loop.metrics.withLock { metrics in
             (metrics.lanes, metrics.counters, metrics.inFlight, metrics.pacedUntil) = totals
             for (route, part) in zip(changed, parts) {

@@ -50,13 +50,13 @@ final class PhoneIntake: Sendable {
     /// `now` unless requests are being batched.
     func flush(now: Int64) -> Int64 {
         queue.withLock { queue in
-            guard !queue.requests.isEmpty else { return max(now, queue.gathering.until) }
+            guard !queue.requests.isEmpty else { return max(now, queue.gathering.until.milliseconds) }
             // Posting under the lock keeps the batches in order, and is safe because it never waits for room.
             queue.isBlocked = !core.post(queue.requests)
             guard !queue.isBlocked else { return now }
-            queue.gathering.took(queue.requests.count, isAll: true, now: now)
+            queue.gathering.took(queue.requests.count, isAll: true, now: BootTime(milliseconds: now))
             queue.requests.removeAll(keepingCapacity: true)
-            return max(now, queue.gathering.until)
+            return max(now, queue.gathering.until.milliseconds)
         }
     }
 }

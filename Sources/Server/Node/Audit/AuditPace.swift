@@ -1,4 +1,5 @@
 internal import CarillonGateway
+import CarillonPrimitives
 
 /// Limits audit lines per source and minute. Suppressed lines are counted, and the count is logged with the source's
 /// next line or once it has gone quiet. Uses neither the log nor a clock.
@@ -51,7 +52,7 @@ struct AuditPace {
             ?? Account(limit: RateLimit(perMinute, inMilliseconds: 60_000, burst: perMinute), usedAt: now)
         defer { accounts[kind, default: [:]][source] = account }
         account.usedAt = now
-        guard account.limit.charge(now: now) else {
+        guard account.limit.charge(now: BootTime(milliseconds: now)) else {
             account.leftOut += 1
             return nil
         }
@@ -86,7 +87,7 @@ struct AuditPace {
         // fill `accounts`, which gets an entry for each mistake.
         if let account = accounts[.stranger]?[source] {
             var limit = account.limit
-            guard limit.charge(now: now) else {
+            guard limit.charge(now: BootTime(milliseconds: now)) else {
                 return admit(source, .stranger, perMinute: Self.refusalsPerMinute, now: now)
             }
         }

@@ -28,7 +28,7 @@ struct CredentialPoll {
     private let startedWithoutCluster: Bool
     private var reports: [NodeID: CredentialReport] = [:]
     private var interval: Int64 = Self.intervalMilliseconds.lowerBound
-    private var dueAt: Int64 = .min
+    private var dueAt: BootTime = .distantPast
 
     init(_ parts: borrowing CoreLoop.Parts, writer: TaskThread) {
         (core, name, credentials, log) = (parts.core, parts.nodeName, parts.credentials, parts.log)
@@ -38,13 +38,13 @@ struct CredentialPoll {
 
     /// Settles what can be settled, and returns the queries to send now.
     mutating func check(now: Moment) -> [(request: Forward, to: Member)] {
-        guard now.bootMilliseconds >= dueAt, core.bootstrapConfig != nil else { return [] }
+        guard now.boot >= dueAt, core.bootstrapConfig != nil else { return [] }
         decide(now: now)
         guard !credentials.unconfirmed.isEmpty else {
-            dueAt = .max
+            dueAt = .distantFuture
             return []
         }
-        dueAt = now.bootMilliseconds + interval
+        dueAt = now.boot + interval
         interval = min(interval + interval / 20, Self.intervalMilliseconds.upperBound)
         return livePeers.map { peer in
             let frames: [[UInt8]] = ProducerMessage.nodeStatus(DocumentQuery(sequence: 1, of: peer.name)).frames()

@@ -1,5 +1,6 @@
 internal import CarillonActivityTypes
 internal import CarillonDelivery
+import CarillonPrimitives
 internal import Wire
 
 /// The events that this node accepted most recently, with their payloads. The console lists a key's recent events and
@@ -15,7 +16,7 @@ struct AcceptedEvents {
     private struct Entry {
         let id: TraceID
         let keyHandle: UInt64
-        let atMilliseconds: Int64
+        let atMilliseconds: WallTime
         let bytes: Int
         let record: EventRecord
     }
@@ -30,12 +31,12 @@ struct AcceptedEvents {
     private var oldest: Int = 0
     private var next: Int = 0
     private var bytes: Int = 0
-    /// When the most recently evicted event was accepted, in milliseconds since 1970. No later event is missing.
-    private var evictedAt: Int64 = 0
+    /// When the most recently evicted event was accepted. No later event is missing.
+    private var evictedAt: WallTime = .zero
 
     init(bytesMax: Int = 4 << 20) { (self.bytesMax, capacity) = (bytesMax, bytesMax / Self.overhead + 1) }
 
-    mutating func add(_ record: EventRecord, id: TraceID, keyHandle: UInt64, at milliseconds: Int64) {
+    mutating func add(_ record: EventRecord, id: TraceID, keyHandle: UInt64, at milliseconds: WallTime) {
         let size = record.payload.count + Self.overhead
         bytes += size
         while bytes > bytesMax, oldest < next, let old = entries[oldest % capacity].take() {
@@ -70,7 +71,7 @@ struct AcceptedEvents {
     /// How many events each key had, by its handle (the number that stands for the key in the lanes) and highest count
     /// first, with the length of the period counted. That is the last minute, or less if older events have been
     /// evicted.
-    func busiest(now: Int64) -> (windowMilliseconds: Int64, counts: [(key: UInt64, value: Int)]) {
+    func busiest(now: WallTime) -> (windowMilliseconds: Int64, counts: [(key: UInt64, value: Int)]) {
         let since = max(evictedAt, now - 60_000)
         var counts: [UInt64: Int] = [:]
         for case let entry? in entries where entry.atMilliseconds >= since { counts[entry.keyHandle, default: 0] += 1 }

@@ -56,7 +56,7 @@ struct ActivityDocuments {
     }
 
     private func busiestKeys(now: Moment) -> [WaitingReport.BusyKey] {
-        let busiest = history.acceptedEvents.busiest(now: now.wallMilliseconds)
+        let busiest = history.acceptedEvents.busiest(now: now.wall)
         var rows: [WaitingReport.BusyKey] = []
         for (keyHandle, events) in busiest.counts where rows.count < 8 {
             guard let key = inspector.key(ofKeyHandle: keyHandle), let view = inspector.view(of: key, now: now) else {

@@ -101,7 +101,7 @@ struct ClusterView {
         let ownVolume: FormerVolume? = core.obstacleToReturn.map { FormerVolume(name: nodeName, obstacle: $0) }
         facts.setup.formerVolumes = ownVolume.map { [$0] } ?? core.formerVolumes(now: now)
         facts.hasCoordinator = core.coordinatorID != nil
-        facts.hasLease = core.leaseUntil > now.bootMilliseconds
+        facts.hasLease = core.leaseUntil > now.boot
         facts.members = members(core).map { row in
             NodeFacts.MemberFact(
                 name: row.member.name, isHeard: row.state == .alive, link: core.linkProblem(with: row.member.id),
@@ -180,7 +180,7 @@ struct ClusterView {
         if core.cluster == nil { cluster.founders = founders }
         cluster.rebalance = rebalance
         cluster.isSingle = settings.isClusterOfOne
-        cluster.lease = Metrics.lease.values(max(core.leaseUntil, now.bootMilliseconds) - now.bootMilliseconds)
+        cluster.lease = Metrics.lease.values(max(core.leaseUntil, now.boot) - now.boot)
         cluster.reasons = conditions.filter(\.code.isUnhealthy).map(\.text)
         cluster.isHealthy = cluster.reasons.isEmpty
         cluster.nodesExpected = settings.nodes.count

@@ -58,7 +58,7 @@ struct DeviceDocuments {
         report.starts = listing.rows.map { row in
             let targets: StartTargets = row.start.targets
             var start = ScheduleReport.Start()
-            (start.app, start.name, start.dueAt) = (row.key.app, row.key.name, row.start.dueAt)
+            (start.app, start.name, start.dueAt) = (row.key.app, row.key.name, row.start.dueAt.milliseconds)
             start.eventID = String(decoding: row.start.eventID, as: UTF8.self)
             start.targetCount = Int64(targets.topics.count + targets.recipients.count)
             start.topics = row.topics.map { TopicReport($0, settings) }
@@ -75,7 +75,7 @@ struct DeviceDocuments {
         var report = ProfileReport()
         (report.app, report.holder) = (app.name, RecipientReport(device.name))
         report.platform = (device.provider ?? (app.sendsToAndroid ? nil : .apns))?.platform ?? ""
-        (report.seenAt, report.signedOutAt) = (device.seenAt, device.signedOutAt)
+        (report.seenAt, report.signedOutAt) = (device.seenAt.milliseconds, device.signedOutAt?.milliseconds)
         report.hasStartToken = device.hasStartToken
         report.osVersion = String(decoding: traits.osVersion ?? [], as: UTF8.self)
         report.language = String(decoding: traits.language ?? [], as: UTF8.self)

@@ -28,10 +28,10 @@ final class EventHistory {
     }
 
     func record(_ eventID: [UInt8], _ key: Key, _ step: EventStep, now: Moment) {
-        trace.record(eventID, key, step, at: now.wallMilliseconds)
+        trace.record(eventID, key, step, at: now.wall.milliseconds)
     }
 
-    func record(_ ack: Acknowledgement, now: Moment) { trace.record(ack, at: now.wallMilliseconds) }
+    func record(_ ack: Acknowledgement, now: Moment) { trace.record(ack, at: now.wall.milliseconds) }
 
     func record(_ reports: [LaneReport]) {
         var last: (keyHandle: UInt64, sequence: UInt64) = (0, 0)
@@ -47,27 +47,28 @@ final class EventHistory {
 
     func record(_ id: TraceID, _ stage: TraceStage, now: Moment) {
         if case .accepted(let record, let keyHandle) = stage {
-            acceptedEvents.add(record, id: id, keyHandle: keyHandle, at: now.wallMilliseconds)
+            acceptedEvents.add(record, id: id, keyHandle: keyHandle, at: now.wall)
         } else {
-            trace.record(id, stage, at: now.wallMilliseconds)
+            trace.record(id, stage, at: now.wall.milliseconds)
         }
     }
 
     func noteOffer(_ item: PushItem, now: Moment) {
-        if !item.isRecall { sentStates.offered(item, atMilliseconds: now.wallMilliseconds) }
+        if !item.isRecall { sentStates.offered(item, atMilliseconds: now.wall.milliseconds) }
         guard item.traceMark != 0,
             let id = core.owner.inspector.traceID(eventMark: item.traceMark, keyHandle: item.keyHandle)
         else {
             return
         }
         trace.record(
-            id, .dispatch, at: now.wallMilliseconds,
+            id, .dispatch, at: now.wall.milliseconds,
             .dispatched(
                 keyHandle: item.keyHandle, sequence: item.sequence, provider: item.envelope == nil ? .apns : .fcm))
     }
 
     func sampleTraffic(now: Moment) {
-        traffic.sample(at: now.wallMilliseconds, lag: { core.ageOfNewestUnsent(now: now) }, totals: { trafficTotals() })
+        traffic.sample(
+            at: now.wall.milliseconds, lag: { core.ageOfNewestUnsent(now: now) }, totals: { trafficTotals() })
     }
 
     private func trafficTotals() -> TrafficHistory.Totals {

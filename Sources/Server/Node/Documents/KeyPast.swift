@@ -1,6 +1,7 @@
 internal import CarillonAPI
 internal import CarillonActivityTypes
 internal import CarillonCards
+import CarillonPrimitives
 internal import CarillonTransfer
 internal import Wire
 
@@ -63,7 +64,7 @@ struct KeyPast {
         var report = RecentEventReport()
         (report.outcome, report.reason) = (outcome?.name ?? "", outcome?.reason ?? "")
         if let record { report.record = RecordReport(record, showsPayload: showsPayloads) }
-        report.publishedAt = record?.acceptedAtMilliseconds ?? times[mark]?.first
+        report.publishedAt = record?.acceptedAtMilliseconds.milliseconds ?? times[mark]?.first
         report.settledAt = outcome == nil ? nil : times[mark]?.settled
         return report
     }
@@ -73,6 +74,8 @@ extension HistoryReport.Step {
     fileprivate init(_ step: CardStep) {
         self.init()
         let holder = RecipientReport(step.device)
-        (time, kind, user, device, reason) = (step.time, step.kind.rawValue, holder.user, holder.device, step.reason)
+        (time, kind, user, device, reason) = (
+            step.time.milliseconds, step.kind.rawValue, holder.user, holder.device, step.reason
+        )
     }
 }

@@ -14,19 +14,27 @@ extension KeyReport {
     init(_ row: KeyRow, _ settings: Settings) {
         self.init()
         (app, kind, name, instance) = (row.key.app, row.key.kind.name, row.key.name, Int64(clamping: row.key.instance))
-        (event, acceptedAt, unsent) = (row.event?.name ?? "", row.acceptedAtMilliseconds, row.unsentMilliseconds)
+        (event, acceptedAt, unsent) = (
+            row.event?.name ?? "", row.acceptedAtMilliseconds?.milliseconds, row.unsentMilliseconds
+        )
         (delay, awaitedService, deferral) = (row.delay?.name ?? "", row.awaited?.rawValue ?? "", row.deferral)
         newChannelID = String(decoding: row.newChannelID ?? [], as: UTF8.self)
         isSimulated = settings.apps.first { $0.name == row.key.app }?.environment == .simulator
         (tokenCount, onChannelCount) = (Int64(row.tokenCount), Int64(row.onChannelCount))
         (refusedCount, turnedOffCount) = (Int64(row.refusedCount), Int64(row.turnedOffCount))
-        (lateTokenInstance, lateTokenAt) = (row.lateTokenInstance.map { Int64(clamping: $0) }, row.lateTokenAt)
-        (isTokenless, notifiesUsers, waitingCardsEndAt) = (row.isTokenless, row.notifiesUsers, row.waitingCardsEndAt)
+        (lateTokenInstance, lateTokenAt) = (
+            row.lateTokenInstance.map { Int64(clamping: $0) }, row.lateTokenAt?.milliseconds
+        )
+        (isTokenless, notifiesUsers, waitingCardsEndAt) = (
+            row.isTokenless, row.notifiesUsers, row.waitingCardsEndAt?.milliseconds
+        )
         (isAppPaused, isCancelled) = (row.isAppPaused, row.isCancelled)
         (dispute, endedBy) = (row.dispute, row.endedBy.map { String(decoding: $0, as: UTF8.self) })
-        (lastCallAt, cardless) = (row.lastCallAt, row.absence.map { CardlessReport($0) })
+        (lastCallAt, cardless) = (row.lastCallAt?.milliseconds, row.absence.map { CardlessReport($0) })
         awaitingRunCount = Int64(row.awaitingRunCount)
-        (startsAt, nextEntryAt, endsAt) = (row.startsAt, row.nextEntryAt, row.endsAt)
+        (startsAt, nextEntryAt, endsAt) = (
+            row.startsAt?.milliseconds, row.nextEntryAt?.milliseconds, row.endsAt?.milliseconds
+        )
         if let first = row.lostPlans.first(where: { $0.kind == .end }) ?? row.lostPlans.first {
             lost.count = Int64(row.lostPlans.count)
             (lost.kind, lost.id, lost.dueAt) = (first.kind.rawValue, first.id, first.dueAt)
@@ -61,7 +69,7 @@ extension KeyDetails {
         typeMismatch = diagnosis.typeMismatch.map { TypeMismatchReport($0) }
         (isChannelLost, noChannelReason) = (diagnosis.hasLostChannel, diagnosis.noChannel?.rawValue)
         idOfEarlierRun = diagnosis.silencedEventID.map { String(decoding: $0, as: UTF8.self) }
-        (staleAt, timeline) = (diagnosis.staleAt, diagnosis.timeline)
+        (staleAt, timeline) = (diagnosis.staleAt?.milliseconds, diagnosis.timeline)
         (notes, frozen) = (diagnosis.doubts.map(\.rawValue), diagnosis.frozen)
         priority10Count = Int64(diagnosis.priorityUse.count)
         priority10PerHour = diagnosis.priorityUse.limit.map { Int64($0) }
@@ -75,7 +83,9 @@ extension RecordReport {
         producer = String(decoding: record.producer, as: UTF8.self)
         (event, hasAlert, timestampSeconds) = (record.event.name, record.layout.hasAlert, record.timestampSeconds)
         (isImportant, priority, payloadBytes) = (record.important, Int64(record.priority), Int64(record.payload.count))
-        (notBefore, expiresAt) = (record.notBeforeMilliseconds, record.expiresAtMilliseconds)
+        (notBefore, expiresAt) = (
+            record.notBeforeMilliseconds?.milliseconds, record.expiresAtMilliseconds?.milliseconds
+        )
         revision = record.revision
         if showsPayload { payload = .stored(Array(record.payload)) }
     }
@@ -94,10 +104,10 @@ extension TokenReport {
         kind = token.destination.kindName
         abbreviation = PushToken.abbreviation(ofAddress: token.destination.address)
         attributesType = String(decoding: token.attributesType, as: UTF8.self)
-        (holder, registeredAt) = (RecipientReport(token.name), token.registeredAtMilliseconds)
+        (holder, registeredAt) = (RecipientReport(token.name), token.registeredAtMilliseconds.milliseconds)
         if token.destination.provider == .fcm { isFCMSubscriber = token.destination.kind == .token }
         (isBehind, awaitsNextRun, isLate) = (token.isBehind, token.awaitsNextRun, token.isLate)
-        awaitsRunUntil = token.awaitsRunUntil
+        awaitsRunUntil = token.awaitsRunUntil?.milliseconds
         (isOnChannel, quarantine) = (token.isOnChannel, token.fault?.name ?? "")
         isSimulated = settings.apps[Int(token.destination.app)].environment == .simulator
     }
@@ -107,7 +117,7 @@ extension StartReport {
     init(_ start: ActivityStart) {
         self.init()
         (holder, instance) = (RecipientReport(start.name), Int64(clamping: start.instance))
-        (state, since, reason) = (start.state.name, start.sinceMilliseconds, start.reason)
+        (state, since, reason) = (start.state.name, start.sinceMilliseconds.milliseconds, start.reason)
     }
 }
 
@@ -118,12 +128,12 @@ extension CardReport {
         (reason, generation) = (card.explanation.reason.rawValue, Int64(clamping: card.explanation.generation))
         (isOnChannel, isMuted) = (card.explanation.isOnChannel, card.explanation.isMuted)
         frozenBy = card.explanation.frozenBy?.rawValue
-        startedAt = card.explanation.startedAt
-        (nextAt, reportedAt) = (card.explanation.nextAt, card.explanation.reportedAt)
-        (staleAt, cancelledAt) = (card.staleAt, card.cancelledAt)
+        startedAt = card.explanation.startedAt?.milliseconds
+        (nextAt, reportedAt) = (card.explanation.nextAt?.milliseconds, card.explanation.reportedAt?.milliseconds)
+        (staleAt, cancelledAt) = (card.staleAt?.milliseconds, card.cancelledAt?.milliseconds)
         typeMismatch = card.typeMismatch.map { TypeMismatchReport($0) }
         guard let topic = card.endedTopic else { return }
-        (endedTopic, topicEndedAt) = (String(decoding: topic.name, as: UTF8.self), topic.atMilliseconds)
+        (endedTopic, topicEndedAt) = (String(decoding: topic.name, as: UTF8.self), topic.atMilliseconds.milliseconds)
     }
 }
 

@@ -39,12 +39,12 @@ struct SearchDocument {
             return key
         }
         var report = SearchReport()
-        (report.node, report.time, report.isWhole) = (nodeName, now.wallMilliseconds, found.isWhole)
+        (report.node, report.time, report.isWhole) = (nodeName, now.wall.milliseconds, found.isWhole)
         report.shards = Metrics.shards.values(ClusterView(core, settings, nodeName, now: now))
         report.keys = inspector.keyRows(called: text, now: now).map(described)
         report.devices = found.devices.map(devices.profile)
         report.similarTopics = devices.similarTopics(to: found.devices)
-        report.refusals = devices.refusals(refusals, about: text, found.devices, now: now.wallMilliseconds)
+        report.refusals = devices.refusals(refusals, about: text, found.devices, now: now.wall.milliseconds)
         report.matches = found.rows.map { row in
             var match = SearchReport.Match()
             (match.app, match.key) = (settings.apps[Int(row.app)].name, row.name.map(described))
@@ -55,7 +55,7 @@ struct SearchDocument {
         }
         report.unregistered = found.unregistered.map { row in
             var start = SearchReport.UnregisteredStart()
-            (start.recipient, start.cancelledAt) = (RecipientReport(row.recipient), row.cancelledAt)
+            (start.recipient, start.cancelledAt) = (RecipientReport(row.recipient), row.cancelledAt?.milliseconds)
             start.key = KeyReport(row.name, settings)
             return start
         }
@@ -73,7 +73,7 @@ struct SearchDocument {
         key.details.typeName = schema.name
         let kind: RequestKind = row.key.kind == .channel ? .broadcast : record.event == .start ? .start : .device
         let found = linter.decodingError(
-            in: Array(record.payload), as: kind, nowMilliseconds: record.acceptedAtMilliseconds)
+            in: Array(record.payload), as: kind, nowMilliseconds: record.acceptedAtMilliseconds.milliseconds)
         guard let found else { return key }
         // The detail and the rest of the path may quote the payload, which not every reader may see.
         let path: String = found.path.split(separator: ".").prefix(3).joined(separator: ".")

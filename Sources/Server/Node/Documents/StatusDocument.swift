@@ -34,13 +34,13 @@ struct StatusDocument {
     private let eventLog: EventLogInbox
     private let credentials: CredentialInventory
     private let log: Logger
-    private let startedAtMilliseconds: Int64
+    private let startedAtMilliseconds: BootTime
 
     init(
         core: NodeCore, reloader: Reloader, poll: LoopPoll, producers: ProducerListener, mesh: MeshTransport,
         store: StoreLink, senders: SenderLink, pipeline: Pipeline, history: EventHistory, health: HealthMonitor,
         webhooks: Webhooks, eventLog: EventLogInbox, credentials: CredentialInventory, log: Logger,
-        startedAtMilliseconds: Int64
+        startedAtMilliseconds: BootTime
     ) {
         self.core = core
         self.reloader = reloader
@@ -68,8 +68,8 @@ struct StatusDocument {
         if settings.isClusterOfOne { status.note = "single-node cluster: data is not replicated" }
         status.version = CarillonNode.version
         status.phase = gateway.stage == .serving ? "running" : "draining"
-        status.timeMilliseconds = now.wallMilliseconds
-        status.uptimeMilliseconds = now.bootMilliseconds - startedAtMilliseconds
+        status.timeMilliseconds = now.wall.milliseconds
+        status.uptimeMilliseconds = now.boot - startedAtMilliseconds
         status.metrics = Metrics.top.values(readings)
         status.configuration = reloader.configuration.report(
             settings, level: core.featureLevel, gaps: core.settingsGaps)
@@ -82,7 +82,7 @@ struct StatusDocument {
         status.stages = stages(readings)
         status.store.metrics = Metrics.store.values(readings)
         status.store.disk = (core.diskProblem?.state ?? .well).name
-        status.store.diskSinceMilliseconds = core.diskProblem.map { now.bootMilliseconds - $0.since }
+        status.store.diskSinceMilliseconds = core.diskProblem.map { now.boot - $0.since }
         status.apps = apps(readings)
         status.android = androidApps(readings)
         status.budgets = budgets(readings, now: now)
@@ -124,7 +124,9 @@ struct StatusDocument {
             report.failingReason = apns.problem?.reason
             report.refused = refusals(apns.refused, as: Metrics.appRefusals)
             report.lastReplaced = apns.lastReplaced.map {
-                .init(connection: Int64(clamping: $0.connection), reason: $0.reason, atMilliseconds: $0.atMilliseconds)
+                .init(
+                    connection: Int64(clamping: $0.connection), reason: $0.reason,
+                    atMilliseconds: $0.atMilliseconds.milliseconds)
             }
             report.metrics = Metrics.apps.values((channels[app.name] ?? 0, apns))
             return report

@@ -28,12 +28,12 @@ final class EventLogLink {
     /// Whether `cluster.event_log` is `auto`, and the node has not yet seen that its cluster uses the disk.
     private var isUndecided: Bool
     private var openQueryCount: Int = 0
-    private var collectAt: Int64 = .min
+    private var collectAt: BootTime = .distantPast
     private var poll = PeerLogPoll()
     private var peers = NodeChanges()
     private var erasureRevision: Int = 0
-    /// Until when the latest erasure is applied again, to cover its margin, in milliseconds since boot.
-    private var erasesUntil: Int64?
+    /// Until when the latest erasure is applied again, to cover its margin.
+    private var erasesUntil: BootTime?
     /// The erased activities that have yet to be passed to the worker.
     private var erased: (own: [Key], others: [ErasedActivity]) = ([], [])
 
@@ -62,16 +62,16 @@ final class EventLogLink {
 
     /// Call it after each turn.
     func maintain(now: Moment) {
-        if feed.hasLosses { for loss in feed.takeLosses() { inbox.add(loss, now: now.wallMilliseconds) } }
-        guard now.bootMilliseconds >= collectAt else { return }
-        collectAt = now.bootMilliseconds + Self.collectMilliseconds
+        if feed.hasLosses { for loss in feed.takeLosses() { inbox.add(loss, now: now.wall.milliseconds) } }
+        guard now.boot >= collectAt else { return }
+        collectAt = now.boot + Self.collectMilliseconds
         collectAccepted(now: now)
         passErasures(now: now)
         for (peer, change) in peers.changes(in: pipeline.core.members.filter { $0.member.name != node }) {
-            record(change, of: peer, at: now.wallMilliseconds)
+            record(change, of: peer, at: now.wall.milliseconds)
         }
         guard feed.hasRecentErasures || isUndecided else { return }
-        for (request, peer) in poll.takeDue(pipeline.core, now: now.bootMilliseconds) {
+        for (request, peer) in poll.takeDue(pipeline.core, now: now.boot) {
             mesh.send(.forward(request), to: peer, now: now)
         }
     }
@@ -107,7 +107,7 @@ final class EventLogLink {
     func stop(now: Moment) {
         collectAccepted(now: now)
         passErasures(now: now)
-        record(.stopped, of: node, at: now.wallMilliseconds)
+        record(.stopped, of: node, at: now.wall.milliseconds)
         jobs.close()
         jobs.wakeup.signal()
         _ = ended.wait(milliseconds: Self.stopMilliseconds)
@@ -119,7 +119,7 @@ final class EventLogLink {
 
     private func collectAccepted(now: Moment) {
         for (producer, count, sample) in pipeline.gateway.takeAccepted() {
-            var event = LoggedEvent(.accepted, of: sample, by: producer, at: now.wallMilliseconds)
+            var event = LoggedEvent(.accepted, of: sample, by: producer, at: now.wall.milliseconds)
             event.count = Int64(count)
             inbox.add(event)
         }
@@ -129,11 +129,11 @@ final class EventLogLink {
         erased.own += feed.takeErased()
         if erasureRevision != pipeline.core.owner.erasureRevision {
             erasureRevision = pipeline.core.owner.erasureRevision
-            erasesUntil = now.bootMilliseconds + EventLogWorker.erasureMarginMilliseconds
+            erasesUntil = now.boot + EventLogWorker.erasureMarginMilliseconds
         }
         let hasNews: Bool = erasesUntil != nil || !erased.own.isEmpty || !erased.others.isEmpty
         guard hasNews, jobs.post(.erase(feed.erasedUsers, own: erased.own, others: erased.others)) else { return }
         erased = ([], [])
-        if now.bootMilliseconds > erasesUntil ?? .max { erasesUntil = nil }
+        if now.boot > erasesUntil ?? .distantFuture { erasesUntil = nil }
     }
 }

@@ -1,6 +1,7 @@
 internal import CarillonAPI
 internal import CarillonConfiguration
 internal import CarillonDevices
+import CarillonPrimitives
 internal import CarillonTelemetry
 internal import LiveActivity
 internal import Loops
@@ -70,7 +71,7 @@ struct EventLogWorker {
         book.removeNames { event in
             let app: String = event.cause.app
             let activity: Int64? = times.isEmpty ? nil : times[users.pseudonym(ofActivity: event.activity, app: app)]
-            let erasedAt: Int64 = max(activity ?? 0, users.time(ofUser: event.user, app: app) ?? 0)
+            let erasedAt: Int64 = max(activity ?? 0, users.time(ofUser: event.user, app: app)?.milliseconds ?? 0)
             return event.time - Self.erasureMarginMilliseconds <= erasedAt
         }
     }

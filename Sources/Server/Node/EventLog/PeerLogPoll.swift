@@ -1,5 +1,6 @@
 internal import CarillonAPI
 internal import CarillonCluster
+import CarillonPrimitives
 internal import LiveActivity
 internal import Wire
 
@@ -23,10 +24,10 @@ struct PeerLogPoll {
 
     /// The time of the last activity that each peer has reported.
     private var positions: [NodeID: Int64] = [:]
-    private var dueAt: Int64 = .min
+    private var dueAt: BootTime = .distantPast
 
-    /// The queries to send now. `now` is in milliseconds since boot.
-    mutating func takeDue(_ core: NodeCore, now: Int64) -> [(request: Forward, to: Member)] {
+    /// The queries to send now.
+    mutating func takeDue(_ core: NodeCore, now: BootTime) -> [(request: Forward, to: Member)] {
         guard now >= dueAt else { return [] }
         dueAt = now + Self.intervalMilliseconds
         return core.members.filter { $0.state == .alive && $0.member.id != core.id }.map(\.member).map { peer in

@@ -1,13 +1,14 @@
+import CarillonPrimitives
 internal import Codes
 
 /// The share of the last seconds in which the core thread has waited for a CPU.
 struct CPUWatch {
     private static let windowMilliseconds: Int64 = 5_000
 
-    private var samples: [(at: Int64, waited: Int64)] = []
+    private var samples: [(at: BootTime, waited: Int64)] = []
 
     /// `waited` is the thread's total, and `now` the time since boot, both in milliseconds.
-    mutating func record(waited: Int64, now: Int64) {
+    mutating func record(waited: Int64, now: BootTime) {
         samples.append((now, waited))
         while samples.count > 1, now - samples[1].at >= Self.windowMilliseconds { samples.removeFirst() }
     }

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 internal import Codes
 
 /// Picks the health conditions that are worth logging. It ignores those that end within seconds, as at startup or in a
@@ -15,15 +16,15 @@ struct ConditionWatch {
 
     private static let everyMilliseconds: Int64 = 5_000
 
-    private var lookAt = Int64.min
+    private var lookAt = BootTime.distantPast
     private var seen: Set<Subject> = []
     private var told: [Subject: HealthCondition] = [:]
 
-    func isDue(now: Int64) -> Bool { now >= lookAt }
+    func isDue(now: BootTime) -> Bool { now >= lookAt }
 
     /// Returns the health conditions to log. `begun` are those not logged yet that the previous check saw too, and
     /// `ended` are those that were logged and are now gone.
-    mutating func look(_ conditions: [HealthCondition], now: Int64) -> (
+    mutating func look(_ conditions: [HealthCondition], now: BootTime) -> (
         begun: [HealthCondition], ended: [HealthCondition]
     ) {
         lookAt = now + Self.everyMilliseconds

@@ -28,9 +28,8 @@ final class HealthMonitor {
     private let apns: ProviderService
     private let allowLists: [AllowList]
     private let log: Logger
-    /// When the node restarted after moving an outdated data directory aside, in milliseconds since boot; nil if it did
-    /// not.
-    private let begunAnewAt: Int64?
+    /// When the node restarted after moving an outdated data directory aside; nil if it did not.
+    private let begunAnewAt: BootTime?
     private var conditionWatch = ConditionWatch()
     private var cpu = CPUWatch()
     private var hostMemory: HostMemory?
@@ -44,7 +43,7 @@ final class HealthMonitor {
 
     init(
         core: NodeCore, reloader: Reloader, producers: ProducerListener, mesh: MeshTransport, store: Store,
-        apns: ProviderService, allowLists: [AllowList], log: Logger, begunAnewAt: Int64?
+        apns: ProviderService, allowLists: [AllowList], log: Logger, begunAnewAt: BootTime?
     ) {
         self.core = core
         self.reloader = reloader
@@ -78,7 +77,7 @@ final class HealthMonitor {
         facts.unknownApps = core.owner.loader.appsWithoutSettings(now: now)
         facts.withheld = core.owner.status.withheldEvents(longerThan: NodeHealth.lateMilliseconds, now: now)
         if let problem = store.statistics().housekeepingProblem {
-            let time = now.bootMilliseconds - problem.since
+            let time = now.boot.milliseconds - problem.since
             facts.housekeeping = (problem.chore, problem.fault.code, time, store.statistics().logBytes)
         }
         facts.commitMilliseconds = store.statistics().usualCommitMicroseconds / 1000
@@ -107,14 +106,14 @@ final class HealthMonitor {
         facts.givenUp = givenUp(now: now)
         for index in facts.members.indices {
             let name = facts.members[index].name
-            facts.members[index].isConnected = !gateway.gaps.contains(name, now: now.bootMilliseconds)
+            facts.members[index].isConnected = !gateway.gaps.contains(name, now: now.boot)
         }
         facts.stuck = StuckShards.groups(core.stuckShards(now: now), core.describe).map { group in
             (group.shards.count, group.missing)
         }
         mesh.addFacts(to: &facts, now: now)
         facts.setup.awaitsFirstElection = hasFounded && core.stateIndex == 0
-        facts.refoundedMilliseconds = refoundedAt.map { now.bootMilliseconds - $0 }
+        facts.refoundedMilliseconds = refoundedAt.map { now.boot.milliseconds - $0 }
         noteRefusal(in: &facts, now: now)
         return NodeHealth.conditions(facts).map(Remedies(facts).added).deferringToSetupMistakes
     }
@@ -152,11 +151,11 @@ final class HealthMonitor {
     /// A node's CURVE key file that is older than this at a bootstrap is presumed to come from an earlier cluster.
     private static let oldKeySeconds: Int64 = 86_400
 
-    func isDue(now: Moment) -> Bool { conditionWatch.isDue(now: now.bootMilliseconds) }
+    func isDue(now: Moment) -> Bool { conditionWatch.isDue(now: now.boot) }
 
     /// Logs each health condition once it has lasted for two checks, and again when it ends.
     func check(_ gateway: Gateway, now: Moment) {
-        let boot = now.bootMilliseconds
+        let boot = now.boot
         watchStore()
         hostMemory = HostMemory.current
         if let waited = RunQueue.waitedMilliseconds { cpu.record(waited: waited, now: boot) }
@@ -193,7 +192,7 @@ final class HealthMonitor {
     /// The text of the `dataGivenUp` health condition without the node's name, such as "set aside its data directory,
     /// …". Nil if this node has discarded no data within the last hour.
     private func givenUp(now: Moment) -> String? {
-        func isRecent(_ milliseconds: Int64) -> Bool { now.bootMilliseconds - milliseconds < Self.givenUpMilliseconds }
+        func isRecent(_ milliseconds: BootTime) -> Bool { now.boot - milliseconds < Self.givenUpMilliseconds }
         if let gaveWay = core.gaveWayAt, isRecent(gaveWay) {
             return "discarded its changes since recovery because another node was also recovered"
         }
@@ -222,11 +221,11 @@ final class HealthMonitor {
             if app.0.sendsToAndroid { fact.services = "APNs or FCM" }
             if let problem = app.1.problem { fact.failing = (problem.milliseconds, problem.reason) }
             fact.connectFault = app.1.connectFault
-            if let last = app.1.lastReplaced, now.wallMilliseconds - last.atMilliseconds < Self.replacedMilliseconds {
+            if let last = app.1.lastReplaced, now.wall - last.atMilliseconds < Self.replacedMilliseconds {
                 fact.replaced = (last.connection, last.reason)
             }
             if let last = app.1.managementReplaced.last,
-                now.wallMilliseconds - last.atMilliseconds < Self.replacedMilliseconds
+                now.wall - last.atMilliseconds < Self.replacedMilliseconds
             {
                 fact.managementReplaced = (last.connection, last.reason)
             }

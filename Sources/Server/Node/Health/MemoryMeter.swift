@@ -9,16 +9,16 @@ struct MemoryMeter {
     private static let limitMilliseconds: Int64 = 5_000
 
     private var limit: Int = .max
-    /// When the memory use and the memory limit are next read, in milliseconds since boot.
-    private var useAt: Int64 = .min
-    private var limitAt: Int64 = .min
+    /// When the memory use and the memory limit are next read.
+    private var useAt: BootTime = .distantPast
+    private var limitAt: BootTime = .distantPast
 
     mutating func measure(for core: NodeCore, now: Moment) {
-        guard now.bootMilliseconds >= useAt else { return }
-        useAt = now.bootMilliseconds + Self.useMilliseconds
+        guard now.boot >= useAt else { return }
+        useAt = now.boot + Self.useMilliseconds
         guard let used = ProcessMemory.resident else { return }
-        if now.bootMilliseconds >= limitAt {
-            (limit, limitAt) = (ProcessMemory.limit, now.bootMilliseconds + Self.limitMilliseconds)
+        if now.boot >= limitAt {
+            (limit, limitAt) = (ProcessMemory.limit, now.boot + Self.limitMilliseconds)
         }
         core.noteMemory(used: used, limit: limit, now: now)
     }

@@ -24,7 +24,7 @@ struct Readiness {
 
     private let name: String
     private(set) var hasCaughtUp: Bool
-    private var checkAt: Int64 = .min
+    private var checkAt: BootTime = .distantPast
     /// The shards that this node still has to catch up on. None is added again, so a rebalance cannot delay readiness
     /// forever.
     private var pending: [UInt16] = Array(0...Shard.registry)
@@ -39,8 +39,8 @@ struct Readiness {
     /// Updates `hasCaughtUp`, at most every 250 ms. Returns status queries for the peers that have yet to confirm that
     /// this node is in sync.
     mutating func check(_ core: NodeCore, now: Moment) -> [(request: Forward, to: Member)] {
-        guard !hasCaughtUp, now.bootMilliseconds >= checkAt else { return [] }
-        checkAt = now.bootMilliseconds + Self.checkMilliseconds
+        guard !hasCaughtUp, now.boot >= checkAt else { return [] }
+        checkAt = now.boot + Self.checkMilliseconds
         guard core.hasLease(now: now), core.state.placement.version > 0 else { return [] }
         let live: [Member] = core.members.filter { $0.state == .alive || $0.state == .suspect }.map(\.member)
         let liveIDs = Set<NodeID>(live.map(\.id))

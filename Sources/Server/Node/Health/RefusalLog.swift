@@ -12,7 +12,7 @@ struct RefusalLog {
     private static let slowRelief: String = "Waiting helps only as activities are forgotten, which takes hours."
 
     private let log: Logger
-    private var kinds: [String: (loggedAt: Int64, unlogged: Int)] = [:]
+    private var kinds: [String: (loggedAt: BootTime, unlogged: Int)] = [:]
     private var failedStarts: UInt64 = 0
 
     init(log: Logger) { self.log = log }
@@ -89,9 +89,9 @@ struct RefusalLog {
 
     /// Counts cases, and returns the number to log if a line is due.
     private mutating func takeCount(of kind: String, _ now: Moment, cases: Int = 1) -> Int? {
-        let (loggedAt, unlogged): (Int64, Int) = kinds[kind] ?? (.min, 0)
-        let isDue: Bool = now.bootMilliseconds >= loggedAt + Self.pauseMilliseconds
-        kinds[kind] = isDue ? (now.bootMilliseconds, 0) : (loggedAt, unlogged + cases)
+        let (loggedAt, unlogged): (BootTime, Int) = kinds[kind] ?? (.distantPast, 0)
+        let isDue: Bool = now.boot >= loggedAt + Self.pauseMilliseconds
+        kinds[kind] = isDue ? (now.boot, 0) : (loggedAt, unlogged + cases)
         return isDue ? unlogged + cases : nil
     }
 }

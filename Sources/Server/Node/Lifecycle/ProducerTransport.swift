@@ -1,5 +1,6 @@
 internal import CarillonConfiguration
 internal import CarillonGateway
+import CarillonPrimitives
 internal import CarillonTelemetry
 internal import Codes
 internal import Loops
@@ -56,7 +57,8 @@ struct ProducerTransport {
             certificate, connection in
             let name = Certificate.name(ofUserID: certificate.userID)
             return quotaTracker.withLock {
-                $0.allowsCaller(connection, of: name, as: certificate.userID, now: Clock.bootMilliseconds())
+                $0.allowsCaller(
+                    connection, of: name, as: certificate.userID, now: .now())
             }
         }
         producers.objection = credentials.objection
@@ -83,7 +85,9 @@ struct ProducerTransport {
     private static func meshDomain(_ nodes: AllowList, _ members: Lock<QuotaTracker>) -> Authenticator.Domain {
         var domain = Authenticator.Domain(MeshSettings.Security.domain, nodes, roles: [.node]) { certificate, number in
             members.withLock {
-                $0.allows(number, of: certificate.name, as: certificate.userID, now: Clock.bootMilliseconds())
+                $0.allows(
+                    number, of: certificate.name, as: certificate.userID,
+                    now: .now())
             }
         }
         domain.limitReached = { limit(of: $0.name, in: members) }

@@ -7,6 +7,7 @@ internal import CarillonCoordination
 internal import CarillonDelivery
 internal import CarillonGateway
 internal import CarillonMembership
+import CarillonPrimitives
 internal import CarillonReplication
 internal import CarillonStorage
 internal import CarillonTelemetry
@@ -242,7 +243,7 @@ extension APNsSettings {
         appBudget = Budget(settings.budgets.app)
         offersMax = settings.limits.dispatchQueue
         // Nothing is sent before the core says that it holds a lease.
-        leasedUntilBootMilliseconds = 0
+        leasedUntilBootMilliseconds = .zero
     }
 }
 

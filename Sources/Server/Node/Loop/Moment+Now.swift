@@ -7,3 +7,8 @@ extension Moment {
         Moment(wallMilliseconds: Clock.wallMilliseconds(), bootMilliseconds: Clock.bootMilliseconds())
     }
 }
+
+extension BootTime {
+    /// Reads the system's boot clock.
+    static func now() -> BootTime { BootTime(milliseconds: Clock.bootMilliseconds()) }
+}

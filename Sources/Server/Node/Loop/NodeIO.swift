@@ -47,7 +47,7 @@ final class NodeIO: PipelineIO {
 
     init(_ parts: borrowing CoreLoop.Parts, pipeline: Pipeline, reloader: Reloader, handle: LoopHandle) {
         let (settings, log, apns) = (parts.settings, parts.log, parts.apns)
-        let startedAt: Int64 = Clock.bootMilliseconds()
+        let startedAt = BootTime.now()
         let allowLists: [AllowList] = [parts.allowList, parts.identity?.nodes].compactMap { $0 }
         (self.pipeline, self.handle) = (pipeline, handle)
         (core, web, audit, webhooks) = (parts.core, parts.web, parts.audit, parts.webhooks)
@@ -117,7 +117,7 @@ final class NodeIO: PipelineIO {
 
     private func watchHealth(now: Moment) {
         guard health.isDue(now: now) else { return }
-        audit.tellLeftOut(now: now.bootMilliseconds)
+        audit.tellLeftOut(now: now.boot.milliseconds)
         store.followErasures(revision: core.owner.erasureRevision, now: now)
         web?.followErasures(revision: core.owner.erasureRevision)
         refusals.report(core.owner.counters, now: now)

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 internal import Wire
 
 /// The nodes that the mesh is connected to, by name, each as it was known when the connection was made.
@@ -9,13 +10,12 @@ internal import Wire
 ///   node that sent it.
 struct MeshPeers {
     private var members: [String: Member] = [:]
-    private var complainedAt: [String: Int64] = [:]
+    private var complainedAt: [String: BootTime] = [:]
     static let duplicatesMax = 16
     /// How long a connection to a second process using a member's name may be unused before it is closed.
     private static let duplicateMilliseconds: Int64 = 10_000
-    /// For each connection to a second process using a member's name, when it was last used, in milliseconds since
-    /// boot.
-    var duplicates: [String: Int64] = [:]
+    /// For each connection to a second process using a member's name, when it was last used.
+    var duplicates: [String: BootTime] = [:]
     /// For each node name, the highest `Incarnation.generation` that this node has connected to. That number rises
     /// whenever the named node restarts.
     private var generations: [String: UInt64] = [:]
@@ -60,7 +60,7 @@ struct MeshPeers {
     }
 
     /// Removes from `duplicates`, and returns, the connections that have been unused for `duplicateMilliseconds`.
-    mutating func takeSilentDuplicates(now: Int64) -> [String] {
+    mutating func takeSilentDuplicates(now: BootTime) -> [String] {
         let silent = duplicates.filter { now - $0.value >= Self.duplicateMilliseconds }.keys.sorted()
         for name in silent { duplicates[name] = nil }
         return silent
@@ -71,7 +71,7 @@ struct MeshPeers {
     }
 
     /// Returns whether a warning about the peer `name` may be logged now, and if so starts its one-minute pause.
-    mutating func claimComplaint(about name: String, now: Int64) -> Bool {
+    mutating func claimComplaint(about name: String, now: BootTime) -> Bool {
         if let at = complainedAt[name], now - at < 60_000 { return false }
         if complainedAt.count >= 1024 { complainedAt.removeAll() }
         complainedAt[name] = now

@@ -35,7 +35,7 @@ final class MeshTransport {
     private var pingTimes = PingTimes()
     private var secrets: SecretWatch?
     private var setup: SetupWatch?
-    private var meshSweepAt: Int64 = 0
+    private var meshSweepAt: BootTime = .zero
     /// The number of messages from other nodes that could not be decoded.
     private(set) var undecodable: UInt64 = 0
     /// The number of messages from other nodes whose claimed sender did not match their certificate.
@@ -82,7 +82,7 @@ final class MeshTransport {
                     return noteImpostor(message.name, header, now: now)
                 }
                 peers.heard(header, from: core.knownName(of: header.sender))
-                setup?.received(control, header, in: message, now: now.bootMilliseconds)
+                setup?.received(control, header, in: message, now: now.boot.milliseconds)
                 let (leaps, unheard) = (core.counters.leaps, core.counters.unheard)
                 core.handle(.control(control, header), now: now)
                 if core.counters.leaps != leaps { noteLeap(name(of: header, message), now: now) }
@@ -129,19 +129,19 @@ final class MeshTransport {
 
     private func noteImpostor(_ name: String, _ header: MeshHeader, now: Moment) {
         impostors += 1
-        guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
+        guard peers.claimComplaint(about: name, now: now.boot) else { return }
         log.warning(
             "dropped peer message: sender does not match its key",
             ["member": .string(name), "claimed": .string(core.knownName(of: header.sender) ?? "\(header.sender)")])
     }
 
     private func noteLeap(_ name: String, now: Moment) {
-        guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
+        guard peers.claimComplaint(about: name, now: now.boot) else { return }
         log.warning("dropped peer message: implausibly large counter", ["member": .string(name)])
     }
 
     private func noteUnheard(_ name: String, now: Moment) {
-        guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
+        guard peers.claimComplaint(about: name, now: now.boot) else { return }
         log.warning(
             "dropped Raft message: sender is not a voter", ["member": .string(name)])
     }
@@ -151,8 +151,8 @@ final class MeshTransport {
         // With a shared key, only the header names the sender.
         let header: MeshHeader? = MeshFrame.header(of: message.bytes, as: meshMinor)
         let name: String = header.map { self.name(of: $0, message) } ?? message.name
-        if core.member(named: name) != nil { undecodables.record(fault, from: name, now: now.bootMilliseconds) }
-        guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
+        if core.member(named: name) != nil { undecodables.record(fault, from: name, now: now.boot) }
+        guard peers.claimComplaint(about: name, now: now.boot) else { return }
         // Log the code's advice only for `peerTooOld`. The advice of the other decoding errors is meant for producers.
         let text = fault.code == .peerTooOld ? "\(fault.code.meaning) \(fault.code.action)" : fault.detail
         log.warning(
@@ -171,14 +171,14 @@ final class MeshTransport {
             guard connect(member, now: now) else { return }
             (name, addressee) = (member.name, member)
             notePing(message, to: member.id)
-            setup?.sent(message, to: member, now: now.bootMilliseconds)
+            setup?.sent(message, to: member, now: now.boot.milliseconds)
         case .seed("", let control):
             connect(control, control: control, data: nil, now: now)
             let frame = MeshFrame.encode(message, core.header(to: nil))
             guard mesh.sendControl(frame, to: control) == .sent else { return }
             // An unnamed seed may be a load balancer, which may have chosen this node or one that has not joined.
             // Reconnect, so that the next message may reach another.
-            return mesh.dialAgain(control, isBalanced: true, now: now.bootMilliseconds)
+            return mesh.dialAgain(control, isBalanced: true, now: now.boot.milliseconds)
         case .seed(let seed, let control):
             connect(seed: seed, control: control, now: now)
             (name, addressee) = (seed, nil)
@@ -223,7 +223,7 @@ final class MeshTransport {
         case .seed(let control): connect(member.name, control: control, data: nil, now: now)
         case .own:
             connect(member.name, control: member.control, data: member.data, now: now)
-            if peers.connected(member) { mesh?.dialAgain(member.name, now: now.bootMilliseconds) }
+            if peers.connected(member) { mesh?.dialAgain(member.name, now: now.boot.milliseconds) }
         }
         return true
     }
@@ -241,7 +241,7 @@ final class MeshTransport {
     private func connect(duplicate: Member, now: Moment) -> String {
         let name = "\(duplicate.name) at \(duplicate.control)"
         if peers.duplicates.count < MeshPeers.duplicatesMax || peers.duplicates[name] != nil {
-            peers.duplicates[name] = now.bootMilliseconds
+            peers.duplicates[name] = now.boot
             connect(name, certificate: duplicate.name, control: duplicate.control, data: nil, now: now)
         }
         return name
@@ -250,9 +250,9 @@ final class MeshTransport {
     private func connect(_ name: String, certificate: String? = nil, control: String, data: String?, now: Moment) {
         do throws(Fault) {
             try mesh?.connect(
-                name, certificate: certificate, control: control, data: data, now: now.bootMilliseconds)
+                name, certificate: certificate, control: control, data: data, now: now.boot.milliseconds)
         } catch {
-            guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
+            guard peers.claimComplaint(about: name, now: now.boot) else { return }
             log.warning(
                 "peer unreachable", ["member": .string(name), "code": .string(error.code.id), "error": .text(error)])
         }
@@ -262,24 +262,24 @@ final class MeshTransport {
         let names = peers.names.filter { name in
             core.isOutOfReach(name) { mesh.isReachable(name, .control) && mesh.isReachable(name, .data) }
         }
-        gateway.gaps.look(names, now: now.bootMilliseconds)
+        gateway.gaps.look(names, now: now.boot)
     }
 
     /// Maintains connections, and closes those to former members and idle duplicates.
     func maintain(_ gateway: inout Gateway, now: Moment) {
         guard let mesh else { return }
-        mesh.maintain(now: now.bootMilliseconds)
-        if gateway.gaps.isDue(now: now.bootMilliseconds) { lookForGaps(mesh, &gateway, now: now) }
-        guard now.bootMilliseconds >= meshSweepAt else { return }
-        meshSweepAt = now.bootMilliseconds + Self.sweepMilliseconds
+        mesh.maintain(now: now.boot.milliseconds)
+        if gateway.gaps.isDue(now: now.boot) { lookForGaps(mesh, &gateway, now: now) }
+        guard now.boot >= meshSweepAt else { return }
+        meshSweepAt = now.boot + Self.sweepMilliseconds
         for name in peers.names where core.member(named: name) == nil {
             peers.remove(name)
             mesh.disconnect(name)
         }
         if hasSharedKey { redialAbsent(mesh, now: now) }
-        setup?.sweep(now: now.bootMilliseconds)
+        setup?.sweep(now: now.boot.milliseconds)
         secrets?.look { mesh.isReachable($0, .control) }
-        for name in peers.takeSilentDuplicates(now: now.bootMilliseconds) { mesh.disconnect(name) }
+        for name in peers.takeSilentDuplicates(now: now.boot) { mesh.disconnect(name) }
         outbox.keep { core.member($0) != nil }
     }
 
@@ -289,7 +289,7 @@ final class MeshTransport {
         for name in Set(peers.names + core.settings.seeds.map(\.name)) where mesh.isReachable(name, .control) {
             let row = core.member(named: name).flatMap { core.member($0.id) }
             if let row, row.state == .alive, core.linkProblem(with: row.member.id) == nil { continue }
-            mesh.dialAgain(name, now: now.bootMilliseconds)
+            mesh.dialAgain(name, now: now.boot.milliseconds)
         }
     }
 
@@ -299,9 +299,9 @@ final class MeshTransport {
     var refusals: [QuotaTracker.Report] { members.withLock { $0.reports.filter { !$0.refused.isEmpty } } }
 
     func addFacts(to facts: inout NodeFacts, now: Moment) {
-        facts.unknownNames = mesh?.unknownNames(now: now.bootMilliseconds) ?? []
-        setup?.addFacts(to: &facts.setup, now: now.bootMilliseconds)
-        facts.undecodable = undecodables.recent(now: now.bootMilliseconds)
+        facts.unknownNames = mesh?.unknownNames(now: now.boot.milliseconds) ?? []
+        setup?.addFacts(to: &facts.setup, now: now.boot.milliseconds)
+        facts.undecodable = undecodables.recent(now: now.boot)
         facts.refusingSeeds = secrets?.refusingSeeds ?? []
     }
 

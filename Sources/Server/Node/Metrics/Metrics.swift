@@ -1,5 +1,6 @@
 internal import CarillonAPI
 import CarillonActivityTypes
+import CarillonPrimitives
 internal import CarillonStorage
 internal import CarillonTelemetry
 
@@ -38,7 +39,7 @@ enum Metrics {
                 "last_export_s",
                 "When this node last saw an export complete, in Unix time, or 0. Use the highest of all nodes.",
                 metric: "carillon_last_export_timestamp_seconds"
-            ) { $0.owner.lastExportAt / 1000 },
+            ) { $0.owner.lastExportAt.milliseconds / 1000 },
         ])
 
     static let store = MetricSection<MetricReadings>(

@@ -38,7 +38,7 @@ final class ProducerListener {
     private var judgedGeneration: UInt64 = 0
     /// The allow-list for the batch that is being read.
     private var allowed: AllowList.Snapshot?
-    private var connectionsLookedAt: Int64 = 0
+    private var connectionsLookedAt: BootTime = .zero
     /// The closed connections whose last messages may still be unread, and whose sessions are kept for those.
     private var closed: Set<UInt64> = []
     /// Decides when the loop begins to read callers' requests.
@@ -52,7 +52,7 @@ final class ProducerListener {
     init(
         port: ProducerPort, web: HTTPBridge?, allowList: AllowList?, quotaTracker: Lock<QuotaTracker>, core: NodeCore,
         log: Logger,
-        startedAtMilliseconds: Int64
+        startedAtMilliseconds: BootTime
     ) {
         self.port = port
         self.web = web
@@ -74,16 +74,16 @@ final class ProducerListener {
 
     /// Returns for how many milliseconds the next wait should leave the producers' requests unread, so that they form a
     /// batch. Nil if `until` has passed or the node is not serving.
-    func gather(until: Int64, isServing: Bool, now: Moment) -> Int? {
-        isGathering = until > now.bootMilliseconds && isServing
-        return isGathering ? Int(until - now.bootMilliseconds) : nil
+    func gather(until: BootTime, isServing: Bool, now: Moment) -> Int? {
+        isGathering = until > now.boot && isServing
+        return isGathering ? Int(until - now.boot) : nil
     }
 
     /// Prepares to read requests from the producers' socket in this turn; returns false if none should be read now.
     func beginBatch(isReadable: Bool, _ gateway: inout Gateway, now: Moment) -> Bool {
         // Let requests keep accumulating only while no connection needs attention, because a connection's messages must
         // be read before it is checked or its session is ended.
-        if isGathering, now.bootMilliseconds < gateway.gathering.until, !isLookDue(now), port.isCalm { return false }
+        if isGathering, now.boot < gateway.gathering.until, !isLookDue(now), port.isCalm { return false }
         guard startGate.opens(core, now: now), isReadable || isGathering else {
             followConnections(&gateway, now: now)
             return false
@@ -96,7 +96,7 @@ final class ProducerListener {
     /// Passes up to `step` requests to the gateway.
     func receive(atMost step: Int, _ gateway: inout Gateway, now: Moment) -> ReadStep {
         var lines = 0
-        let emptyAt: Int64 = min(port.emptyAt, now.bootMilliseconds)
+        let emptyAt: BootTime = min(BootTime(milliseconds: port.emptyAt), now.boot)
         let count = port.receive(budget: step, bytesMax: Self.stepBytes) { message in
             gateway.nanoseconds = Clock.monotonicNanoseconds()
             let connection = Connection(
@@ -107,8 +107,10 @@ final class ProducerListener {
             switch message.sender {
             case .connected, .uncertain:
                 // A sender that may still be there gets a late change refused in a response, and can repeat it.
-                let since: Int64? = message.sender == .uncertain ? emptyAt : nil
-                gateway.receive(request, from: connection, core, since: since, now: now) { principal(message, allowed) }
+                let since: BootTime? = message.sender == .uncertain ? emptyAt : nil
+                gateway.receive(request, from: connection, core: core, since: since, now: now) {
+                    principal(message, allowed)
+                }
             case .gone, .cut:
                 let leftover = Leftover(of: principal(message, allowed), since: emptyAt, wasCut: message.sender == .cut)
                 gateway.receive(request, from: connection, as: leftover, core, now: now)
@@ -123,7 +125,7 @@ final class ProducerListener {
     /// Finishes this turn's reading of requests.
     func endBatch(_ total: ReadStep, _ gateway: inout Gateway, now: Moment) {
         if !total.hasMore || isLookDue(now) { followConnections(&gateway, now: now) }
-        gateway.gathering.took(total.cost, isAll: !total.hasMore, now: now.bootMilliseconds)
+        gateway.gathering.took(total.cost, isAll: !total.hasMore, now: now.boot)
     }
 
     /// Makes the gateway recheck its sessions' roles when the allow list has changed.
@@ -166,7 +168,7 @@ final class ProducerListener {
         return min(max(Self.strangerLookMilliseconds, Int64(counts.open / 10)), Self.connectionLookMilliseconds)
     }
 
-    private func isLookDue(_ now: Moment) -> Bool { now.bootMilliseconds >= connectionsLookedAt + connectionLook }
+    private func isLookDue(_ now: Moment) -> Bool { now.boot >= connectionsLookedAt + connectionLook }
 
     /// Updates `quotaTracker` with the connections that have opened or closed, and ends the sessions of the closed
     /// ones. Suspends a producer that has set a forbidden routing ID.
@@ -179,21 +181,23 @@ final class ProducerListener {
                     $0.hidden.heard(connection.number, with: connection.userID)
                 }
             case .wasHidden(let connection): quotaTracker.withLock { $0.hidden.noteHidden(with: connection.userID) }
-            case .hidden(let count): quotaTracker.withLock { $0.hidden.counted(count, now: now.bootMilliseconds) }
+            case .hidden(let count): quotaTracker.withLock { $0.hidden.counted(count, now: now.boot) }
             case .ended(let connection):
                 quotaTracker.withLock { $0.ended(Certificate.name(ofUserID: connection.userID)) }
                 closed.insert(connection.number)
             case .claimed(let connection):
                 let user = Certificate.name(ofUserID: connection.userID)
                 log.warning("producer suspended: routing ID not allowed", ["user": .string(user)])
-                quotaTracker.withLock { $0.suspend(user, now: now.bootMilliseconds) }
+                quotaTracker.withLock { $0.suspend(user, now: now.boot) }
             }
         }
         endClosedSessions(&gateway, now: now)
     }
 
     private func endClosedSessions(_ gateway: inout Gateway, now: Moment) {
-        guard !closed.isEmpty, port.checkIsEmpty() || Gateway.isLeftoverLate(since: port.emptyAt, now: now) else {
+        guard !closed.isEmpty,
+            port.checkIsEmpty() || Gateway.isLeftoverLate(since: BootTime(milliseconds: port.emptyAt), now: now)
+        else {
             return
         }
         // Without certificates, a new connection may have the number of a closed one.
@@ -204,9 +208,9 @@ final class ProducerListener {
     /// Closes connections whose certificate was revoked, and those that use too much memory.
     func watchConnections(now: Moment) {
         guard isLookDue(now) else { return }
-        connectionsLookedAt = now.bootMilliseconds
+        connectionsLookedAt = now.boot
         guard startGate.isOpen else { return }
-        if quotaTracker.withLock({ $0.hidden.isCountDue(now: now.bootMilliseconds) }) { port.countHidden() }
+        if quotaTracker.withLock({ $0.hidden.isCountDue(now: now.boot) }) { port.countHidden() }
         let allowed = allowList?.snapshot
         var connections: [QuotaTracker.Connection] = []
         for load in port.loads() {
@@ -218,9 +222,9 @@ final class ProducerListener {
             connections.append(
                 QuotaTracker.Connection(
                     descriptor: load.descriptor, name: (load.connection?.userID).map(name),
-                    acceptedAt: load.acceptedAt, waitingBytes: load.waitingBytes))
+                    acceptedAt: BootTime(milliseconds: load.acceptedAt), waitingBytes: load.waitingBytes))
         }
-        for descriptor in quotaTracker.withLock({ $0.excess(connections, now: now.bootMilliseconds) }) {
+        for descriptor in quotaTracker.withLock({ $0.excess(connections, now: now.boot) }) {
             port.cut(descriptor)
         }
     }
@@ -242,8 +246,8 @@ final class ProducerListener {
     func addFacts(to facts: inout NodeFacts, now: Moment) {
         web?.addFacts(to: &facts, now: now)
         facts.shutOut = shutOutNames
-        facts.connectionLimits = quotaTracker.withLock { $0.limitedProducers(now: now.bootMilliseconds) }
-        facts.hiddenConnections = quotaTracker.withLock { $0.hiddenSuspects(now: now.bootMilliseconds) }
-        facts.floods = quotaTracker.withLock { $0.recentFloods(now: now.bootMilliseconds) }
+        facts.connectionLimits = quotaTracker.withLock { $0.limitedProducers(now: now.boot) }
+        facts.hiddenConnections = quotaTracker.withLock { $0.hiddenSuspects(now: now.boot) }
+        facts.floods = quotaTracker.withLock { $0.recentFloods(now: now.boot) }
     }
 }

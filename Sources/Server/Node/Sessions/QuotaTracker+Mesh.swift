@@ -1,4 +1,5 @@
 internal import CarillonGateway
+import CarillonPrimitives
 internal import Messaging
 
 extension QuotaTracker {
@@ -12,6 +13,6 @@ extension QuotaTracker {
             case .claimed, .hidden, .wasHidden: break
             }
         }
-        forgetEnded(silentSince: silentSince, now: now)
+        forgetEnded(silentSince: silentSince.map(BootTime.init(milliseconds:)), now: BootTime(milliseconds: now))
     }
 }

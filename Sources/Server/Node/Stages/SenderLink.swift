@@ -30,7 +30,7 @@ final class SenderLink {
     /// Whether the last turn received no response to a channel operation.
     var isIdle: Bool { channelBatch.isEmpty }
 
-    func areLive(now: Moment) -> Bool { apns.loopsTurn(nowMilliseconds: now.bootMilliseconds) }
+    func areLive(now: Moment) -> Bool { apns.loopsTurn(nowMilliseconds: now.boot.milliseconds) }
 
     var budget: LockedSendBudget { apns.budget }
     var fcm: FCMService { apns.fcm }

@@ -45,7 +45,7 @@ final class StoreLink {
     func statistics() -> StoreStatistics { store.statistics() }
 
     func followErasures(revision: Int, now: Moment) {
-        guard rewrites.takeDue(revision: revision, now: now.bootMilliseconds) else { return }
+        guard rewrites.takeDue(revision: revision, now: now.boot) else { return }
         log.info("rewriting the database to remove erased data", stage: .replicate)
         store.rewrite()
     }

@@ -80,7 +80,10 @@ final class HTTPBridge {
             user: caller.owner.name, credential: credential, role: Role(rawValue: caller.owner.role),
             address: caller.address)
         if gateway.greet(principal, on: connection, client: "HTTP", sequence: message.sequence, now: now) {
-            gateway.receive(.success(message), from: connection, core, since: caller.sinceMilliseconds, now: now) {
+            gateway.receive(
+                .success(message), from: connection, core: core,
+                since: caller.sinceMilliseconds.map(BootTime.init(milliseconds:)), now: now
+            ) {
                 principal
             }
         }
@@ -118,14 +121,14 @@ final class HTTPBridge {
     }
 
     func addFacts(to facts: inout NodeFacts, now: Moment) {
-        facts.phoneRefusal = service.phoneCounts?.lastTurnedAway.map { ($0.reason, now.bootMilliseconds - $0.at) }
-        facts.endingTokens = endingTokens.map { ($0.name, $0.atMilliseconds - now.wallMilliseconds) }
+        facts.phoneRefusal = service.phoneCounts?.lastTurnedAway.map { ($0.reason, now.boot.milliseconds - $0.at) }
+        facts.endingTokens = endingTokens.map { ($0.name, $0.atMilliseconds - now.wall.milliseconds) }
         facts.identityFault = identityFault ?? service.phoneCertificate?.fault.map { "phones: " + $0.detail }
         let validities: [ClosedRange<Int64>] = [certificateValidity, service.phoneCertificate?.validity].compactMap {
             $0
         }
         let firstToExpire: ClosedRange<Int64>? = validities.min { $0.upperBound < $1.upperBound }
-        facts.certificate = firstToExpire.map { CertificateAge($0, now: now.wallMilliseconds) }
+        facts.certificate = firstToExpire.map { CertificateAge($0, now: now.wall.milliseconds) }
     }
 
     /// The gateway connection for a caller. A known one is reused while `hasSession` is true for it.

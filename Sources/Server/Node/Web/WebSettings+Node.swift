@@ -72,7 +72,7 @@ extension ListenerNode {
                 guard !isInsecure else { return nil }
                 let now = Clock.bootMilliseconds()
                 return quotaTracker.withLock {
-                    $0.countRequest(of: name, connections: connections, bytes: bytes, now: now)
+                    $0.countRequest(of: name, connections: connections, bytes: bytes, now: BootTime(milliseconds: now))
                 }
             },
             batchRefused: { name in quotaTracker.withLock { $0.refused(name, .batchLines) } },

@@ -73,7 +73,7 @@ struct WebhookMessage: Sendable {
         json.member("kind", refused.token.kindName)
         json.member("platform", refused.token.provider.platform)
         json.member("reason", refused.reason)
-        if let since = refused.sinceMilliseconds { json.member("invalid_since_ms", since) }
+        if let since = refused.sinceMilliseconds { json.member("invalid_since_ms", since.milliseconds) }
         if let key = refused.activity { write(key, &json) }
         if let device = refused.device { write(device, &json) }
     }

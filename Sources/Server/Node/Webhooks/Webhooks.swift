@@ -36,9 +36,9 @@ final class Webhooks: Sendable {
             return number
         }
         let message = WebhookMessage(
-            number: number, app: app, feedback: feedback, wallMilliseconds: now.wallMilliseconds)
+            number: number, app: app, feedback: feedback, wallMilliseconds: now.wall.milliseconds)
         for sender in senders where sender.settings.wants(message.type, app: app) {
-            sender.add(message, now: now.bootMilliseconds)
+            sender.add(message, now: now.boot.milliseconds)
         }
     }
 

@@ -122,7 +122,7 @@ extension World {
         else { return }
         let now = node.now(time)
         guard node.lease.isHeld(at: now), !node.overstaysUnawares(at: time) else { return }
-        let rest = node.lease.untilBootMilliseconds - now.bootMilliseconds
+        let rest = node.lease.untilBootMilliseconds - now.boot
         fail(
             .versionsAreUnique, coordinator,
             "gives shard \(item.shard) to another node, and the lease of \(node.name), who serves it, has"
@@ -279,7 +279,7 @@ extension World {
     /// node's.
     private mutating func checkClock(of node: SimulatedNode, grantedBy coordinator: SimulatedNode) {
         guard scheme.clockSetAt < time - Self.clockMemoryMilliseconds else { return }
-        let mine = node.now(time).wallMilliseconds
+        let mine = node.now(time).wall
         let others = nodes.filter { $0 !== node && $0.isUp }
         // The clock of a node that is not yet a member in the log does not count.
         let members = coordinator.core.state.members
@@ -291,7 +291,7 @@ extension World {
                 || checks.leases.asked(coordinator.index, by: other.index, from: since, until: time - 3)
                     && other.core.identity.flatMap { members[$0.id] }?.isRemoved == false
         }
-        let walls = heard.map { $0.now(time).wallMilliseconds }
+        let walls = heard.map { $0.now(time).wall }
         let far = walls.filter { abs($0 - mine) > Self.clockOffMilliseconds }
         let most = far.map { wall in far.count { abs($0 - wall) < Self.clockAgreesMilliseconds } }.max() ?? 0
         // Assume that all remaining nodes agree with this one, since their older lease requests may still count.

@@ -52,15 +52,15 @@ struct SimulatedClock: Sendable {
         let now = moment(at: time)
         former = course
         course = Course(
-            since: time, boot: now.bootMilliseconds, wall: now.wallMilliseconds + step, ratePPM: course.ratePPM)
+            since: time, boot: now.boot.milliseconds, wall: now.wall.milliseconds + step, ratePPM: course.ratePPM)
     }
 
     /// Stops the boot clock until `end`. The wall clock loses no time.
     mutating func pause(from time: Int64, until end: Int64) {
-        let boot = moment(at: time).bootMilliseconds
+        let boot = moment(at: time).boot
         former = course
         course = Course(
-            since: end, boot: boot, wall: moment(at: end).wallMilliseconds, ratePPM: course.ratePPM)
+            since: end, boot: boot.milliseconds, wall: moment(at: end).wall.milliseconds, ratePPM: course.ratePPM)
     }
 
     /// Whether the machine is paused.
@@ -73,8 +73,9 @@ struct SimulatedClock: Sendable {
 
     /// Gives the wall clock a new offset and both clocks a new rate. The boot clock continues without a jump.
     mutating func set(at time: Int64, skewMilliseconds: Int64, ratePPM: Int64) {
-        let boot = moment(at: time).bootMilliseconds
+        let boot = moment(at: time).boot
         former = course
-        course = Course(since: time, boot: boot, wall: Self.start + time + skewMilliseconds, ratePPM: ratePPM)
+        course = Course(
+            since: time, boot: boot.milliseconds, wall: Self.start + time + skewMilliseconds, ratePPM: ratePPM)
     }
 }

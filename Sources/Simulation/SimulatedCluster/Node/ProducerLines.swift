@@ -1,4 +1,5 @@
 internal import CarillonGateway
+import CarillonPrimitives
 
 /// The connections of producers to one run of a node. A producer has at most one, which begins with `hello`. A
 /// `QuotaTracker` lets them in and is told of them as in a real node, where each name has one key.
@@ -67,13 +68,16 @@ struct ProducerLines: Sendable {
 
     private mutating func allows(_ line: UInt64, of producer: Int, now: Int64) -> Bool {
         look(now: now)
-        return quotaTracker.allowsCaller(line, of: Seat.user(producer), as: Seat.credential(producer), now: now)
+        return quotaTracker.allowsCaller(
+            line, of: Seat.user(producer), as: Seat.credential(producer), now: BootTime(milliseconds: now))
     }
 
     /// A real node looks ten times a second. Only a new connection depends on the result, so the world looks then.
     /// No open connection is silent, hidden or has bytes waiting, so the tracker needs to be shown none.
     private mutating func look(now: Int64) {
-        if quotaTracker.hidden.isCountDue(now: now) { quotaTracker.hidden.counted(0, now: now) }
-        _ = quotaTracker.excess([], now: now)
+        if quotaTracker.hidden.isCountDue(now: BootTime(milliseconds: now)) {
+            quotaTracker.hidden.counted(0, now: BootTime(milliseconds: now))
+        }
+        _ = quotaTracker.excess([], now: BootTime(milliseconds: now))
     }
 }

@@ -16,7 +16,7 @@ final class SimulatedNode {
     private(set) var isUp = false
     private(set) var pipeline: Pipeline
     var outbox = MeshOutbox()
-    var startGate = StartGate(startedAtMilliseconds: 0)
+    var startGate = StartGate(startedAtMilliseconds: .zero)
     /// The core takes no turn before this time, because `TurnSpacing` lets it rest.
     var restsUntil: Int64 = 0
     private var rest = RestCheck()
@@ -63,7 +63,7 @@ final class SimulatedNode {
     var managing: UInt64 = 0
     private var managed: Int32 = 1
     /// The lease that the core last announced, and the world time of that announcement.
-    private(set) var lease = SendingLease(untilBootMilliseconds: .min)
+    private(set) var lease = SendingLease(untilBootMilliseconds: .distantPast)
     private(set) var leaseSaidAt: Int64 = 0
     /// What this run has released, against its budgets.
     var spending = Spending()
@@ -100,7 +100,7 @@ final class SimulatedNode {
 
     /// Whether its lease would be over, had a step of the wall clock not hidden a pause.
     func overstaysUnawares(at time: Int64) -> Bool {
-        let (until, boot) = (lease.untilBootMilliseconds, now(time).bootMilliseconds)
+        let (until, boot) = (lease.untilBootMilliseconds, now(time).boot)
         return until > boot && hiddenPause.explains(until - boot, at: time)
     }
 
@@ -121,16 +121,16 @@ final class SimulatedNode {
             _ = loop.sender.addOtherEnvironment(.production, app: 0, pool: PoolSettings(), now: now)
         }
         outbox = MeshOutbox()
-        startGate = StartGate(startedAtMilliseconds: now.bootMilliseconds)
+        startGate = StartGate(startedAtMilliseconds: now.boot)
         restsUntil = 0
-        lines = ProducerLines(seed: UInt64(truncatingIfNeeded: now.bootMilliseconds))
+        lines = ProducerLines(seed: UInt64(truncatingIfNeeded: now.boot.milliseconds))
         forgotten = 0
         coreThread.forgetPause()
         loopThread.forgetPause()
         frozenUntil = 0
-        lease = SendingLease(untilBootMilliseconds: .min)
+        lease = SendingLease(untilBootMilliseconds: .distantPast)
         reach = .idle
-        spending = Spending(from: now.bootMilliseconds, budgets: budgets)
+        spending = Spending(from: now.boot.milliseconds, budgets: budgets)
         (connections, partitions) = ([:], [:])
         managed = 1
     }
@@ -169,12 +169,12 @@ final class SimulatedNode {
     func announce(_ lease: SendingLease, at time: Int64) {
         self.lease = lease
         leaseSaidAt = time
-        loop.budget.withBudget { $0.use(lease, now: now(time).bootMilliseconds) }
+        loop.budget.withBudget { $0.use(lease, now: now(time).boot) }
     }
 
     func loseLine(_ line: UInt64, of producer: Int, now: Moment) {
         pipeline.gateway.ended(line)
-        lines.close(for: producer, now: now.bootMilliseconds)
+        lines.close(for: producer, now: now.boot.milliseconds)
     }
 
     /// Returns the number of a new stream on the connection for managing channels.
@@ -256,8 +256,8 @@ final class SimulatedNode {
         coreThread.resume(at: time)
         loopThread.resume(at: time)
         clock.wake(at: time)
-        let before = now(time).wallMilliseconds
+        let before = now(time).wall
         clock.set(at: time, skewMilliseconds: dice.between(-50, 50), ratePPM: dice.between(-100, 100))
-        hiddenPause.record(stepped: now(time).wallMilliseconds - before, at: time, leaseSaidAt: leaseSaidAt)
+        hiddenPause.record(stepped: now(time).wall - before, at: time, leaseSaidAt: leaseSaidAt)
     }
 }

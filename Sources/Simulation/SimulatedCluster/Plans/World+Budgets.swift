@@ -10,7 +10,7 @@ extension World {
         let shard = EventMark(in: item.payload).map { shardNumber(ofProducer: $0.producer) }
         let epoch = shard.flatMap { node.core.opened($0)?.epoch } ?? 0
         let problem = node.spending.released(
-            item, to: places, epoch: epoch, at: now.bootMilliseconds)
+            item, to: places, epoch: epoch, at: now.boot.milliseconds)
         if let problem { fail(problem.0, node, problem.1) }
     }
 

@@ -33,11 +33,11 @@ extension World {
     /// Records how far a lease's agreed time, on which stamps are based, is from the true time. The cluster cannot
     /// avoid an error when most clocks are wrong, or when it knows only two clocks and they differ.
     mutating func noteClock(of node: SimulatedNode, _ lease: SendingLease) {
-        let boot = node.now(time).bootMilliseconds
+        let boot = node.now(time).boot
         guard scheme.plan == .clocks || scheme.plan == .expiry || !faults.isDisjoint(with: [.wrongClock, .steps]),
             lease.untilBootMilliseconds > boot, let clock = lease.clockMilliseconds
         else { return }
-        let ahead = boot + clock - SimulatedClock.start - time
+        let ahead = boot.milliseconds + clock - SimulatedClock.start - time
         scheme.clocksAheadMost = max(scheme.clocksAheadMost, ahead)
         scheme.clocksBehindMost = max(scheme.clocksBehindMost, -ahead)
     }

@@ -22,15 +22,15 @@ final class FCMLoop: SimulatedSenderIO {
     }
 
     func nextDeadline(mayWrite: Bool, now: Moment) -> Int64? {
-        if mayWrite, sender.routes.contains(where: sender.canDispatch) { return now.bootMilliseconds }
-        return [sender.nextDeadline, responses.first?.at].compactMap(\.self).min()
+        if mayWrite, sender.routes.contains(where: sender.canDispatch) { return now.boot.milliseconds }
+        return [sender.nextDeadline?.milliseconds, responses.first?.at].compactMap(\.self).min()
     }
 
     /// Returns the requests that have reached FCM.
     func run(under lease: SendingLease, clocks: Moment) -> [PushRequest] {
         inbox.lease = lease
         self.clocks = clocks
-        while let (time, id) = responses.first, time <= now.bootMilliseconds {
+        while let (time, id) = responses.first, time <= now.boot.milliseconds {
             responses.removeFirst()
             if dice.chance(perMille: 3) {
                 sender.failed(id, mayHaveArrived: true, isCutOff: true, now: now)
@@ -54,7 +54,7 @@ final class FCMLoop: SimulatedSenderIO {
     private func carryOut(_ effect: SenderEffect, _ now: Moment) -> PushRequest? {
         switch effect {
         case .request(let request):
-            responses.append((now.bootMilliseconds + Self.latencyMilliseconds, request.id))
+            responses.append((now.boot.milliseconds + Self.latencyMilliseconds, request.id))
             return request
         case .connect(let link): sender.routes[link.route].pool.opened(link.connection, limit: 100, now: now)
         case .ping(let link): sender.routes[link.route].pool.pong(link.connection, now: now)

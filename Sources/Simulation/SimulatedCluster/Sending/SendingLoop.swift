@@ -67,8 +67,9 @@ final class SendingLoop: SimulatedSenderIO {
     func nextDeadline(now: Moment) -> Int64? {
         clocks = now
         let hasLease: Bool = turn.holdsLease(self)
-        if hasLease, sender.routes.contains(where: sender.canDispatch) { return now.bootMilliseconds }
-        return [sender.nextDeadline, fcm?.nextDeadline(mayWrite: hasLease, now: now)].compactMap(\.self).min()
+        if hasLease, sender.routes.contains(where: sender.canDispatch) { return now.boot.milliseconds }
+        return [sender.nextDeadline?.milliseconds, fcm?.nextDeadline(mayWrite: hasLease, now: now)].compactMap(\.self)
+            .min()
     }
 
     // MARK: Mail and time
@@ -90,7 +91,7 @@ final class SendingLoop: SimulatedSenderIO {
             fcm?.inbox.withdraw(keyHandles)
         case .lease(let lease):
             inbox.lease = lease
-            if ignoresLease { inbox.lease.untilBootMilliseconds = .max }
+            if ignoresLease { inbox.lease.untilBootMilliseconds = .distantFuture }
         }
     }
 

@@ -3,7 +3,7 @@ import CarillonPrimitives
 
 /// What the core has posted to a sending loop. As on a node, offers and withdrawals are in separate queues.
 struct SenderInbox {
-    var lease = SendingLease(untilBootMilliseconds: .min)
+    var lease = SendingLease(untilBootMilliseconds: .distantPast)
     fileprivate var offers: [LaneOffer] = []
     fileprivate var withdrawals: [(keyHandles: [UInt64], position: UInt64)] = []
     private var offersPosted: UInt64 = 0

@@ -54,12 +54,12 @@ extension World {
     mutating func ask(_ sequence: Int64, of story: Story, _ node: SimulatedNode, _ now: Moment) {
         guard let (request, isAdmin) = story.client.request(sequence) else { return }
         let caller: Int = isAdmin ? 1 : 0
-        guard let line = node.lines.open(for: caller, last: &lastLine, now: now.bootMilliseconds) else { return }
+        guard let line = node.lines.open(for: caller, last: &lastLine, now: now.boot.milliseconds) else { return }
         trace(node, "is asked \(Self.text(of: request.frames()))")
         let hello: [ProducerMessage] = node.lines.greet(on: line) ? [.hello(Hello(sequence: 0, client: "story"))] : []
         for message in hello + [request] {
             node.pipeline.gateway.receive(
-                ProducerMessage.decode(message.frames()), from: Connection(number: line), node.core, now: now
+                ProducerMessage.decode(message.frames()), from: Connection(number: line), core: node.core, now: now
             ) {
                 Principal(
                     user: Seat.user(caller), credential: Seat.credential(caller), role: isAdmin ? .admin : .producer)

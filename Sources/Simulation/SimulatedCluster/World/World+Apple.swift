@@ -1,6 +1,7 @@
 import CarillonActivityTypes
 internal import CarillonCluster
 internal import CarillonDelivery
+import CarillonPrimitives
 internal import LiveActivity
 
 /// Passes requests to the simulated APNs, returns its answers to the nodes, and checks what devices show.
@@ -85,7 +86,7 @@ extension World {
             guard !push.isReset else { return reset(push) }
             let read = ProviderResponse(
                 status: UInt16(response.status), reason: response.reason.map { Reason($0) },
-                sinceMilliseconds: response.sinceMilliseconds)
+                sinceMilliseconds: response.sinceMilliseconds.map(WallTime.init(milliseconds:)))
             plan(.apple(node.index, run: run, .answered(push.id, read)), after: back)
         case .reset(_, _, let isRefused):
             plan(.apple(node.index, run: run, .reset(push.id, isRefused: isRefused)), after: back)

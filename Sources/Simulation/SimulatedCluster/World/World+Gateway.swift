@@ -20,7 +20,7 @@ extension World {
             trace(node, "loses connection \(line)")
             node.loseLine(line, of: producer, now: now)
         }
-        guard let line = node.lines.open(for: producer, last: &lastLine, now: now.bootMilliseconds) else {
+        guard let line = node.lines.open(for: producer, last: &lastLine, now: now.boot.milliseconds) else {
             // A producer is not told of a refused handshake, so its attempt times out.
             return trace(node, "refuses a connection of \(Seat.user(producer))")
         }
@@ -39,7 +39,7 @@ extension World {
             checks.receipts.asked(request.sequence, of: mark, over: node.lines[producer] ?? 0)
         }
         let connection = Connection(number: node.lines[producer] ?? 0)
-        node.pipeline.gateway.receive(read, from: connection, node.core, now: now) {
+        node.pipeline.gateway.receive(read, from: connection, core: node.core, now: now) {
             Principal(user: Seat.user(producer), credential: Seat.credential(producer), role: .producer)
         }
     }
@@ -211,9 +211,11 @@ extension World {
     /// I22: a node's tracker holds nothing of connections that have ended, so no producer is locked out for good.
     mutating func checkQuotaTrackers() {
         for node in nodes where node.isUp {
-            let now = node.now(time).bootMilliseconds
+            let now = node.now(time).boot
             for producer in producers {
-                if let leak = node.lines.leak(of: producer.index, now: now) { fail(.queuesAreBounded, node, leak) }
+                if let leak = node.lines.leak(of: producer.index, now: now.milliseconds) {
+                    fail(.queuesAreBounded, node, leak)
+                }
             }
         }
     }

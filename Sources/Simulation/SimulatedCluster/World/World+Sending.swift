@@ -76,7 +76,7 @@ extension World {
         hash.mix(parts: [place.address, request.body, [item.priority]])
         hash.mix(item.expirationSeconds)
         hash.mix(item.collapseID)
-        if let problem = node.spending.sent(app: place.app, at: node.now(time).bootMilliseconds) {
+        if let problem = node.spending.sent(app: place.app, at: node.now(time).boot.milliseconds) {
             fail(problem.0, node, problem.1)
         }
         if story != nil {
@@ -140,7 +140,7 @@ extension World {
         guard !node.lease.isHeld(at: now), time > node.leaseSaidAt + 5,
             options.mutant != .sendWithoutLease
         else { return checkGrant(node) }
-        let over = now.bootMilliseconds - node.lease.untilBootMilliseconds
+        let over = now.boot - node.lease.untilBootMilliseconds
         fail(.leaseBeforeWrite, node, "writes to APNs without a lease, \(over) ms after its end")
     }
 

@@ -35,10 +35,10 @@ extension World {
         }
         if scheme.plan == .limits { measureMemory(node, now) }
         if let restEnd = node.pipeline.turn(&self, now: now) {
-            node.restsUntil = time + restEnd - now.bootMilliseconds
+            node.restsUntil = time + restEnd.milliseconds - now.boot.milliseconds
             report.spacedTurns += 1
         }
-        if node.pipeline.gateway.gaps.isDue(now: now.bootMilliseconds) { lookForGaps(node, now) }
+        if node.pipeline.gateway.gaps.isDue(now: now.boot) { lookForGaps(node, now) }
         node.roomByOrigin.removeAll()
         noteForgotten(of: node.forgettable, node, now)
         if !node.pipeline.hasOffers, let problem = node.offerChecks.drained() { fail(problem.0, node, problem.1) }
@@ -47,13 +47,13 @@ extension World {
     }
 
     private mutating func planNextTurn(_ node: SimulatedNode, _ now: Moment) {
-        let deadline: Int64 = node.pipeline.deadline
+        let deadline: Int64 = node.pipeline.deadline.milliseconds
         // I25: a core comes to rest. Here a turn that is due at once takes a millisecond; a real node would spin.
-        node.countTurn(isNextDue: deadline <= now.bootMilliseconds)
+        node.countTurn(isNextDue: deadline <= now.boot.milliseconds)
         if node.restlessTurns == 30 {
             fail(.nodesFallSilent, node, "it spins, turn after turn, for \(node.core.overdueParts(now: now))")
         }
-        var next: Int64 = node.pipeline.nextTurn(now: now.bootMilliseconds)
+        var next: Int64 = node.pipeline.nextTurn(now: now.boot).milliseconds
         // Polling a paused loop's mailbox would only cost time. `runLoop` wakes the core instead.
         if node.loopThread.isStill(at: time), node.hasMail, node.pipeline.hasOffers, !node.pipeline.hasInputLeft {
             next = min(max(deadline, next), next + 250)
@@ -69,7 +69,7 @@ extension World {
                     other.isUp && !network.isDisconnected(node.index, other.index, now: time)
                 }
         }
-        node.pipeline.gateway.gaps.look(apart.map(\.name), now: now.bootMilliseconds)
+        node.pipeline.gateway.gaps.look(apart.map(\.name), now: now.boot)
     }
 }
 

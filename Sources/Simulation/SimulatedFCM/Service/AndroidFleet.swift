@@ -15,12 +15,12 @@ struct AndroidFleet {
 
     private(set) var installations: [Installation] = []
     private var indices: [String: Int] = [:]
-    private var underWay = TimeLine<(index: Int, message: FCMDataMessage)>()
+    private var underWay = TimeLine<Int64, (index: Int, message: FCMDataMessage)>()
     private var random: SplitMix64
 
     init(seed: UInt64) { random = SplitMix64(seed: seed) }
 
-    var nextArrival: Int64? { underWay.first?.milliseconds }
+    var nextArrival: Int64? { underWay.first?.time }
 
     func index(of token: String) -> Int? { indices[token] }
 
@@ -57,7 +57,7 @@ struct AndroidFleet {
         _ message: FCMDataMessage, to index: Int, jitter: Int, at now: Int64, counters: inout FCMCounters
     ) {
         guard jitter > 0 else { return installations[index].receive(message, at: now, counters: &counters) }
-        underWay.append(.init(item: (index, message), milliseconds: now + random.below(Int64(jitter) + 1)))
+        underWay.append(.init(item: (index, message), time: now + random.below(Int64(jitter) + 1)))
     }
 
     mutating func advance(to now: Int64, counters: inout FCMCounters) {

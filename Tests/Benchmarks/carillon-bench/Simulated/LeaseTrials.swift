@@ -35,7 +35,7 @@ extension LeaseWorld {
         guard let coordinator = coordinator() else { return nil }
         let others = nodes.indices.filter { $0 != coordinator }
         let victim = ofCoordinator ? coordinator : others[Int(dice.below(Int64(others.count)))]
-        var missing = (0...Shard.registry).filter { nodes[victim].serves($0, now: moment.bootMilliseconds) }
+        var missing = (0...Shard.registry).filter { nodes[victim].serves($0, now: moment.boot) }
         let killed = time
         kill(victim)
         var first: Int64?
@@ -57,7 +57,7 @@ extension LeaseWorld {
     }
 
     func isServed(_ shard: UInt16) -> Bool {
-        nodes.contains { $0.stillUntil <= time && $0.serves(shard, now: moment.bootMilliseconds) }
+        nodes.contains { $0.stillUntil <= time && $0.serves(shard, now: moment.boot) }
     }
 
     /// Waits until every shard is served and every node owns its part; false when that takes longer than the limit.
@@ -71,7 +71,7 @@ extension LeaseWorld {
     }
 
     private var isAtRest: Bool {
-        let now = moment.bootMilliseconds
+        let now = moment.boot
         let least = Int(Shard.count) / nodes.count * 9 / 10
         var served = 0
         for node in nodes {
@@ -99,7 +99,7 @@ extension LeaseWorld {
             advance(to: time + 10)
             for index in nodes.indices where nodes[index].stillUntil <= time && (index > 0 || stalls == .short) {
                 running += 1
-                without += nodes[index].core.leaseUntil > moment.bootMilliseconds ? 0 : 1
+                without += nodes[index].core.leaseUntil > moment.boot ? 0 : 1
             }
         }
         return metrics(stalls, hours: Double(milliseconds) / 3_600_000, without: without, of: running)

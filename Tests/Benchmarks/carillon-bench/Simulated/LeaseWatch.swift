@@ -1,6 +1,7 @@
 import CarillonCluster
 import CarillonCoordination
 import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// Sees every change of the placement and tells those that took shards from a node whose lease was over from those that
@@ -13,15 +14,15 @@ struct LeaseWatch {
     private var owners: [NodeID?] = []
     private var version: UInt64 = 0
     /// The end of the lease whose loss was counted last, of each node.
-    private var counted: [Int64]
+    private var counted: [BootTime]
 
     init(nodes: Int = 16) {
         losses = Array(repeating: 0, count: nodes)
-        counted = Array(repeating: .min, count: nodes)
+        counted = Array(repeating: .distantPast, count: nodes)
     }
 
     /// Looks at what a node knows after its turn.
-    mutating func placement(of index: Int, _ nodes: [LeaseWorld.Node], now: Int64) {
+    mutating func placement(of index: Int, _ nodes: [LeaseWorld.Node], now: BootTime) {
         let placement = nodes[index].core.state.placement
         guard placement.version > version else { return }
         version = placement.version

@@ -159,9 +159,9 @@ struct LeaseWorld {
         nodes[index].core.endTurn(now: moment)
         nodes[index].core.takeEffects(into: &effects)
         carryOut(index)
-        watch.placement(of: index, nodes, now: moment.bootMilliseconds)
+        watch.placement(of: index, nodes, now: moment.boot)
         if let deadline = nodes[index].core.nextDeadline {
-            wake(index, at: max(time + 1, max(deadline, Self.bootOffset) - Self.bootOffset))
+            wake(index, at: max(time + 1, max(deadline.milliseconds, Self.bootOffset) - Self.bootOffset))
         }
     }
 
@@ -215,7 +215,7 @@ extension LeaseWorld.Node {
     }
 
     /// Whether the node answers for a shard at this moment of its boot clock.
-    func serves(_ shard: UInt16, now: Int64) -> Bool {
+    func serves(_ shard: UInt16, now: BootTime) -> Bool {
         isUp && core.role(of: shard) == .owner(.active) && core.leaseUntil > now
     }
 }

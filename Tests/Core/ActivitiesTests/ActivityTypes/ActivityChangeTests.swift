@@ -1,5 +1,7 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
 import CarillonCoreFixtures
+import CarillonPrimitives
 import LiveActivity
 import Testing
 import Wire
@@ -10,7 +12,7 @@ import Wire
         instance: 1, acceptedAtMilliseconds: 100, layout: CoreDriver.event("e").layout,
         payload: CoreDriver.event("e").payload)
 
-    private func copy(now: Int64 = 200) throws -> PublishInput {
+    private func copy(now: WallTime = 200) throws -> PublishInput {
         try #require(ActivityChange(.event, EventRecord(fields)).event(for: CoreDriver.activity(), app: 0, now: now))
     }
 
@@ -33,8 +35,8 @@ import Wire
 
     @Test(arguments: [(900, 900), (100, 50), (0, 0)] as [(Int64, Int64)])
     mutating func aClockThatIsBehindNeitherClosesNorReopensIt(expiry: Int64, copied: Int64) throws {
-        fields.expiresAtMilliseconds = expiry
+        fields.expiresAtMilliseconds = WallTime(milliseconds: expiry)
         let copy = try copy(now: 50)
-        #expect(copy.acceptedAtMilliseconds == 50 && copy.expiresAtMilliseconds == copied)
+        #expect(copy.acceptedAtMilliseconds == 50 && copy.expiresAtMilliseconds?.milliseconds == copied)
     }
 }

@@ -1,4 +1,6 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
+import CarillonPrimitives
 import LiveActivity
 import Testing
 
@@ -7,7 +9,8 @@ import Testing
     private func start(notBefore: Int64?, expiresAt: Int64?) -> EventRecord {
         EventRecord(
             EventRecordFields(
-                instance: 1, event: .start, notBeforeMilliseconds: notBefore, expiresAtMilliseconds: expiresAt,
+                instance: 1, event: .start, notBeforeMilliseconds: notBefore.map(WallTime.init(milliseconds:)),
+                expiresAtMilliseconds: expiresAt.map(WallTime.init(milliseconds:)),
                 acceptedAtMilliseconds: 100))
     }
 

@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -57,7 +59,7 @@ import Wire
 
     @Test func aSilentPartitionIsAlsoAskedThroughAThirdNode() {
         var link = PartitionLink(shard: 1, isNew: true, PartitionSettings())
-        let relays: [Bool] = (0..<6).map { link.noteSent(PartitionMessage.Feed(), now: $0) }
+        let relays: [Bool] = (0..<6).map { link.noteSent(PartitionMessage.Feed(), now: BootTime(milliseconds: $0)) }
         #expect(relays == [false, false, false, true, false, true])
     }
 
@@ -65,7 +67,7 @@ import Wire
         var link = PartitionLink(shard: 1, isNew: false, PartitionSettings())
         var report = PartitionMessage.Report()
         report.position = .zero
-        func pause(after change: (inout PartitionMessage.Report) -> Void) -> Int64 {
+        func pause(after change: (inout PartitionMessage.Report) -> Void) -> BootTime {
             change(&report)
             _ = link.apply(report, isRelayed: false, last: .zero, now: 0)
             return link.sendAt

@@ -1,4 +1,6 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
+import CarillonPrimitives
 import Codes
 import Testing
 import Wire
@@ -6,7 +8,7 @@ import Wire
 /// Every phase of a run against every kind of call. The run has the name 1, the revision 5 and the type 1, and run 9
 /// has ended before it.
 @Suite struct RunPhaseTests {
-    private static let now: Int64 = 1_800_000_000_000
+    private static let now: WallTime = 1_800_000_000_000
 
     enum Phase: CaseIterable {
         case unused, open, restored, lapsed, cutShort, justEnded, endedLongAgo, endUnsent, reset, mayReopen
@@ -57,7 +59,7 @@ import Wire
         memory.closure = .waived
         memory.audience = .held(7, formerRunEndedAt: 1_000)
         let record = memory.record(newestDueAt: Self.now)
-        #expect((record.endedAt, record.audience, record.grownAt) == (Self.now - 120_000, ~7, 1_000))
+        #expect((record.endedAt, record.audience, record.grownAt) == (Self.now.milliseconds - 120_000, ~7, 1_000))
 
         var call = PutDigest()
         call.audience = 7
@@ -121,7 +123,8 @@ import Wire
         if phase == .reset { memory.reset(hasEnded: true, keepsEndedRuns: false) }
         if phase == .mayReopen { memory.closure = .waived }
         let end = RunPhase.End(
-            at: Self.now - (phase == .endedLongAgo ? 60_000 : 1_000), isSent: phase != .endUnsent,
+            at: WallTime(milliseconds: Self.now - (phase == .endedLongAgo ? 60_000 : 1_000)),
+            isSent: phase != .endUnsent,
             isAdmins: phase == .cutShort || phase == .reset)
         return (memory, RunPhase(after: end, isAutomatic: phase == .lapsed, closure: memory.closure))
     }

@@ -146,9 +146,10 @@ import Wire
     @Test mutating func anEarlierSignOutCountsOnlyForAnAndroidPhoneThatHasNotReturned() {
         let (tokens, name) = (stadium.driver.core.events.tokens, DeviceName("ann/pixel"))
         let row = TokenRow(
-            activity: [], instance: 1, registeredAtMilliseconds: CoreDriver.start, user: name.user, device: name.device)
+            activity: [], instance: 1, registeredAtMilliseconds: WallTime(milliseconds: CoreDriver.start),
+            user: name.user, device: name.device)
         func lead(_ token: String) -> Int64 {
-            CoreDriver.start - tokens.earliestSignOut(covering: CoreDriver.token(token), row)
+            CoreDriver.start - tokens.earliestSignOut(covering: CoreDriver.token(token), row).milliseconds
         }
         #expect(lead(Self.token) == 9_000 && lead("0a") == 0)
         register("ann/pixel")
@@ -164,7 +165,7 @@ import Wire
         let (tokens, push) = (stadium.driver.core.events.tokens, try #require(messages.last))
         let token = try #require(tokens.active[push.destination])
         var row = token.row
-        row.registeredAtMilliseconds = stadium.driver.now.wallMilliseconds + Int64(lead.time)
+        row.registeredAtMilliseconds = stadium.driver.now.wall + Int64(lead.time)
         stadium.send(.signingOut("ann/pixel", ends: ends))
         stadium.wait(10_000)
         let departure = tokens.departure(of: token, row)

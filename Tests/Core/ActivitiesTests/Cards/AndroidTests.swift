@@ -95,7 +95,7 @@ extension Stadium {
 
     @Test(arguments: [false, true]) func aCheckDatesTheActivityUnlessItsFirstStartWasCancelled(cancels: Bool) {
         var (stadium, first) = (Stadium(androids: 1), Stadium.start("first", user: "other"))
-        let began = stadium.driver.now.wallMilliseconds
+        let began = stadium.driver.now.wall
         first.notBeforeMilliseconds = began + 3_600_000
         stadium.deliver(first)
         stadium.deliver(Stadium.start())
@@ -156,7 +156,7 @@ extension Stadium {
         stadium.respond(count: 5)
         for _ in 0..<failovers {
             stadium.wait(15_000)
-            stadium.publish(Stadium.event("u\(stadium.driver.now.bootMilliseconds)"))
+            stadium.publish(Stadium.event("u\(stadium.driver.now.boot)"))
             (stadium.inLanes, stadium.arrived) = ([], [])
             stadium.crash()
         }

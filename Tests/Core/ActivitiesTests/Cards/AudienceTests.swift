@@ -122,7 +122,7 @@ import Wire
     @Test(arguments: [false, true]) mutating func anUpdateNeitherCancelsNorBlocksAScheduledStart(overtakes: Bool) {
         stadium.add([Stadium.fan("a")])
         var start = Stadium.start("s", user: "a")
-        start.notBeforeMilliseconds = CoreDriver.start + 3_600_000
+        start.notBeforeMilliseconds = WallTime(milliseconds: CoreDriver.start + 3_600_000)
         let events = [start, Stadium.event("gate")]
         for event in overtakes ? events.reversed() : events { #expect(stadium.publish(event).isEmpty) }
         stadium.crash()
@@ -215,7 +215,7 @@ import Wire
         stadium.add([Stadium.fan("a"), Stadium.fan("b", topics: [])])
         stadium.publish(Stadium.start())
         var end = Stadium.event("over", .end)
-        end.notBeforeMilliseconds = CoreDriver.start + 3_600_000
+        end.notBeforeMilliseconds = WallTime(milliseconds: CoreDriver.start + 3_600_000)
         stadium.publish(end)
         stadium.run()
         stadium.publish(Stadium.start("more", user: "b"))

@@ -80,7 +80,7 @@ import Wire
     @Test mutating func anExpiredEndIsNotRepeated() {
         start()
         var end = Stadium.event("over", .end)
-        end.expiresAtMilliseconds = stadium.driver.now.wallMilliseconds + 5_000
+        end.expiresAtMilliseconds = stadium.driver.now.wall + 5_000
         stadium.deliver(end)
         stadium.run(after: 9_000)
         #expect(broadcasts.map(\.quiet) == [false])

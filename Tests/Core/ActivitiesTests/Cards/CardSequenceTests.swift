@@ -171,7 +171,7 @@ extension Stadium {
     @Test(arguments: [false, true]) func aDismissalOfAGenerationThatWasNotSentEndsNothing(isStarted: Bool) {
         var stadium = Stadium(annOn: "17.4")
         var start = Stadium.start()
-        if !isStarted { start.notBeforeMilliseconds = stadium.driver.now.wallMilliseconds + 60_000 }
+        if !isStarted { start.notBeforeMilliseconds = stadium.driver.now.wall + 60_000 }
         stadium.deliver(start)
         if isStarted { stadium.report("ann", 1) }
         stadium.report("ann", isStarted ? 2 : 1, end: .dismissed, hasToken: false)

@@ -18,7 +18,7 @@ import Wire
     private mutating func schedule() {
         stadium.add([Stadium.fan("ann")])
         var start = Stadium.start()
-        start.notBeforeMilliseconds = stadium.driver.now.wallMilliseconds + 20 * 60_000
+        start.notBeforeMilliseconds = stadium.driver.now.wall + 20 * 60_000
         stadium.publish(start)
         stadium.wait(9 * 60_000)
         #expect(ranks.isEmpty)
@@ -37,7 +37,10 @@ import Wire
         #expect(stadium.starts.map { $0.has("input-push-channel") } == [true])
     }
 
-    @Test(arguments: [ScheduleInput.Operation.cancel, .move(notBeforeMilliseconds: CoreDriver.start + 86_400_000)])
+    @Test(arguments: [
+        ScheduleInput.Operation.cancel,
+        .move(notBeforeMilliseconds: WallTime(milliseconds: CoreDriver.start + 86_400_000)),
+    ])
     mutating func itIsFreedIfTheStartDoesNotCome(operation: ScheduleInput.Operation) {
         schedule()
         stadium.send(.schedule(ScheduleInput(origin: 1, operation, key: CoreDriver.activity())))

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonDelivery
 import CarillonOwner
@@ -69,7 +70,7 @@ import Wire
     @Test(arguments: [false, true]) func aCrashRepeatsNothingAndKeepsWhatWasNotBegun(isScheduled: Bool) {
         var stadium = started([fan("a")])
         var goal: PublishInput = alert("goal")
-        if isScheduled { goal.notBeforeMilliseconds = stadium.driver.now.wallMilliseconds + 2_000 }
+        if isScheduled { goal.notBeforeMilliseconds = stadium.driver.now.wall + 2_000 }
         stadium.publish(goal)
         stadium.wait(100)
         #expect(stadium.inLanes.count == (isScheduled ? 0 : 1))
@@ -111,7 +112,7 @@ import Wire
         stadium.wait(1_500)
         stadium.respond(.gone(status: 410, reason: "Unregistered", sinceMilliseconds: nil))
         #expect(notified(stadium).isEmpty)
-        stadium.driver.core.devicesKnownUntil = .max
+        stadium.driver.core.devicesKnownUntil = .distantFuture
         stadium.run()
         #expect(notified(stadium) == ["b"])
     }

@@ -16,7 +16,7 @@ import Wire
         var stadium = Stadium(renewAfter: Stadium.renewalAge, fans: fans)
         stadium.deliver(Stadium.start())
         stadium.run(after: Stadium.hour)
-        let joinedAt = stadium.driver.now.wallMilliseconds
+        let joinedAt = stadium.driver.now.wall
         stadium.add([Stadium.fan("dee")])
         stadium.run(after: 0)
         stadium.run(after: Stadium.renewalAge)
@@ -26,7 +26,7 @@ import Wire
             let text = String(decoding: push.item.payload, as: UTF8.self)
             return Int64(text.split(separator: #""sent_at_ms":"#)[1].prefix(while: \.isNumber)) ?? 0
         }
-        #expect(times.map { $0 >= joinedAt } == [false, false, false, true])
+        #expect(times.map { $0 >= joinedAt.milliseconds } == [false, false, false, true])
     }
 
     @Test func aStringAttributeHasTheTimeInAFieldThatEarlierKitsSkip() throws {

@@ -1,5 +1,7 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
 import CarillonCoreFixtures
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -35,11 +37,12 @@ import Wire
 
     @Test mutating func entriesThatFellDueBeforeTheLossAreReported() {
         let now = CoreDriver.start + 4_000
-        let loss = DataLoss(before: now - 1_000, now: now)
-        timeline.recover(from: loss, unsettled: [], newest: [], recent: RecentEvents(), now: now)
+        let loss = DataLoss(before: WallTime(milliseconds: now - 1_000), now: WallTime(milliseconds: now))
+        timeline.recover(
+            from: loss, unsettled: [], newest: [], recent: RecentEvents(), now: WallTime(milliseconds: now))
         #expect(timeline.plans(.lost).map(\.id) == ["t~1", "t~2"])
         #expect(timeline.plans(.pending).map(\.kind) == [.timeline, .timeline, .end])
-        timeline.passAll(dueBy: .max, .cancelled, now: now)
+        timeline.passAll(dueBy: .distantFuture, .cancelled, now: WallTime(milliseconds: now))
         #expect(timeline.plans(.cancelled).map(\.kind) == [.timeline, .timeline, .end])
     }
 
@@ -53,7 +56,7 @@ import Wire
         var recent = RecentEvents()
         for index in 0..<5 {
             let isSkipped = index == 0 || index == 2
-            timeline.pass(isSkipped ? .overtaken : .sent, now: Int64(index / 2))
+            timeline.pass(isSkipped ? .overtaken : .sent, now: WallTime(milliseconds: Int64(index / 2)))
             if !isSkipped { recent.append(id: timeline.entryID(index), sequence: UInt64(index), instance: 1) }
         }
         recent.settle(1, .superseded)

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonDelivery
 import CarillonPrimitives
@@ -11,7 +12,7 @@ import Testing
 @Suite struct RenewalPropertyTests {
     private struct Phone {
         var generation: UInt16 = 0
-        var startedAt: Int64 = 0
+        var startedAt: WallTime = 0
         var hasToken: Bool = false
         var isDismissed: Bool = false
     }
@@ -25,7 +26,7 @@ import Testing
         /// The tokens of replaced cards that have not been ended yet.
         var duplicates: Set<String> = []
 
-        var now: Int64 { stadium.driver.now.wallMilliseconds }
+        var now: WallTime { stadium.driver.now.wall }
 
         mutating func disturb() {
             let isCritical: Bool = stadium.inLanes.contains { $0.item.event != .update }

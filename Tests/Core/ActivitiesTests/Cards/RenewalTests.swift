@@ -24,7 +24,7 @@ import Wire
     @Test func aCardIsRenewedAfterTheClockWasSetBack() {
         var stadium = Stadium(renewAfter: Stadium.renewalAge, fans: [Stadium.fan("ann")])
         stadium.deliver(Stadium.start())
-        stadium.driver.now.wallMilliseconds -= 25 * Stadium.hour
+        stadium.driver.now.wall -= 25 * Stadium.hour
         stadium.deliver(Stadium.event("1"))
         stadium.run(after: Stadium.renewalAge)
         #expect(stadium.cards == ["ann1", "ann2"])

@@ -16,7 +16,7 @@ import Wire
     }
 
     private func list(of user: String, _ cards: [ReportedCard]) -> CardList {
-        CardList(device: Stadium.fan(user).name, cards: cards, reportedAt: stadium.driver.now.wallMilliseconds)
+        CardList(device: Stadium.fan(user).name, cards: cards, reportedAt: stadium.driver.now.wall)
     }
 
     private mutating func store(_ cards: [ReportedCard], of user: String) {

@@ -1,4 +1,5 @@
 import CarillonCards
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonCoreTypes
 import CarillonDelivery
@@ -92,11 +93,11 @@ import Wire
     @Test mutating func impossibleChangesAreRefused() {
         #expect(airport.move(to: 1) == "unknown-key")
         airport.schedule("a", at: 5) { $0.revision = 2 }
-        airport.schedule("b", for: "bb", at: 5) { $0.expiresAtMilliseconds = Stadium.time(6) }
+        airport.schedule("b", for: "bb", at: 5) { $0.expiresAtMilliseconds = WallTime(milliseconds: Stadium.time(6)) }
         #expect(airport.schedule("older", at: 9) { $0.revision = 1 }.refusals == ["superseded"])
         #expect(airport.move(to: 6) == "bad-field" && airport.timetable == ["a": 5, "b": 5])
         for time in [Stadium.time(1) / 1_000, .max] {
-            #expect(airport.change(.move(notBeforeMilliseconds: time), "a") == "bad-field")
+            #expect(airport.change(.move(notBeforeMilliseconds: WallTime(milliseconds: time)), "a") == "bad-field")
         }
         #expect(airport.change(.cancel, "c") == "unknown-key")
         airport.driver.core.featureLevel = .release03
@@ -107,7 +108,7 @@ import Wire
         airport.run()
         #expect(airport.change(.cancel, "b") == "superseded" && airport.cards == ["bb1"])
         var end: PublishInput = Stadium.event("end", .end)
-        end.notBeforeMilliseconds = Stadium.time(7)
+        end.notBeforeMilliseconds = WallTime(milliseconds: Stadium.time(7))
         airport.publish(end)
         #expect(airport.move(to: 7) == "bad-field")
         airport.advance(to: 7)
@@ -230,7 +231,7 @@ extension Stadium {
     fileprivate var timetable: [String: Int64] {
         let schedules: ScheduleEditor = driver.core.cards.schedules
         return schedules.activities().flatMap { schedules.starts(of: $0) }.reduce(into: [:]) {
-            $0[String(decoding: $1.eventID, as: UTF8.self)] = ($1.dueAt - CoreDriver.start) / Self.hour
+            $0[String(decoding: $1.eventID, as: UTF8.self)] = ($1.dueAt.milliseconds - CoreDriver.start) / Self.hour
         }
     }
 
@@ -239,7 +240,7 @@ extension Stadium {
         _ id: String, for user: String? = "aa", at hour: Int64, adjust: (inout PublishInput) -> Void = { _ in }
     ) -> [OwnerEffect] {
         var start: PublishInput = user.map { Self.start(id, user: $0) } ?? Self.start(id)
-        start.notBeforeMilliseconds = Self.time(hour)
+        start.notBeforeMilliseconds = WallTime(milliseconds: Self.time(hour))
         adjust(&start)
         return send(.publish(start))
     }
@@ -254,13 +255,13 @@ extension Stadium {
     }
 
     fileprivate mutating func move(_ id: String? = nil, to hour: Int64) -> String {
-        change(.move(notBeforeMilliseconds: Self.time(hour)), id)
+        change(.move(notBeforeMilliseconds: WallTime(milliseconds: Self.time(hour))), id)
     }
 
     /// Stops at every full hour, and lets APNs accept everything.
     fileprivate mutating func advance(to hour: Int64) {
-        while driver.now.wallMilliseconds < Self.time(hour) {
-            wait(Self.hour - (driver.now.wallMilliseconds - CoreDriver.start) % Self.hour)
+        while driver.now.wall.milliseconds < Self.time(hour) {
+            wait(Self.hour - (driver.now.wall.milliseconds - CoreDriver.start) % Self.hour)
             for _ in 0..<3 {
                 wait(100)
                 respond()

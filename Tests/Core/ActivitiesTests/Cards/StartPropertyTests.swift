@@ -11,11 +11,11 @@ import Wire
     /// What left for push-to-start tokens. An instance has one start event, so its name stands for the instance.
     private struct Ledger {
         var sent: Set<[String]> = []
-        var times: [String: [Int64]] = [:]
+        var times: [String: [WallTime]] = [:]
         var open: [(item: PushItem, destination: Destination)] = []
         var faults: [String] = []
 
-        mutating func record(_ effects: [OwnerEffect], at milliseconds: Int64) {
+        mutating func record(_ effects: [OwnerEffect], at milliseconds: WallTime) {
             for (item, destinations) in effects.offers where !item.isRecall {
                 for destination in destinations where destination.kind == .startToken {
                     if item.event != .start { faults.append("\(item.eventName) became a start") }
@@ -39,8 +39,8 @@ import Wire
         for device in ["d1", "d2"] { driver.registerStart(device, device) }
         for step in 0..<150 {
             let out = act(step, &driver, &ledger, &random)
-            ledger.record(out, at: driver.now.wallMilliseconds)
-            ledger.record(driver.commit(), at: driver.now.wallMilliseconds)
+            ledger.record(out, at: driver.now.wall)
+            ledger.record(driver.commit(), at: driver.now.wall)
         }
         #expect(ledger.faults.isEmpty, "\(ledger.faults)")
         #expect(!ledger.sent.isEmpty)

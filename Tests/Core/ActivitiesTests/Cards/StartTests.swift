@@ -42,7 +42,7 @@ import Wire
     @Test(arguments: [false, true]) func noStartLeavesWhileTheRegistryLags(isLoaded: Bool) {
         var driver = CoreDriver()
         let phone = driver.registerStart("phone", "s1")
-        let time = driver.now.wallMilliseconds
+        let time = driver.now.wall
         driver.core.devicesKnownUntil = time - 6_000
         var start = CoreDriver.start("s")
         if isLoaded { start.notBeforeMilliseconds = time + 1_000 }
@@ -53,7 +53,7 @@ import Wire
         }
         let out = driver.wait(milliseconds: 120_000) + driver.commit()
         #expect(out.offers.isEmpty && out.outcomes.isEmpty)
-        driver.core.devicesKnownUntil = driver.now.wallMilliseconds
+        driver.core.devicesKnownUntil = driver.now.wall
         #expect((driver.wait(milliseconds: 1_200) + driver.commit()).offers.map(\.destinations) == [[phone]])
     }
 

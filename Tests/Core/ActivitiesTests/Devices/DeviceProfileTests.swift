@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonCoreTypes
 import CarillonDelivery
@@ -204,7 +205,7 @@ import Wire
         let wide = (0..<8).map { String(repeating: "\($0)", count: DeviceUpdate.topicBytesMax) }
         let count = 800
         let first = owner.send(.updating((0..<count).map { DeviceUpdate("/d\($0)", topics: wide) }))
-        #expect((1..<count).contains(first.writes.count) && owner.core.nextDeadline == owner.now.bootMilliseconds)
+        #expect((1..<count).contains(first.writes.count) && owner.core.nextDeadline == owner.now.boot)
         guard !losesShard else { return #expect(owner.adopt([Shard.registry], epoch: 2).refusals == ["shard-moves"]) }
         #expect(send(.tick).replies == [.devices(.updated(accepted: count, created: count, refused: []))])
     }

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonCoreTypes
 import Testing
 import Wire

@@ -56,13 +56,13 @@ import Wire
         owner.adopt([Shard.registry])
         var reader = OwnerDriver()
         reader.adopt([reader.shard(key)])
-        reader.core.devicesKnownUntil = reader.now.wallMilliseconds - 1
+        reader.core.devicesKnownUntil = reader.now.wall - 1
         let underWay = changes(owner.send(.registerDevice(input("phone", "s1"))))
         reader.publish(CoreDriver.start("s"))
         #expect((reader.commitAll() + reader.wait(milliseconds: 5_000) + reader.commitAll()).outcomes.isEmpty)
         #expect(reader.core.counters.released == 0, "the wait costs no budget")
         if isRegistered { reader.core.observe(registry: underWay) }
-        reader.core.devicesKnownUntil = reader.now.wallMilliseconds
+        reader.core.devicesKnownUntil = reader.now.wall
         let out = reader.wait(milliseconds: 200) + reader.commitAll()
         #expect(out.offers.count == (isRegistered ? 1 : 0) && out.outcomes == (isRegistered ? [] : ["s failed"]))
     }
@@ -70,7 +70,7 @@ import Wire
     @Test func aStartThatWaitsForTheReplicaHoldsUpNoUpdate() {
         var reader = OwnerDriver()
         reader.adopt([reader.shard(key)])
-        reader.core.devicesKnownUntil = .min
+        reader.core.devicesKnownUntil = .distantPast
         reader.send(.register(RegisterInput(origin: 1, key: key, destination: CoreDriver.token("phone"))))
         reader.publish(CoreDriver.start("s"))
         #expect((reader.publish(CoreDriver.event("u")) + reader.commitAll()).offered == ["u"])

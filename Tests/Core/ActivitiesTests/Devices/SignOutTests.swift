@@ -60,12 +60,12 @@ import Wire
     }
 
     @Test(arguments: [false, true]) mutating func thePhoneGetsOneEndAndThenNothing(isSwitch: Bool) throws {
-        #expect(publish(2, notBefore: node.now.wallMilliseconds + 60_000).isEmpty)
+        #expect(publish(2, notBefore: node.now.wall.milliseconds + 60_000).isEmpty)
         let move = DeviceUpdate("u3/phone", token: "s-u1/phone")
         let out = change(isSwitch ? .updating([move]) : .signingOut("u1/phone", ends: true))
         try #require(addresses(out) == ["u1/phone"])
         let end = out.offers[0]
-        let date = node.now.wallMilliseconds / 1_000 - 3_600
+        let date = node.now.wall.seconds - 3_600
         let expected = #"{"aps":{"event":"end","dismissal-date":\#(date),"content-state":{"n":1}}}"#
         #expect(end.item.payload == Array(expected.utf8) && end.item.timestampSeconds > lastTimestamp)
         node.report(end, .accepted)
@@ -88,7 +88,7 @@ import Wire
     }
 
     @Test mutating func aSignOutCoversTokensFromBeforeTheClockWasSetBack() {
-        node.now.wallMilliseconds -= 25 * 3_600_000
+        node.now.wall -= 25 * 3_600_000
         #expect(addresses(change(.signingOut("u1/phone", ends: true))) == ["u1/phone"])
         node.send(.register(input("u1/phone", token: "new")))
         node.commitAll()
@@ -161,7 +161,7 @@ import Wire
         let first = node.wait(milliseconds: 1_000)
         node.report(try #require(first.offers.first), .stale)
         let again = node.wait(milliseconds: 11_000)
-        #expect(again.offers.map(\.item.timestampSeconds) == [node.now.wallMilliseconds / 1_000])
+        #expect(again.offers.map(\.item.timestampSeconds) == [node.now.wall.seconds])
     }
 
     @Test mutating func aSignOutRecallsAStartAndExpires() {

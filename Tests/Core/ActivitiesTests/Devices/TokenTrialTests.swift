@@ -15,7 +15,7 @@ import Wire
     private static let foreign = LaneReport.Outcome.gone(status: 400, reason: "BadDeviceToken", sinceMilliseconds: nil)
 
     private static func dead(_ driver: CoreDriver) -> LaneReport.Outcome {
-        .gone(status: 410, reason: "Unregistered", sinceMilliseconds: driver.now.wallMilliseconds)
+        .gone(status: 410, reason: "Unregistered", sinceMilliseconds: driver.now.wall)
     }
 
     /// Ten phones that follow an activity.

@@ -60,7 +60,7 @@ import Wire
     @Test func aWaitingAlertDoesNotBlockScheduling() {
         var driver = busy()
         for id in ["a", "u"] { driver.publishDurably(event(id)) }
-        let later = CoreDriver.event("later", notBefore: driver.now.wallMilliseconds + 5_000)
+        let later = CoreDriver.event("later", notBefore: driver.now.wall.milliseconds + 5_000)
         #expect(refusal(driver.publishDurably(later)) == nil)
         #expect(driver.deliver(seconds: 7).map(\.eventName) == ["u", "later"])
     }

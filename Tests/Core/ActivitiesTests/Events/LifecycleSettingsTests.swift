@@ -2,6 +2,7 @@ import CarillonCoreFixtures
 import CarillonCoreTypes
 import CarillonDelivery
 import CarillonEvents
+import CarillonPrimitives
 import CarillonRows
 import LiveActivity
 import Testing
@@ -45,7 +46,7 @@ import Wire
     @Test func aScheduledEventCountsFromItsTime() {
         var stadium = make(LifecycleOptions(staleAfterSeconds: 60, endAfterIdleSeconds: 60))
         var event: PublishInput = Stadium.event("e")
-        event.notBeforeMilliseconds = CoreDriver.start + 600_000
+        event.notBeforeMilliseconds = WallTime(milliseconds: CoreDriver.start + 600_000)
         stadium.publish(event)
         stadium.wait(600_000)
         #expect(stadium.inLanes.map { $0.has(#""stale-date":\#(zero + 660)"#) } == [true])

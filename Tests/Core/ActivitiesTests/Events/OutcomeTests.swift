@@ -57,7 +57,7 @@ import Wire
     @Test func anEventThatFoundNoTokenIsToldWhenItExpires() {
         var driver = CoreDriver()
         for number in 0..<5 {
-            driver.publishDurably(CoreDriver.event("e\(number)", expiresAt: driver.now.wallMilliseconds + 60_000))
+            driver.publishDurably(CoreDriver.event("e\(number)", expiresAt: driver.now.wall.milliseconds + 60_000))
             driver.wait(milliseconds: 2_000)
         }
         #expect(driver.core.events.settler.expiries.count == 1)
@@ -68,16 +68,16 @@ import Wire
 
     @Test func anExpiredEventStaysUnsentWhenTheClocksAreSetBack() {
         var driver = CoreDriver()
-        driver.publishDurably(CoreDriver.event("a", expiresAt: driver.now.wallMilliseconds + 60_000))
+        driver.publishDurably(CoreDriver.event("a", expiresAt: driver.now.wall.milliseconds + 60_000))
         #expect(driver.wait(milliseconds: 60_000).outcomes == ["a expired"])
-        driver.now.wallMilliseconds -= 50_000
+        driver.now.wall -= 50_000
         #expect((driver.register("late") + driver.wait(milliseconds: 2_000)).offers.isEmpty)
     }
 
     @Test func anEventThatIsOnItsWayToALateTokenIsNotCalledExpired() throws {
         var driver = CoreDriver()
         driver.register("early")
-        let event = CoreDriver.event("a", expiresAt: driver.now.wallMilliseconds + 3_000)
+        let event = CoreDriver.event("a", expiresAt: driver.now.wall.milliseconds + 3_000)
         let (item, places) = try #require(driver.publishDurably(event).offers.first)
         #expect((driver.register("late") + driver.wait(milliseconds: 2_000)).offers.count == 1)
         driver.wait(milliseconds: 1_000)

@@ -13,7 +13,7 @@ import Wire
 
     private mutating func setPaused(_ isPaused: Bool, app: String = "shop") {
         let former: AppPause = stadium.driver.core.pauses.all.first ?? AppPause(app: app)
-        stadium.driver.core.setPauses([former.setting(isPaused: isPaused, now: stadium.driver.now.wallMilliseconds)])
+        stadium.driver.core.setPauses([former.setting(isPaused: isPaused, now: stadium.driver.now.wall.milliseconds)])
         stadium.run()
     }
 
@@ -41,7 +41,7 @@ import Wire
     @Test mutating func anEventThatComesDueDuringAPauseWaits() {
         stadium.reportToken(of: "ann")
         var event: PublishInput = Stadium.event("scheduled")
-        event.notBeforeMilliseconds = stadium.driver.now.wallMilliseconds + 30_000
+        event.notBeforeMilliseconds = stadium.driver.now.wall + 30_000
         stadium.deliver(event)
         setPaused(true)
         stadium.run(after: 30_000)

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonDelivery
 import CarillonOwner

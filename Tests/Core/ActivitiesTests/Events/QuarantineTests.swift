@@ -2,6 +2,7 @@ import CarillonActivityTypes
 import CarillonCoreFixtures
 import CarillonDelivery
 import CarillonOwner
+import CarillonPrimitives
 import CarillonTransfer
 import LiveActivity
 import Testing
@@ -92,7 +93,7 @@ import Wire
 
     @Test func expiredTokenIsRemovedUnlessItWasRegisteredLater() {
         func expired(_ since: Int64?) -> LaneReport.Outcome {
-            .gone(status: 410, reason: "ExpiredToken", sinceMilliseconds: since)
+            .gone(status: 410, reason: "ExpiredToken", sinceMilliseconds: since.map(WallTime.init(milliseconds:)))
         }
         var driver = CoreDriver()
         driver.register("t1")

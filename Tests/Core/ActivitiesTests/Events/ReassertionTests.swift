@@ -44,7 +44,7 @@ import Wire
     @Test func olderOneGetsAFreshTimestampOnReplicasFirst() {
         var (offers, first, driver) = moved(CoreDriver.event("goal", key, alerts: true), after: 30_000)
         #expect(offers.map(\.item.quiet) == [true])
-        #expect(offers[0].item.timestampSeconds == driver.now.wallMilliseconds / 1000 - 2)
+        #expect(offers[0].item.timestampSeconds == driver.now.wall.seconds - 2)
         #expect(offers[0].item.sequence > first.sequence)
         // The event stays settled for its producer.
         driver.report(offers[0], .accepted)

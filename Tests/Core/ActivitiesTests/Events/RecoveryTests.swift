@@ -54,7 +54,7 @@ import Wire
 
     @Test func alertThatAFormerOwnerMayHaveSentIsNotCalledUnsent() {
         var driver = following()
-        driver.publishDurably(CoreDriver.event("goal", alerts: true, expiresAt: driver.now.wallMilliseconds + 5_000))
+        driver.publishDurably(CoreDriver.event("goal", alerts: true, expiresAt: driver.now.wall.milliseconds + 5_000))
         driver.restart(afterMilliseconds: 20_000)
         let out = driver.effects + driver.commit() + driver.wait(milliseconds: 1_000)
         #expect(out.outcomes == ["goal unknown"])
@@ -90,7 +90,7 @@ import Wire
         // A token that registers later still gets a fresh timestamp.
         let offers = driver.register("t1").offers + driver.wait(milliseconds: 2_000).offers
         #expect(offers.map(\.item.eventName) == ["goal"])
-        #expect(offers.allSatisfy { $0.item.timestampSeconds >= driver.now.wallMilliseconds / 1000 - 2 })
+        #expect(offers.allSatisfy { $0.item.timestampSeconds >= driver.now.wall.seconds - 2 })
     }
 
     @Test func manyRecordsAreReleasedOverSeveralTurns() {

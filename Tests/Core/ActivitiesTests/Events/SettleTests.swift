@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonDelivery
 import CarillonKeys
@@ -53,7 +54,7 @@ import Wire
         driver.register("t1")
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         let out = driver.report(item, destinations[0], .accepted)
-        #expect(out.outcomes == ["a apns_accepted"] && driver.core.nextDeadline == driver.now.bootMilliseconds + 20)
+        #expect(out.outcomes == ["a apns_accepted"] && driver.core.nextDeadline == driver.now.boot + 20)
         #expect(!driver.core.handoff.isQuiet(driver.core.shard(of: CoreDriver.activity())), "a hand-over would lose it")
         switch reason {
         case "time": driver.wait(milliseconds: 20)
@@ -99,13 +100,13 @@ import Wire
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         driver.report(
             item, destinations[0],
-            .gone(status: 410, reason: "Unregistered", sinceMilliseconds: CoreDriver.start - 1))
+            .gone(status: 410, reason: "Unregistered", sinceMilliseconds: WallTime(milliseconds: CoreDriver.start - 1)))
         #expect(driver.core.status.tokenCount == 1)
         driver.publishDurably(CoreDriver.event("b"))
         let next = driver.wait(milliseconds: 1_000).offers[0]
         driver.report(
             next.item, next.destinations[0],
-            .gone(status: 410, reason: "Unregistered", sinceMilliseconds: CoreDriver.start + 1))
+            .gone(status: 410, reason: "Unregistered", sinceMilliseconds: WallTime(milliseconds: CoreDriver.start + 1)))
         #expect(driver.core.status.tokenCount == 0)
     }
 

@@ -58,7 +58,7 @@ import Wire
 
     private func timed(_ id: String, _ driver: CoreDriver, _ kind: EventKind = .update) -> PublishInput {
         CoreDriver.event(
-            id, CoreDriver.activity(), kind, alerts: true, notBefore: driver.now.wallMilliseconds + Self.hour)
+            id, CoreDriver.activity(), kind, alerts: true, notBefore: driver.now.wall.milliseconds + Self.hour)
     }
 
     @Test(arguments: [EventKind.update, .end]) func aFailoverSendsNothingBeforeItsTime(kind: EventKind) {
@@ -139,7 +139,7 @@ import Wire
         driver.publishDurably(CoreDriver.event("last"))
         let offers = driver.wait(milliseconds: 2_000).offers
         #expect(offers.map(\.item.eventName) == ["last"])
-        #expect(offers.allSatisfy { $0.item.timestampSeconds <= driver.now.wallMilliseconds / 1000 + 1 })
+        #expect(offers.allSatisfy { $0.item.timestampSeconds <= driver.now.wall.seconds + 1 })
     }
 
     @Test func theNextInstanceBringsAnEndForward() {

@@ -28,7 +28,7 @@ import Wire
         #expect(core.status.tokenCount == count)
 
         driver.relinquish([shard])
-        #expect(core.events.tokens.active.hasMoreToFree && core.nextDeadline == driver.now.bootMilliseconds + 1)
+        #expect(core.events.tokens.active.hasMoreToFree && core.nextDeadline == driver.now.boot + 1)
         #expect(
             core.status.tokenCount == 0 && core.status.tokenCounts(app: 0).all == 0
                 && core.events.tokens.tokenCount(of: producer) == 0)

@@ -30,9 +30,9 @@ import Testing
     @Test(arguments: [25, 24 * 365, -25] as [Int64])
     func aStepOfTheClockForgetsNoEnd(hours: Int64) {
         var driver = ended()
-        driver.now.wallMilliseconds += hours * Self.hour
+        driver.now.wall += hours * Self.hour
         driver.wait(milliseconds: 800)
-        driver.now.wallMilliseconds -= hours * Self.hour
+        driver.now.wall -= hours * Self.hour
         #expect(isEnded(&driver))
         driver.wait(milliseconds: driver.settings.activityKeepMilliseconds)
         #expect(driver.core.status.keyCount == 0)
@@ -50,10 +50,10 @@ import Testing
 
     @Test func aMachineThatStartsWithAWrongClockForgetsNoEnd() {
         var driver = ended()
-        driver.now.wallMilliseconds += 25 * Self.hour
+        driver.now.wall += 25 * Self.hour
         driver.restart()
         driver.wait(milliseconds: 300_000)
-        driver.now.wallMilliseconds -= 25 * Self.hour
+        driver.now.wall -= 25 * Self.hour
         driver.wait(milliseconds: 300_000)
         #expect(isEnded(&driver))
         driver.wait(milliseconds: driver.settings.activityKeepMilliseconds)
@@ -82,11 +82,11 @@ import Testing
     @Test(arguments: [24 * 365 * 3_600_000, 5_000] as [Int64], [false, true])
     func aStartUnderAClockThatIsAheadExpiresLikeOthers(ahead: Int64, restarts: Bool) throws {
         var driver = CoreDriver()
-        driver.now.wallMilliseconds += ahead
+        driver.now.wall += ahead
         let phone = driver.registerStart("phone", "s1")
         let start = try #require(driver.publishDurably(CoreDriver.start("s")).offers.first).item
         driver.report(start, phone, .accepted)
-        driver.now.wallMilliseconds -= ahead
+        driver.now.wall -= ahead
         if restarts { driver.restart() }
         driver.wait(milliseconds: Self.hour)
         driver.wait(milliseconds: 5_000)
@@ -97,10 +97,10 @@ import Testing
         var driver = CoreDriver()
         var first = CoreDriver.event("kick-off")
         first.begins = true
-        driver.now.wallMilliseconds += Self.hour
+        driver.now.wall += Self.hour
         driver.publishDurably(first)
         driver.publishDurably(CoreDriver.event("e", .end))
-        driver.now.wallMilliseconds -= Self.hour
+        driver.now.wall -= Self.hour
         if restarts { driver.restart() }
         driver.wait(milliseconds: 60_000)
         #expect(driver.publishDurably(first).acknowledgements.map(\.instance) == [2])
@@ -108,10 +108,11 @@ import Testing
 
     @Test func aTokenRegisteredUnderAFastClockCanDie() throws {
         var driver = CoreDriver()
-        driver.now.wallMilliseconds += 24 * 365 * Self.hour
+        driver.now.wall += 24 * 365 * Self.hour
         driver.register("t1")
-        driver.now.wallMilliseconds = CoreDriver.start
-        let gone = LaneReport.Outcome.gone(status: 410, reason: "Unregistered", sinceMilliseconds: CoreDriver.start)
+        driver.now.wall = WallTime(milliseconds: CoreDriver.start)
+        let gone = LaneReport.Outcome.gone(
+            status: 410, reason: "Unregistered", sinceMilliseconds: WallTime(milliseconds: CoreDriver.start))
         let first = try #require(driver.publishDurably(CoreDriver.event("a")).offers.first)
         driver.report(first.item, CoreDriver.token("t1"), gone)
         #expect(driver.core.status.tokenCount == 1)
@@ -121,16 +122,16 @@ import Testing
     }
 
     @Test func timeLineGivesTheEarliestFirst() {
-        var line = TimeLine<KeyState>()
+        var line = TimeLine<Int64, KeyState>()
         let keyState = KeyState(
             key: CoreDriver.activity(), shard: 0, account: Account(app: 0, scope: .activity), keyHandle: 1)
         for time in [5, 1, 4, 4, 9, 0, 7] as [Int64] {
-            line.append(TimeLine.Entry(item: keyState, milliseconds: time))
+            line.append(TimeLine.Entry(item: keyState, time: time))
         }
-        line.keep { $0.milliseconds != 7 }
+        line.keep { $0.time != 7 }
         var times: [Int64] = []
         while let first = line.first {
-            times.append(first.milliseconds)
+            times.append(first.time)
             line.removeFirst()
         }
         #expect(times == [0, 1, 4, 4, 5, 9])

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonDelivery
 import CarillonPrimitives
@@ -12,7 +13,7 @@ import Wire
     private let key = CoreDriver.channel()
     private let gone = LaneReport.Outcome.gone(status: 400, reason: "ChannelNotRegistered", sinceMilliseconds: nil)
 
-    private func entry(revision: UInt32 = 0, also: [String] = [], keptUntil: Int64 = 0) -> OwnerInput {
+    private func entry(revision: UInt32 = 0, also: [String] = [], keptUntil: WallTime = 0) -> OwnerInput {
         var entry = ChannelEntry(app: 0, policy: .none, state: .live)
         (entry.channelID, entry.revision, entry.keptUntil) = (Array("A".utf8), revision, keptUntil)
         entry.alsoServed = also.map { Array($0.utf8) }
@@ -67,7 +68,7 @@ import Wire
     @Test(arguments: [false, true]) func aRefusedStateThatStandsIsSentAgain(hasMoved: Bool) {
         var driver = owner(answered: gone)
         var later = CoreDriver.event("later", key)
-        later.notBeforeMilliseconds = driver.now.wallMilliseconds + 600_000
+        later.notBeforeMilliseconds = driver.now.wall + 600_000
         driver.publish(later)
         driver.commitAll()
         if hasMoved {

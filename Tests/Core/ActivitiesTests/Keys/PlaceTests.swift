@@ -18,7 +18,7 @@ import Testing
         driver.core.maySend = false
         driver.publishDurably(CoreDriver.start("s"))
         if hasUpdate { driver.publishDurably(CoreDriver.event("u")) }
-        let later = driver.now.wallMilliseconds + 600_000
+        let later = driver.now.wall.milliseconds + 600_000
         driver.publishDurably(CoreDriver.event("e", CoreDriver.activity(), .end, notBefore: later))
         driver.core.maySend = true
         #expect(offers(&driver, seconds: 3).map(\.event) == [.start])
@@ -30,7 +30,7 @@ import Testing
         driver.register("t")
         driver.publishDurably(CoreDriver.event("e1", .end))
         driver.publishDurably(CoreDriver.start("s"))
-        let later = driver.now.wallMilliseconds + 600_000
+        let later = driver.now.wall.milliseconds + 600_000
         let out = driver.publishDurably(CoreDriver.event("e2", CoreDriver.activity(), .end, notBefore: later))
         #expect(out.acknowledgements.count == 1 && driver.starts() == ["phone sending"])
     }

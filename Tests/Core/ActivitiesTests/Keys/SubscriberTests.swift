@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonCoreTypes
 import CarillonDelivery
@@ -46,7 +47,7 @@ import Testing
         driver.wait(milliseconds: 8_000)
         driver.core.maySend = true
         let offers = (driver.endTurn() + driver.commit()).offers
-        #expect(offers.allSatisfy { $0.item.timestampSeconds == driver.now.wallMilliseconds / 1000 })
+        #expect(offers.allSatisfy { $0.item.timestampSeconds == driver.now.wall.seconds })
         let order = offers.flatMap(\.destinations)
         #expect(order.count == 102 && order.prefix(2).contains(first.destinations[100]))
     }
@@ -122,7 +123,7 @@ import Testing
         driver.register("t1")
         _ = driver.deliver(driver.publishDurably(CoreDriver.event("first")), seconds: 0)
         driver.core.maySend = false
-        driver.publishDurably(CoreDriver.event("goal", important: true, expiresAt: driver.now.wallMilliseconds + 100))
+        driver.publishDurably(CoreDriver.event("goal", important: true, expiresAt: driver.now.wall.milliseconds + 100))
         driver.publishDurably(CoreDriver.event("goal2", important: true))
         driver.wait(milliseconds: 200)
         driver.publishDurably(CoreDriver.event("ball"))
@@ -160,7 +161,7 @@ import Testing
         var driver = CoreDriver()
         for token in ["slow", "fast"] { driver.register(token) }
         driver.report(driver.publishDurably(CoreDriver.event("a", important: true)).offers[0].item, fast, .accepted)
-        driver.publishDurably(CoreDriver.event("b", notBefore: driver.now.wallMilliseconds + 2_000))
+        driver.publishDurably(CoreDriver.event("b", notBefore: driver.now.wall.milliseconds + 2_000))
         driver.report(driver.wait(milliseconds: 2_000).offers[0].item, fast, .accepted)
         driver.restart(afterMilliseconds: 30_000)
         #expect(driver.deliver(driver.effects + driver.commit(), seconds: 3).map(\.eventName) == ["b"])

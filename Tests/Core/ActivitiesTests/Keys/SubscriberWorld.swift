@@ -25,7 +25,7 @@ struct SubscriberWorld {
     private var lanes: LaneTable
     private var dice: Dice
     private let key: Key
-    private var flights: [(id: SendID, destination: Destination, item: PushItem, at: Int64)] = []
+    private var flights: [(id: SendID, destination: Destination, item: PushItem, at: BootTime)] = []
     private var phones: [Destination: Phone] = [:]
     private var registered: Set<String> = []
     /// The number of the last accepted event, and of those that may expire.
@@ -33,7 +33,7 @@ struct SubscriberWorld {
     private var mayExpire: Set<Int> = []
     private var outcomes: [Int: EventOutcome] = [:]
     private var acknowledged: [Int] = []
-    private var outageUntil = Int64.min
+    private var outageUntil = BootTime.distantPast
     private(set) var problems: [String] = []
     private(set) var heldBack = 0
 
@@ -47,7 +47,7 @@ struct SubscriberWorld {
         if key.kind == .channel { driver.makeChannel(key) } else { toggleToken() }
     }
 
-    private var time: Int64 { driver.now.bootMilliseconds }
+    private var time: BootTime { driver.now.boot }
 
     mutating func live(steps: Int) {
         for _ in 0..<steps {
@@ -58,15 +58,15 @@ struct SubscriberWorld {
             default: pass(dice.between(10, 400), isKind: false)
             }
         }
-        outageUntil = .min
+        outageUntil = .distantPast
         for _ in 0..<400 where problems.isEmpty { pass(1_000, isKind: true) }
         checkRest()
     }
 
     private mutating func publish() {
-        let wall = driver.now.wallMilliseconds
-        let notBefore = dice.chance(percent: 8) ? wall + dice.between(500, 15_000) : nil
-        let expires = dice.chance(percent: 10) ? (notBefore ?? wall) + dice.between(500, 15_000) : nil
+        let wall = driver.now.wall
+        let notBefore = dice.chance(percent: 8) ? wall.milliseconds + dice.between(500, 15_000) : nil
+        let expires = dice.chance(percent: 10) ? (notBefore ?? wall.milliseconds) + dice.between(500, 15_000) : nil
         let event = CoreDriver.event(
             "\(last + 1)", key, alerts: dice.chance(percent: 50), important: dice.chance(percent: 30),
             notBefore: notBefore, expiresAt: expires)

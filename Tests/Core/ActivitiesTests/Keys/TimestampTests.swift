@@ -25,7 +25,7 @@ import Testing
     @Test func timestampsGrowWithoutTheClock() {
         var driver = following()
         driver.publishDurably(CoreDriver.event("a"))
-        driver.now.wallMilliseconds -= 5_000
+        driver.now.wall -= 5_000
         driver.publishDurably(CoreDriver.event("b"))
         let offers = driver.wait(milliseconds: 1_000).offers
         #expect(offers.map(\.item.timestampSeconds) == [Self.second + 1])
@@ -45,7 +45,7 @@ import Testing
         driver.publishDurably(CoreDriver.event("a"))
         driver.publishDurably(CoreDriver.event("b"))
         driver.now = driver.now.advanced(byMilliseconds: 900)
-        driver.now.wallMilliseconds += 4_000
+        driver.now.wall += 4_000
         driver.publishDurably(CoreDriver.event("c"))
         let offers = driver.wait(milliseconds: 100).offers
         #expect(offers.map(\.item.timestampSeconds) == [Self.second + 4])
@@ -127,7 +127,7 @@ import Testing
         var driver = following()
         let goal = driver.publishDurably(CoreDriver.event("goal", important: true)).offers[0]
         driver.now = driver.now.advanced(byMilliseconds: 15_000)
-        driver.publish(CoreDriver.event("ball", notBefore: driver.now.wallMilliseconds + 3_000))
+        driver.publish(CoreDriver.event("ball", notBefore: driver.now.wall.milliseconds + 3_000))
         let sent = driver.deliver(driver.commit() + driver.report(goal.item, goal.destinations[0], .stale), seconds: 5)
         #expect(sent.map(\.eventName) == ["goal", "ball"] && sent[0].sequence < sent[1].sequence)
         #expect(sent[0].timestampSeconds < sent[1].timestampSeconds)
@@ -179,7 +179,7 @@ import Testing
             var out = driver.publish(CoreDriver.event("e\(step)"))
             if step % 3 == 0 { out += driver.commit() }
             for offer in out.offers {
-                lead = max(lead, offer.item.timestampSeconds - driver.now.wallMilliseconds / 1000)
+                lead = max(lead, offer.item.timestampSeconds - driver.now.wall.seconds)
             }
         }
         #expect(lead <= 2)

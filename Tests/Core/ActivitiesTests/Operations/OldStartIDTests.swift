@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCoreFixtures
+import CarillonPrimitives
 import LiveActivity
 import Testing
 import Wire
@@ -26,7 +27,9 @@ import Wire
     @Test(arguments: [(19, 19, 1), (20, 20, 2), (1, 21, 2)] as [(Int64, Int64, UInt32)])
     mutating func anEndedRunHoldsItsIDForTwentyHours(sentAt: Int64, dueAt: Int64, instance: UInt32) {
         site.deliver(Stadium.event("over", .end))
-        if dueAt > sentAt { start.notBeforeMilliseconds = CoreDriver.start + dueAt * Stadium.hour }
+        if dueAt > sentAt {
+            start.notBeforeMilliseconds = WallTime(milliseconds: CoreDriver.start + dueAt * Stadium.hour)
+        }
         #expect(instances(afterHours: sentAt) == [instance])
     }
 
@@ -49,7 +52,7 @@ import Wire
         if kind == .update {
             plan.timeline = [.at(23 * 3_600, "late")]
         } else {
-            plan.notBeforeMilliseconds = CoreDriver.start + 23 * Stadium.hour
+            plan.notBeforeMilliseconds = WallTime(milliseconds: CoreDriver.start + 23 * Stadium.hour)
         }
         #expect(site.publish(plan) == [])
         #expect(instances(afterHours: 21) == [1])

@@ -45,7 +45,7 @@ import Wire
 
     private func scheduled(_ id: String, _ kind: EventKind, inHours hours: Int64 = 2) -> PublishInput {
         var event: PublishInput = Stadium.event(id, kind)
-        event.notBeforeMilliseconds = stadium.driver.now.wallMilliseconds + hours * Stadium.hour
+        event.notBeforeMilliseconds = stadium.driver.now.wall + hours * Stadium.hour
         return event
     }
 
@@ -66,7 +66,7 @@ import Wire
         stadium.deliver(paid)
         if fault == "crash before" { stadium.crash() }
         let before: ActivityList.Entry? = listed()
-        #expect(before?.status == "live" && before?.endsAtMilliseconds == paid.notBeforeMilliseconds)
+        #expect(before?.status == "live" && before?.endsAtMilliseconds == paid.notBeforeMilliseconds?.milliseconds)
         #expect(publish(Stadium.event("left", .end))?.instance == 1)
         if fault == "crash after" { stadium.crash() }
         stadium.run()
@@ -142,7 +142,7 @@ import Wire
 
     @Test mutating func aRefusedStartEndsNothing() {
         var start: PublishInput = Self.replacement("second")
-        start.expiresAtMilliseconds = stadium.driver.now.wallMilliseconds - 1
+        start.expiresAtMilliseconds = stadium.driver.now.wall - 1
         #expect(stadium.publish(start) == ["bad-field"])
         stadium.run()
         #expect(ends.isEmpty)

@@ -33,7 +33,7 @@ import Wire
     private static func play(_ course: Course, in stadium: inout Stadium) {
         func nextYear(_ event: PublishInput) -> PublishInput {
             var event: PublishInput = event
-            event.notBeforeMilliseconds = CoreDriver.start + year
+            event.notBeforeMilliseconds = WallTime(milliseconds: CoreDriver.start + year)
             return event
         }
         func change(_ operation: ScheduleInput.Operation) -> OwnerInput {
@@ -56,7 +56,7 @@ import Wire
             stadium.deliver(start)
         case .droppedUpdate: stadium.deliver(nextYear(Stadium.event("planned")))
         case .movedStart:
-            stadium.send(change(.move(notBeforeMilliseconds: CoreDriver.start)))
+            stadium.send(change(.move(notBeforeMilliseconds: WallTime(milliseconds: CoreDriver.start))))
             stadium.run()
         case .cancellation: return _ = stadium.send(change(.cancel))
         case .cancellationAndEnd: stadium.send(change(.cancel))

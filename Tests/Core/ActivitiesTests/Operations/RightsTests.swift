@@ -33,7 +33,7 @@ import Wire
         driver.core.use(Rights(users: ["p1", "p2"]), now: driver.now)
         driver.registerStart("phone", "s1")
         var start = CoreDriver.start("s")
-        start.notBeforeMilliseconds = driver.now.wallMilliseconds + 60_000
+        start.notBeforeMilliseconds = driver.now.wall + 60_000
         driver.publishDurably(start)
     }
 

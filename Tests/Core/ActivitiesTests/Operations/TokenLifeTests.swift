@@ -2,6 +2,7 @@ import CarillonActivityTypes
 import CarillonCoreFixtures
 import CarillonDelivery
 import CarillonOwner
+import CarillonPrimitives
 import CarillonTransfer
 import LiveActivity
 import Testing
@@ -10,7 +11,7 @@ import Wire
 /// What APNs, the app and the producer say of one token at about the same time.
 @Suite struct TokenLifeTests {
     private func gone(_ since: Int64) -> LaneReport.Outcome {
-        .gone(status: 410, reason: "Unregistered", sinceMilliseconds: since)
+        .gone(status: 410, reason: "Unregistered", sinceMilliseconds: WallTime(milliseconds: since))
     }
 
     @Test func registeringAgainOutlivesAnOlderRefusal() {

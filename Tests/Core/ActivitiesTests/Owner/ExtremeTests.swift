@@ -1,6 +1,8 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonDelivery
 import CarillonOwner
+import CarillonPrimitives
 import CarillonTransfer
 import LiveActivity
 import Testing
@@ -66,13 +68,13 @@ import Wire
             guard let stored = EventRecord.decode(value: value) else { return [] }
             var record = stored.record.fields
             record.timestampSeconds = time
-            record.notBeforeMilliseconds = time
-            record.expiresAtMilliseconds = time
-            record.acceptedAtMilliseconds = time
+            record.notBeforeMilliseconds = WallTime(milliseconds: time)
+            record.expiresAtMilliseconds = WallTime(milliseconds: time)
+            record.acceptedAtMilliseconds = WallTime(milliseconds: time)
             return EventRecord(record).value(recent: stored.recent)
         case .token:
             guard var row = TokenRow(bytes: value) else { return [] }
-            row.registeredAtMilliseconds = time
+            row.registeredAtMilliseconds = WallTime(milliseconds: time)
             return row.bytes
         case .start: return value[..<6] + bytes(time) + value[14...]
         case .startTimes: return value[..<2] + bytes(time) + value[10...]
@@ -99,7 +101,8 @@ import Wire
             }
             offered += driver.wait(milliseconds: 1_000)
             for (offer, time) in zip(offered.offers, ExtremeLife.longs + ExtremeLife.longs) {
-                let outcome = LaneReport.Outcome.gone(status: 410, reason: "Unregistered", sinceMilliseconds: time)
+                let outcome = LaneReport.Outcome.gone(
+                    status: 410, reason: "Unregistered", sinceMilliseconds: WallTime(milliseconds: time))
                 driver.report(offer.item, offer.destinations[0], outcome)
             }
             driver.restart(afterMilliseconds: 1_000)

@@ -1,4 +1,5 @@
 import CarillonCards
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonDelivery
 import CarillonEvents
@@ -20,7 +21,7 @@ import Wire
             ([5, 200, 200, 200, 200, 200, 200, 200], 50),
         ] as [([Int64], Int)])
     func theWindowFollowsTheWaitAboveTheFastest(waits: [Int64], percent: Int) {
-        var (delay, now): (CommitDelay, Int64) = (CommitDelay(), 0)
+        var (delay, now): (CommitDelay, BootTime) = (CommitDelay(), .zero)
         for wait in waits {
             delay.noteWait(for: 7, of: 1, now: now)
             delay.noteCommit(of: 2, upTo: 7, now: now)
@@ -66,7 +67,7 @@ import Wire
         for token in 0..<3 { driver.register("t\(token)", key) }
         driver.core.lanesAreBehind = true
         var update = CoreDriver.event("a", key)
-        update.expiresAtMilliseconds = driver.now.wallMilliseconds + 60_000
+        update.expiresAtMilliseconds = driver.now.wall + 60_000
         driver.publishDurably(update)
         #expect(driver.core.counters.offered == 0 && driver.core.counters.released == 0)
         let delay = driver.core.events.keys.states[key].map { driver.core.cards.delay(of: $0) }

@@ -1,4 +1,5 @@
 import CarillonCoreFixtures
+import CarillonPrimitives
 import LiveActivity
 import Testing
 import Wire
@@ -23,9 +24,9 @@ import Wire
             instance: UInt32(dice.between(1, 9)), timestampSeconds: dice.between(0, 1 << 32),
             event: EventKind.allCases[Int(dice.below(3))], important: dice.chance(percent: 50),
             priority: 10, revision: dice.chance(percent: 50) ? dice.below(99) : nil,
-            notBeforeMilliseconds: dice.chance(percent: 50) ? dice.below(99) : nil,
-            expiresAtMilliseconds: dice.chance(percent: 50) ? dice.below(99) : nil,
-            acceptedAtMilliseconds: dice.below(99),
+            notBeforeMilliseconds: dice.chance(percent: 50) ? WallTime(milliseconds: dice.below(99)) : nil,
+            expiresAtMilliseconds: dice.chance(percent: 50) ? WallTime(milliseconds: dice.below(99)) : nil,
+            acceptedAtMilliseconds: WallTime(milliseconds: dice.below(99)),
             eventID: [UInt8](repeating: 7, count: Int(dice.below(255))), producer: [1, 2],
             audience: dice.chance(percent: 50) ? audience.packed : [],
             layout: PayloadLayout(

@@ -84,7 +84,7 @@ import Wire
 
     @Test func releaseInAStuckShardIsLeftOutAndKept() {
         var driver = owner()
-        driver.publish(CoreDriver.event("b", one, notBefore: driver.now.wallMilliseconds + 8_000))
+        driver.publish(CoreDriver.event("b", one, notBefore: driver.now.wall.milliseconds + 8_000))
         pass(seconds: 6, &driver)
         let held = driver.core.heldBackCount
         pass(seconds: 60, &driver)

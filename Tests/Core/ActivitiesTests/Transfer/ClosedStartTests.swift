@@ -22,7 +22,7 @@ import Wire
 
     private mutating func schedule(_ event: PublishInput, in milliseconds: Int64) {
         var event = event
-        event.notBeforeMilliseconds = stadium.driver.now.wallMilliseconds + milliseconds
+        event.notBeforeMilliseconds = stadium.driver.now.wall + milliseconds
         #expect(stadium.publish(event) == [])
     }
 

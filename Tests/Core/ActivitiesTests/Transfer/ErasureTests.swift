@@ -2,6 +2,7 @@ import CarillonCoreFixtures
 import CarillonCoreTypes
 import CarillonDelivery
 import CarillonOwner
+import CarillonPrimitives
 import LiveActivity
 import Testing
 import Wire
@@ -41,7 +42,7 @@ import Wire
 
     @Test func aCancelledStartForAnotherUserDoesNotKeepAPersonalActivity() {
         var planned = Stadium.start("p", user: "benjamin")
-        planned.notBeforeMilliseconds = CoreDriver.start + 3_600_000
+        planned.notBeforeMilliseconds = WallTime(milliseconds: CoreDriver.start + 3_600_000)
         start(planned)
         stadium.send(.schedule(ScheduleInput(origin: 1, .cancel, key: CoreDriver.activity())))
         stadium.reportToken(of: "annabel")
@@ -172,7 +173,9 @@ import Wire
 
     @Test func rewritesOutlastTheTombstonesAndThenStop() {
         var schedule = RewriteSchedule(intervalMilliseconds: 600_000, tombstoneKeepMilliseconds: 600_000)
-        let minutes = (0..<300).filter { schedule.takeDue(revision: $0 < 100 ? 0 : 1, now: Int64($0) * 60_000) }
+        let minutes = (0..<300).filter {
+            schedule.takeDue(revision: $0 < 100 ? 0 : 1, now: BootTime(milliseconds: Int64($0) * 60_000))
+        }
         #expect(minutes == [110, 120, 130])
     }
 }

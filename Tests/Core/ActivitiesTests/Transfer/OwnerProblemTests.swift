@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonDelivery
 import CarillonOwner
@@ -56,9 +57,9 @@ import Wire
 
     @Test func aTimestampFarAheadIsToldUntilItsKeyIsForgotten() {
         var driver = CoreDriver()
-        driver.now.wallMilliseconds += 86_400_000
+        driver.now.wall += 86_400_000
         driver.publishDurably(CoreDriver.event("e"))
-        driver.now.wallMilliseconds -= 86_400_000
+        driver.now.wall -= 86_400_000
         driver.restart()
         let before = driver.core.status.timestampsAhead(now: driver.now)?.keyCount
         driver.send(.forget(origin: 9, key: CoreDriver.activity()))

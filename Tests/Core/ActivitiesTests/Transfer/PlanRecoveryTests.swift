@@ -32,7 +32,7 @@ import Wire
 
     @discardableResult private mutating func schedule(_ event: PublishInput, at minute: Int64) -> [Bool] {
         var event: PublishInput = event
-        event.notBeforeMilliseconds = Self.time(minute)
+        event.notBeforeMilliseconds = WallTime(milliseconds: Self.time(minute))
         return site.send(.publish(event)).acknowledgements.map(\.isRepeated)
     }
 
@@ -41,7 +41,7 @@ import Wire
     }
 
     private mutating func advance(to minute: Int64) {
-        site.wait(Self.time(minute) - site.driver.now.wallMilliseconds)
+        site.wait(Self.time(minute) - site.driver.now.wall.milliseconds)
         site.run()
     }
 
@@ -53,7 +53,7 @@ import Wire
 
     /// The cluster is back at `minute`, and then fails over once.
     private mutating func suffer(_ disaster: Disaster, until minute: Int64) throws {
-        let pause: Int64 = Self.time(minute) - site.driver.now.wallMilliseconds
+        let pause: Int64 = Self.time(minute) - site.driver.now.wall.milliseconds
         if disaster == .backup {
             let (lines, now): ([[UInt8]], Moment) = (try site.export(), site.driver.now)
             site = Stadium()
@@ -203,7 +203,7 @@ import Wire
     @Test(arguments: Disaster.allCases) mutating func anEntryThatWasOnItsWayIsNamed(disaster: Disaster) throws {
         register("0a")
         plan("t", at: [5])
-        site.wait(Self.time(5) - site.driver.now.wallMilliseconds)
+        site.wait(Self.time(5) - site.driver.now.wall.milliseconds)
         site.send(.report([]))
         site.inLanes = []
         try suffer(disaster, until: 10)
@@ -217,7 +217,7 @@ import Wire
         plan("t", at: [2, 4, 5, 20])
         advance(to: 2)
         for minute in turns {
-            site.wait(Self.time(minute) - site.driver.now.wallMilliseconds)
+            site.wait(Self.time(minute) - site.driver.now.wall.milliseconds)
             site.send(.report([]))
             site.inLanes = []
         }
@@ -256,7 +256,7 @@ import Wire
     @Test mutating func aKeptStartStaysOpenOnARestoredNode() {
         schedule(Stadium.start(), at: 20)
         advance(to: 21)
-        site.driver.core.retiresBefore = Self.time(10)
+        site.driver.core.retiresBefore = WallTime(milliseconds: Self.time(10))
         let keyState: KeyState? = site.driver.core.events.keys.states[CoreDriver.activity()]
         if let keyState { site.driver.core.cards.resume(keyState, isPartial: false) }
         site.add([Stadium.fan("cc")])
@@ -272,7 +272,7 @@ import Wire
             schedule(Stadium.start("new"), at: 20)
         } else {
             let operation: ScheduleInput.Operation =
-                change == "moved" ? .move(notBeforeMilliseconds: Self.time(20)) : .cancel
+                change == "moved" ? .move(notBeforeMilliseconds: WallTime(milliseconds: Self.time(20))) : .cancel
             site.send(.schedule(ScheduleInput(origin: 1, operation, key: CoreDriver.activity(), eventID: nil)))
         }
         site.crash()

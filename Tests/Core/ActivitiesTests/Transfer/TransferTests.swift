@@ -114,7 +114,7 @@ import Wire
     @Test(arguments: [false, true]) mutating func aScheduledEventSurvives(isStart: Bool) throws {
         if !isStart { play() }
         var event = isStart ? Stadium.start() : Stadium.event("end", .end)
-        event.notBeforeMilliseconds = source.driver.now.wallMilliseconds + 60_000
+        event.notBeforeMilliseconds = source.driver.now.wall + 60_000
         source.publish(event)
         try target.restore(try export())
         target.run()

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonPrimitives
 import Codes
@@ -76,7 +77,7 @@ import Wire
         func state(after input: ChannelInput, at time: Int64) throws -> ChannelState {
             let catalogue = ChannelCatalogue(settings: settings)
             catalogue.restore(key, entry)
-            catalogue.wallMilliseconds = time
+            catalogue.wallMilliseconds = WallTime(milliseconds: time)
             for case .write(_, let row?) in handle(catalogue, input) {
                 entry = try #require(ChannelEntry(row: row, app: 0))
             }
@@ -99,7 +100,7 @@ import Wire
             settings.endedChannelMilliseconds[0] = keptHours.map { $0 * 3_600_000 }
             let catalogue = ChannelCatalogue(settings: settings)
             catalogue.restore(CoreDriver.channel(), entry)
-            catalogue.wallMilliseconds = hour * 3_600_000
+            catalogue.wallMilliseconds = WallTime(milliseconds: hour * 3_600_000)
             catalogue.handle(input, now: 1_000)
             for case .write(_, let row?) in catalogue.takeEffects() {
                 entry = ChannelEntry(row: row, app: 0)!

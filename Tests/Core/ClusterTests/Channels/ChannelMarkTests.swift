@@ -1,4 +1,6 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
+import CarillonPrimitives
 import LiveActivity
 import Testing
 import Wire
@@ -53,7 +55,7 @@ import Wire
 
     @Test func aNewPermanentChannelStaysSoAfterAPlainCreate() {
         #expect(stored(send(permanent(StoragePolicy.none), .created(channelID: [65]))) == .permanent)
-        catalogue.wallMilliseconds = Self.hour
+        catalogue.wallMilliseconds = WallTime(milliseconds: Self.hour)
         let again = send(create)
         #expect(stored(again) == .permanent && summary(again)?.marks == .permanent)
     }
@@ -64,7 +66,7 @@ import Wire
         let effects = send(permanent())
         #expect(stored(effects) == .permanent && summary(effects)?.channelID == [65])
         #expect(stored(send(permanent())) == nil)
-        catalogue.wallMilliseconds = 100 * Self.hour
+        catalogue.wallMilliseconds = WallTime(milliseconds: 100 * Self.hour)
         #expect(send(.over(key)).isEmpty && send(.unwanted(key)).isEmpty)
         send(.delete(origin: 1, app: 0, key: key), .deleted)
         #expect(stored(send(create, .created(channelID: [66]))) == [])
@@ -75,7 +77,7 @@ import Wire
         // A failure makes the next operations wait.
         let other = ChannelInput.create(origin: 2, app: 0, key: CoreDriver.channel("other"), policy: .none)
         if isQueued { send(other, .unavailable(reason: "ServiceUnavailable")) }
-        catalogue.wallMilliseconds = 100 * Self.hour
+        catalogue.wallMilliseconds = WallTime(milliseconds: 100 * Self.hour)
         send(.over(key))
         #expect(catalogue.entries[key]?.state == .deleting)
         #expect(summary(send(permanent()))?.channelID == (isQueued ? [65] : nil))
@@ -84,7 +86,7 @@ import Wire
 
     @Test func anAdoptedChannelIsDeletedWhenItsOwnerFirstAsks() {
         send(adopt(.adopted), .policy(.none))
-        catalogue.wallMilliseconds = 2 * Self.hour
+        catalogue.wallMilliseconds = WallTime(milliseconds: 2 * Self.hour)
         send(.over(key))
         #expect(catalogue.entries[key]?.state == .deleting)
     }

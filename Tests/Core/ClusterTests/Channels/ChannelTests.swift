@@ -126,8 +126,8 @@ import Wire
         var pauses: [Int64] = []
         for _ in 0..<10 {
             #expect(respond(&driver, asked[0].intent, lost).operations.isEmpty)
-            let due = driver.core.run!.channels.nextDeadline ?? .max
-            pauses.append(due - driver.now.bootMilliseconds)
+            let due = driver.core.run!.channels.nextDeadline ?? .distantFuture
+            pauses.append(due - driver.now.boot)
             asked = driver.wait(milliseconds: pauses.last ?? 0).operations
         }
         #expect(pauses == [2_000, 4_000, 5_000, 5_000, 5_000, 10_000, 20_000, 40_000, 60_000, 60_000])

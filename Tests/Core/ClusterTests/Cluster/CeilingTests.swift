@@ -34,7 +34,7 @@ import Wire
 
     private func send(_ count: Int, from name: String) -> Int {
         guard net.up.contains(name), net.maySend(name) else { return 0 }
-        let (urgent, now) = (alerting.contains(name) ? count : 0, net.now.bootMilliseconds)
+        let (urgent, now) = (alerting.contains(name) ? count : 0, net.now.boot)
         let claim = BudgetClaims.Claim(
             claimant: 0, wanted: count, waiting: count, urgent: urgent, starts: starting.contains(name) ? count : 0)
         return net.budgets[name]?.withBudget { $0[0, now].charge(claim, now: now).count } ?? 0
@@ -59,7 +59,7 @@ import Wire
         #expect(run(Self.all, seconds: 2).allSatisfy { (30...36).contains($0) })
         for name in Self.all {
             _ = run([name], seconds: 2)
-            let now = net.now.bootMilliseconds
+            let now = net.now.boot
             #expect(net.budgets[name]?.withBudget { $0.usage(of: 0, now: now).limitPerSecond } ?? 0 >= 90)
             #expect(run([name], seconds: 1)[0] >= 90)
         }

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonPrimitives
 import Testing
 
@@ -68,7 +69,7 @@ import Testing
         let after = Moment(wallMilliseconds: 4_600_350, bootMilliseconds: 1_300)
         #expect(clock.read(after) == .stepped(Self.hour))
         #expect(clock.read(after) == .none && !clock.isProven)
-        #expect(clock.corrected(after).wallMilliseconds == 1_000_350)
+        #expect(clock.corrected(after).wall == 1_000_350)
         #expect(clock.uncorrected(after) == after)
         #expect(clock.prove() == ClockStep(milliseconds: Self.hour, noticedAtBootMilliseconds: 1_300))
         #expect(clock.corrected(after) == after)

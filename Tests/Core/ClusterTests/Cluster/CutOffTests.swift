@@ -23,7 +23,7 @@ import Wire
     }
 
     private func lose(_ net: inout NodeNet, _ name: String) {
-        net.give(name, .reach(.lost(since: net.now.bootMilliseconds)))
+        net.give(name, .reach(.lost(since: net.now.boot)))
     }
 
     private func coordinator(_ net: borrowing NodeNet) throws -> String {

@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 
 @testable import CarillonCluster
@@ -39,7 +41,7 @@ import Testing
 
     private var disk = Disk(retryMilliseconds: 200, hangMilliseconds: 1_000)
     private var store = Store()
-    private var now: Int64 = 0
+    private var now: BootTime = 0
 
     /// A turn in which one row is written.
     private mutating func turn(_ row: UInt8? = nil) -> [NodeEffect] {

@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 
 @testable import CarillonCluster
@@ -6,11 +8,11 @@ import Testing
 @Suite struct HandoffTrackerTests {
     private func draining() -> HandoffTracker {
         var tracker = HandoffTracker()
-        tracker.drain(giveUpAt: .max, now: 0)
+        tracker.drain(giveUpAt: .distantFuture, now: 0)
         return tracker
     }
 
-    private func looks(_ tracker: inout HandoffTracker, _ now: Int64) -> Bool { tracker.beginLook(now: now) }
+    private func looks(_ tracker: inout HandoffTracker, now: BootTime) -> Bool { tracker.beginLook(now: now) }
 
     @Test func aShardCountsUntilItsNewOwnerServesIt() {
         var tracker = draining()
@@ -33,8 +35,8 @@ import Testing
         var tracker = draining()
         tracker.add(1, keyCount: 200, until: 100)
         tracker.moveOn(1, now: 1_000)
-        #expect(looks(&tracker, 1_499) && tracker.count == 1)
-        #expect(looks(&tracker, 1_509) && tracker.count == 0 && tracker.keyCount == 0)
+        #expect(looks(&tracker, now: 1_499) && tracker.count == 1)
+        #expect(looks(&tracker, now: 1_509) && tracker.count == 0 && tracker.keyCount == 0)
     }
 
     @Test func aShardThatComesBackCountsOnce() {
@@ -51,7 +53,7 @@ import Testing
         tracker.want(1, epoch: 4, now: 1)
         tracker.want(1, epoch: 5, now: 2)
         #expect(tracker.wanted[1]?.epoch == 5 && tracker.wanted[1]?.since == 1 && tracker.count == 0)
-        #expect(looks(&tracker, 10) && !looks(&tracker, 15))
+        #expect(looks(&tracker, now: 10) && !looks(&tracker, now: 15))
         tracker.removeRequest(1)
         tracker.add(1, keyCount: 7, until: 100)
         tracker.want(1, epoch: 5, now: 2)
@@ -65,8 +67,8 @@ import Testing
         var tracker = draining()
         tracker.add(1, keyCount: 200, until: 100)
         tracker.moveOn(1, now: 10)
-        #expect(looks(&tracker, 10) && !looks(&tracker, 11))
+        #expect(looks(&tracker, now: 10) && !looks(&tracker, now: 11))
         tracker.noteServed(1)
-        #expect(looks(&tracker, 11))
+        #expect(looks(&tracker, now: 11))
     }
 }

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -12,8 +13,10 @@ import Wire
     private mutating func ask(_ times: Int, every milliseconds: Int64 = 500, small: Bool = true, large: Bool = true) {
         for _ in 0..<times {
             now += milliseconds
-            for question in watch.ask([Self.peer], of: [Self.peer], now: now) where question.isLarge ? large : small {
-                watch.answered(question.number, isLarge: question.isLarge, by: Self.peer, now: now)
+            for question in watch.ask([Self.peer], of: [Self.peer], now: BootTime(milliseconds: now))
+            where question.isLarge ? large : small {
+                watch.answered(
+                    question.number, isLarge: question.isLarge, by: Self.peer, now: BootTime(milliseconds: now))
             }
         }
     }
@@ -55,9 +58,9 @@ import Wire
     @Test mutating func whatDoesNotLastHasToStayLongerTheNextTime() {
         var waits: [Int64] = []
         for _ in 0..<3 {
-            #expect(watch.judge(lacksReplicas: true, now: now) && watch.isStranded)
+            #expect(watch.judge(lacksReplicas: true, now: BootTime(milliseconds: now)) && watch.isStranded)
             let since = now
-            while !watch.judge(lacksReplicas: false, now: now) { now += 500 }
+            while !watch.judge(lacksReplicas: false, now: BootTime(milliseconds: now)) { now += 500 }
             waits.append(now - since)
             now += 1_000
         }

@@ -1,5 +1,7 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonDelivery
+import CarillonPrimitives
 import LiveActivity
 import Testing
 import Wire
@@ -204,10 +206,10 @@ import Wire
             stored: StoredLog(), random: 1, now: 0)
         consensus.enter(term: 7)
         let year: UInt64 = 365 * 86_400
-        let now: Int64 = 1_800_000_000_000
+        let now: WallTime = 1_800_000_000_000
         #expect(consensus.isPlausible(term: 7 + year * 2, wallMilliseconds: now))
         #expect(consensus.isPlausible(term: 1_000, wallMilliseconds: 0))
         #expect(!consensus.isPlausible(term: 1 << 62, wallMilliseconds: now))
-        #expect(!consensus.isPlausible(term: 1 << 62, wallMilliseconds: .min))
+        #expect(!consensus.isPlausible(term: 1 << 62, wallMilliseconds: .distantPast))
     }
 }

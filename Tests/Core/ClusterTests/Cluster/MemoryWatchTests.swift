@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
 import Testing
 import Wire
 

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import Testing
 import Wire
 
@@ -12,11 +13,11 @@ import Wire
     }
 
     @Test mutating func whatAStalledLinkDeliversIsOutdatedUntilARecentProbeIsAnswered() {
-        ages.answered(5_000, run(1), now: 5_001)
+        ages.answered(5_000, header: run(1), now: 5_001)
         #expect(!ages.mayBeOutdated(run(1), now: 7_500))
-        ages.answered(5_500, run(1), now: 10_000)
+        ages.answered(5_500, header: run(1), now: 10_000)
         #expect(ages.mayBeOutdated(run(1), now: 10_000), "the answer was held up too")
-        ages.answered(10_000, run(1), now: 10_001)
+        ages.answered(10_000, header: run(1), now: 10_001)
         #expect(!ages.mayBeOutdated(run(1), now: 10_001))
     }
 
@@ -26,20 +27,20 @@ import Wire
     }
 
     @Test mutating func aResponseSpeaksForLaterRunsAndNotForEarlierOnes() {
-        ages.answered(5_000, run(2), now: 5_001)
+        ages.answered(5_000, header: run(2), now: 5_001)
         #expect(ages.mayBeOutdated(run(1), now: 5_001))
         #expect(!ages.mayBeOutdated(run(3), now: 7_500))
         #expect(ages.mayBeOutdated(run(3), now: 7_501))
     }
 
     @Test mutating func aResponseFromTheFutureProvesNothing() {
-        ages.answered(.max, run(1), now: 5_000)
+        ages.answered(.max, header: run(1), now: 5_000)
         #expect(ages.mayBeOutdated(run(1), now: 5_000))
     }
 
     @Test mutating func aPeerIsProbedAtPausesUntilItResponds() {
         let probes = [5_000, 5_010, 5_020].map { ages.claimProbe(run(1), now: $0) }
-        ages.answered(5_020, run(1), now: 5_021)
+        ages.answered(5_020, header: run(1), now: 5_021)
         let isProbedAgain = ages.claimProbe(run(1), now: 6_000)
         #expect(probes == [true, false, true] && !isProbedAgain)
     }

@@ -57,9 +57,9 @@ import Wire
         #expect(net.until(30_000) { $0.isWhole })
         for number in 0..<40 { net.give(net.owner(of: key(number))!, event(UInt64(number), key(number), "e\(number)")) }
         net.kill(victim)
-        let killedAt = net.now.bootMilliseconds
+        let killedAt = net.now.boot
         #expect(net.until(30_000) { $0.isWhole }, "\(net.notices.suffix(30))")
-        print("taken over after \(net.now.bootMilliseconds - killedAt) ms")
+        print("taken over after \(net.now.boot - killedAt) ms")
         for number in 0..<40 {
             let owner = try #require(net.owner(of: key(number)))
             net.give(owner, event(UInt64(1000 + number), key(number), "e\(number)"))
@@ -104,9 +104,9 @@ import Wire
         for name in ["n1", "n2", "n3"] { net.kill(name) }
         net.advance(500)
         for name in ["n1", "n2", "n3"] { net.start(name) }
-        let begun = net.now.bootMilliseconds
+        let begun = net.now.boot
         #expect(net.until(30_000) { $0.isWhole }, "\(net.notices.suffix(30))")
-        print("all again after \(net.now.bootMilliseconds - begun) ms")
+        print("all again after \(net.now.boot - begun) ms")
         try expectKnown(&net, 0)
     }
 
@@ -117,9 +117,9 @@ import Wire
         for name in ["n1", "n2", "n3"] {
             net.kill(name)
             net.start(name)
-            let begun = net.now.bootMilliseconds
+            let begun = net.now.boot
             #expect(net.until(30_000) { $0.isWhole }, "\(net.notices.suffix(30))")
-            print("\(name) again after \(net.now.bootMilliseconds - begun) ms")
+            print("\(name) again after \(net.now.boot - begun) ms")
         }
         try expectKnown(&net, 0)
     }
@@ -158,7 +158,7 @@ import Wire
         entry.replicas = [me] + entry.replicas.filter { $0 != me }
         _ = node.core.log.apply(ClusterCommand.encode([.place([PlacedShard(shard: shard, entry: entry)])]))
         let batch = node.core.owner.batchNumber
-        node.core.shards?.place(shard, entry, batch: batch, now: net.now.bootMilliseconds)
+        node.core.shards?.place(shard, entry: entry, batch: batch, now: net.now.boot)
         #expect(node.core.role(of: shard) == .owner(.promising))
         node.core.run?.handoff.hand([Progress.ShardEpoch(shard: shard, epoch: entry.epoch)], now: net.now)
         node.core.run?.turns.watchHandoffs(now: net.now)
@@ -252,7 +252,7 @@ import Wire
             isBack,
             "\(net.notices.suffix(30)) \(net.nodes["n1"]!.core.state.placement[0])"
         )
-        print("replaced after \(net.now.bootMilliseconds) ms")
+        print("replaced after \(net.now.boot) ms")
         net.kill("n1")
         #expect(net.until(30_000) { $0.isWhole }, "\(net.notices.suffix(30))")
         try expectKnown(&net, 0)
@@ -269,7 +269,7 @@ import Wire
             return net.isWhole && entries.count { $0.owner == id } >= 1000
         }
         #expect(joined, "\(net.notices.suffix(10))")
-        print("joined by", net.now.bootMilliseconds - 1_000_000)
+        print("joined by", net.now.boot.milliseconds - 1_000_000)
         try expectKnown(&net, 0)
     }
 
@@ -279,12 +279,12 @@ import Wire
         try publishAll(&net)
         for name in ["n2", "n1"] {
             net.give(name, .drain(isFinal: false))
-            let begun = net.now.bootMilliseconds
+            let begun = net.now.boot
             #expect(net.until(10_000) { $0.drained.contains(name) }, "\(net.notices.suffix(20))")
-            print("\(name) drained after \(net.now.bootMilliseconds - begun) ms")
+            print("\(name) drained after \(net.now.boot - begun) ms")
             net.kill(name)
             #expect(net.until(10_000) { $0.isWhole }, "\(net.notices.suffix(20))")
-            print("whole after \(net.now.bootMilliseconds - begun) ms")
+            print("whole after \(net.now.boot - begun) ms")
             try expectKnown(&net, 0)
             net.start(name)
             #expect(net.until(10_000) { $0.isWhole })
@@ -341,7 +341,7 @@ import Wire
         #expect(net.until(5000) { $0.isWhole }, "\(net.notices.suffix(20))")
         let leader = try #require(net.nodes.first { $0.value.core.coordinatesTerm != nil })
         let heir = try #require(leader.value.core.voters.first { $0 != leader.value.core.identity?.id })
-        let until = net.now.bootMilliseconds + 1_000
+        let until = net.now.boot + 1_000
         // While another is to lead the log takes nothing.
         leader.value.core.consensus?.leadershipTransfer = Consensus.LeadershipTransfer(target: heir, deadline: until)
         let key = try #require(Key(app: "cricket", kind: .channel, name: "match/1"))

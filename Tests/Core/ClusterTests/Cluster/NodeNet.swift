@@ -54,7 +54,7 @@ struct NodeNet {
     var olderMinors: [String: UInt8] = [:]
     /// The `lease_ms` with which a node starts, if it is not the default.
     var leaseMilliseconds: [String: Int64] = [:]
-    var leases: [String: Int64] = [:]
+    var leases: [String: BootTime] = [:]
     /// The outline with which each node starts next.
     var outlines: [String: SettingsOutline] = [:]
     var replicas = 3
@@ -76,10 +76,10 @@ struct NodeNet {
     private var hung: [String: [(batch: UInt64, writes: [StoreWrite])]] = [:]
     /// How long a commit takes on these disks, in milliseconds. One that is under way ends before the next begins.
     var slow: [String: Int64] = [:]
-    private var commits: [String: (batches: Int, endsAt: Int64)] = [:]
+    private var commits: [String: (batches: Int, endsAt: BootTime)] = [:]
     /// How long every message takes, in milliseconds.
     var delayMilliseconds: Int64 = 0
-    private var travelling: [(arrivesAt: Int64, to: String, input: NodeInput)] = []
+    private var travelling: [(arrivesAt: BootTime, to: String, input: NodeInput)] = []
     /// The voters in the configuration of nodes that start from now on.
     var voters: [String]
     /// The nodes to ask when a node knows no other.
@@ -142,12 +142,12 @@ struct NodeNet {
         settings.isRestored = restored.contains(name)
         let core = NodeCore(
             settings: settings, description: description,
-            random: number &+ UInt64(bitPattern: now.bootMilliseconds))
+            random: number &+ UInt64(bitPattern: now.boot.milliseconds))
         let disk = copy ?? nodes[name]?.disk ?? [:]
         for row in disk.values.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
             if let value = row.value { core.restore(kind: row.kind.rawValue, key: row.key, value: value) }
         }
-        let spice = number &+ UInt64(bitPattern: now.bootMilliseconds) &* 0x9e37_79b9_7f4a_7c15
+        let spice = number &+ UInt64(bitPattern: now.boot.milliseconds) &* 0x9e37_79b9_7f4a_7c15
         let random = (0..<64).map { UInt8(truncatingIfNeeded: spice >> UInt64($0 % 8 * 8)) &+ UInt8($0) }
         let faults = core.finishRestore(randomBytes: random, now: moment(name))
         precondition(mayHaveFaults || faults.isEmpty, "\(faults)")
@@ -159,7 +159,7 @@ struct NodeNet {
     /// What the clocks of a node show.
     func moment(_ name: String) -> Moment {
         Moment(
-            wallMilliseconds: now.wallMilliseconds + (clocksSet[name] ?? 0), bootMilliseconds: now.bootMilliseconds)
+            wallMilliseconds: now.wall.milliseconds + (clocksSet[name] ?? 0), bootMilliseconds: now.boot.milliseconds)
     }
 
     mutating func kill(_ name: String) { nodes[name]?.isUp = false }
@@ -183,22 +183,22 @@ struct NodeNet {
     private mutating func post(_ from: String, _ to: String, _ input: NodeInput) {
         guard !cut.contains([from, to]) else { return }
         guard delayMilliseconds > 0 else { return inbox.append((to, input)) }
-        travelling.append((now.bootMilliseconds + delayMilliseconds, to, input))
+        travelling.append((now.boot + delayMilliseconds, to, input))
     }
 
     /// Lets messages arrive and commits end whose time has come.
     private mutating func finishWhatIsSlow() {
-        while let first = travelling.first, first.arrivesAt <= now.bootMilliseconds {
+        while let first = travelling.first, first.arrivesAt <= now.boot {
             inbox.append((first.to, travelling.removeFirst().input))
         }
         for (name, milliseconds) in slow.sorted(by: { $0.key < $1.key }) {
             if let commit = commits[name] {
-                guard commit.endsAt <= now.bootMilliseconds else { continue }
+                guard commit.endsAt <= now.boot else { continue }
                 for item in hung[name]!.prefix(commit.batches) { keep(item.batch, item.writes, name) }
                 hung[name]!.removeFirst(commit.batches)
             }
             let waiting = hung[name]?.count ?? 0
-            commits[name] = waiting == 0 ? nil : (waiting, now.bootMilliseconds + milliseconds)
+            commits[name] = waiting == 0 ? nil : (waiting, now.boot + milliseconds)
         }
     }
 
@@ -317,8 +317,8 @@ struct NodeNet {
                 inbox.append((name, .channel(.answered(intent: intent, response: response))))
             case .lease(let lease):
                 leases[name] = lease.untilBootMilliseconds
-                budgets[name]?.withBudget { $0.use(lease, now: now.bootMilliseconds) }
-            case .clusterNotice(let notice): notices.append("\(now.bootMilliseconds) \(name): \(notice)")
+                budgets[name]?.withBudget { $0.use(lease, now: now.boot) }
+            case .clusterNotice(let notice): notices.append("\(now.boot) \(name): \(notice)")
             case .drained: drained.insert(name)
             case .directoryIsOld: outdated.insert(name)
             case .runIsOver: overtaken.insert(name)

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
 import CarillonCoreTypes
 import CarillonMembership
 import CarillonOwner
@@ -59,7 +60,7 @@ import Wire
     @Test func backupCutoffOnlyMovesBack() {
         let owner = OwnerCore(settings: settings.core, admission: settings.admission)
         let backup = BackupRestore(owner, isRestored: true, now: 100)
-        #expect(owner.retiresBefore == .max)
+        #expect(owner.retiresBefore == .distantFuture)
         backup.dateRestoredStart(clockMilliseconds: 5_000)
         backup.dateRestoredStart(clockMilliseconds: 9_000)
         #expect(owner.retiresBefore == 5_100)

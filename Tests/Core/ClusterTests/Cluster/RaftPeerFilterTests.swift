@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -125,7 +127,9 @@ import Wire
             let raftPeer = RaftPeerFilter.RaftPeer(node: names[number - 1], name: name, isRemoved: isRemoved)
             let message = ConsensusMessage.append(
                 term: 1, previousIndex: 0, previousTerm: 0, entries: [], committed: 0, round: 1)
-            return peerFilter.hears(message, from: raftPeer, node.consensus, isRecovered: false, now: now)
+            return peerFilter.hears(
+                message, from: raftPeer, consensus: node.consensus, isRecovered: false, now: BootTime(milliseconds: now)
+            )
         }
         #expect(hears(2, nil, at: 1) && !hears(4, "n4", at: 1))
         #expect(hears(4, "n3", at: 1), "a voter with a new disk")
@@ -142,10 +146,10 @@ import Wire
     @Test func aLearnerNamesALaterTermOnceAMinute() {
         let node = ConsensusDriver(voters: 3)
         var peerFilter = RaftPeerFilter(names: [], now: 0)
-        func hears(_ term: UInt64, at now: Int64) -> Bool {
+        func hears(_ term: UInt64, at now: BootTime) -> Bool {
             let raftPeer = RaftPeerFilter.RaftPeer(node: ConsensusDriver.names[3], name: "n4", isRemoved: false)
             let message = ConsensusMessage.appended(term: term, matched: 0, isRejected: true, hint: 0, round: 0)
-            return peerFilter.hears(message, from: raftPeer, node.consensus, isRecovered: false, now: now)
+            return peerFilter.hears(message, from: raftPeer, consensus: node.consensus, isRecovered: false, now: now)
         }
         #expect(hears(0, at: 1) && hears(5, at: 1) && hears(0, at: 2) && !hears(6, at: 2))
         #expect(hears(6, at: 1 + RaftPeerFilter.laterTermMilliseconds))

@@ -1,4 +1,6 @@
+import CarillonClockLiterals
 import CarillonDelivery
+import CarillonPrimitives
 import Testing
 
 @testable import CarillonCluster
@@ -6,7 +8,7 @@ import Testing
 @Suite struct ReachWatchTests {
     private var watch = ReachWatch(lost: 2_000, found: 5_000)
 
-    private mutating func advance(_ now: Int64) -> Bool { watch.advance(now: now) }
+    private mutating func advance(_ now: BootTime) -> Bool { watch.advance(now: now) }
 
     @Test mutating func whatIsLostForAWhileIsCutOff() {
         #expect(watch.nextDeadline == nil && !advance(0))

@@ -1,4 +1,6 @@
+import CarillonClockLiterals
 import CarillonOwner
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -10,7 +12,9 @@ import Wire
 
     @Test func aResponseCountsOnlyOnceTheCopyHasItsVersion() {
         var watch = RegistryWatch()
-        for count in UInt64(1)...100 { watch.hear(version(10 * count), askedAt: Int64(500 * count)) }
+        for count in UInt64(1)...100 {
+            watch.hear(version(10 * count), askedAt: BootTime(milliseconds: Int64(500 * count)))
+        }
         watch.noteCopy(at: version(9))
         #expect(watch.completeUntil == nil && watch.committed == .zero)
         watch.noteCopy(at: version(999))
@@ -23,8 +27,8 @@ import Wire
     func onlyARecentCopyOutlastsTheRegistrysQuorum(lostAt: Int64, expected: Int64) {
         var watch = RegistryWatch()
         watch.noteServed(now: 0)
-        watch.noteNoQuorum(now: lostAt)
-        #expect(watch.completeUntil == expected)
+        watch.noteNoQuorum(now: BootTime(milliseconds: lostAt))
+        #expect(watch.completeUntil?.milliseconds == expected)
     }
 
     @Test func aNodeThatCannotCatchUpSaysSo() throws {

@@ -1,5 +1,7 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
 import CarillonDelivery
+import CarillonPrimitives
 import Codes
 import Testing
 import Wire
@@ -113,9 +115,9 @@ import Wire
     @Test func failuresThatComeAgainAreOne() {
         var watch = DiskWatch(sick: 2_000, well: 5_000)
         for time in stride(from: Int64(0), through: 3_000, by: 1_000) {
-            watch.fail(.full, since: time, now: time)
-            _ = watch.advance(now: time)
-            watch.recover(now: time + 500)
+            watch.fail(.full, since: BootTime(milliseconds: time), now: BootTime(milliseconds: time))
+            _ = watch.advance(now: BootTime(milliseconds: time))
+            watch.recover(now: BootTime(milliseconds: time + 500))
         }
         #expect(watch.state == .full && watch.since == 0)
         let isWell = watch.advance(now: 8_499)

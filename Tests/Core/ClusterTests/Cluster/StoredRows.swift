@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonDelivery
 import Foundation
 import LiveActivity

@@ -21,7 +21,7 @@ import Wire
         let token = Destination(kind: .token, app: 0, address: [97, 97])
         net.give(owner, .request(.register(RegisterInput(origin: 1, key: key, destination: token))))
         guard case .request(.publish(var event)) = NodeNet.event(2, key, "paid") else { return #expect(Bool(false)) }
-        let due: Int64 = net.now.wallMilliseconds + 2_000
+        let due: Int64 = net.now.wall.milliseconds + 2_000
         let payload: [UInt8] = Array(#"{"aps":{"event":"update","alert":{"title":"Soon"}}}"#.utf8)
         event.timeline = [TimelineEntry(atMilliseconds: due, payload: payload)]
         net.give(owner, .request(.publish(event)))

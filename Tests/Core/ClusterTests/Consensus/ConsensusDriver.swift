@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Wire
 
 @testable import CarillonConsensus
@@ -9,7 +11,7 @@ struct ConsensusDriver {
 
     var consensus: Consensus
     let voters: Int
-    var now: Int64 = 1_000
+    var now: BootTime = 1_000
     /// What came out and was not yet looked at.
     private var taken: [ConsensusEffect] = []
     /// Everything that was wanted and that no test has picked yet.
@@ -97,7 +99,8 @@ struct ConsensusDriver {
     mutating func agree(_ member: Int) {
         hear(
             .appended(
-                term: consensus.term, matched: consensus.lastIndex, isRejected: false, hint: 0, round: UInt64(now)),
+                term: consensus.term, matched: consensus.lastIndex, isRejected: false, hint: 0,
+                round: UInt64(now.milliseconds)),
             from: member)
     }
 

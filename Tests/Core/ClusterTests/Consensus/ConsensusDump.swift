@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Wire
 
 @testable import CarillonConsensus
@@ -34,15 +35,16 @@ struct ConsensusDump: Hashable, Sendable {
 }
 
 extension Consensus {
-    func dump(now: Int64) -> ConsensusDump {
+    func dump(now: BootTime) -> ConsensusDump {
         ConsensusDump(
             role: role, term: hardState.term, leader: leader, hasQuorum: hasQuorum(now: now), committed: commitIndex,
             lastIndex: log.lastIndex, snapshotIndex: snapshot?.index ?? 0, logBytes: logBytes, voters: configuration,
             votersAreCommitted: votersAreCommitted, isDamaged: isDamaged,
-            peers: peers.sorted { $0.key < $1.key }.map { Self.describe($0.key, $0.value, now) }, counters: counters)
+            peers: peers.sorted { $0.key < $1.key }.map { Self.describe($0.key, peer: $0.value, now: now) },
+            counters: counters)
     }
 
-    private static func describe(_ node: NodeID, _ peer: ConsensusPeer, _ now: Int64) -> ConsensusDump.Peer {
+    private static func describe(_ node: NodeID, peer: ConsensusPeer, now: BootTime) -> ConsensusDump.Peer {
         ConsensusDump.Peer(
             node: node, matched: peer.matchIndex, next: peer.nextIndex, isStreaming: peer.mode == .streaming,
             snapshot: peer.snapshot.map { .init(taken: peer.snapshotOffset, bytes: $0.state.count) },

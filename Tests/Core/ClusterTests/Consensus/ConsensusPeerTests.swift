@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 
 @testable import CarillonConsensus
@@ -9,7 +11,7 @@ import Testing
         var peer = ConsensusPeer(nextIndex: 10)
         peer.agreed(upTo: 9)
         peer.heard(100)
-        peer.rejected(hint: 4, round: round)
+        peer.rejected(hint: 4, round: BootTime(milliseconds: round))
         #expect(peer.matchIndex == matchIndex && peer.nextIndex == matchIndex + 1)
     }
 }

@@ -1,4 +1,5 @@
 import CarillonCoreFixtures
+import CarillonPrimitives
 import Wire
 
 @testable import CarillonConsensus
@@ -127,7 +128,7 @@ extension ConsensusWorld {
     }
 
     private func holdsLease(_ node: Int) -> Bool {
-        nodes[node].consensus?.hasQuorum(now: nodes[node].local(time)) ?? false
+        nodes[node].consensus?.hasQuorum(now: BootTime(milliseconds: nodes[node].local(time))) ?? false
     }
 
     // MARK: At the end
@@ -135,7 +136,9 @@ extension ConsensusWorld {
     mutating func checkAgreement() {
         guard problems.isEmpty else { return }
         guard let leader = leaderIndex, let consensus = nodes[leader].consensus else { return record("nobody leads") }
-        if !consensus.hasQuorum(now: nodes[leader].local(time)) { record("the leader has no quorum") }
+        if !consensus.hasQuorum(now: BootTime(milliseconds: nodes[leader].local(time))) {
+            record("the leader has no quorum")
+        }
         let members = consensus.voters.voters + consensus.voters.learners
         for node in nodes.indices where members.contains(nodes[node].name) {
             if nodes[node].appliedIndex + 40 < consensus.commitIndex {

@@ -1,5 +1,6 @@
 import CarillonConsensus
 import CarillonCoreFixtures
+import CarillonPrimitives
 import Wire
 
 /// Callers, and whatever goes wrong.
@@ -16,7 +17,7 @@ extension ConsensusWorld {
             lastCommand += 1
             let payload = [UInt8](repeating: UInt8(node), count: Int(dice.below(24))) + lastCommand.bytes
             turn(node) { consensus, now in
-                _ = consensus.propose(payload, now: now)
+                _ = consensus.propose(payload, now: BootTime(milliseconds: now))
             }
             guard let consensus = nodes[node].consensus,
                 consensus.log.entry(at: consensus.lastIndex)?.payload == payload
@@ -39,7 +40,7 @@ extension ConsensusWorld {
         if faults.changes, dice.chance(percent: 60) { changeVoters() }
         if faults.transfers, dice.chance(percent: 40), let leader = leaderIndex {
             let target = dice.chance(percent: 50) ? nodes[node].name : nil
-            turn(leader) { $0.transfer(to: target, now: $1) }
+            turn(leader) { $0.transfer(to: target, now: BootTime(milliseconds: $1)) }
         }
     }
 
@@ -104,7 +105,7 @@ extension ConsensusWorld {
             guard let consensus = nodes[node].consensus, consensus.role == .leader else { continue }
             let set = anotherSet(than: consensus.voters)
             turn(node) { consensus, now in
-                _ = consensus.changeVoters(set, now: now)
+                _ = consensus.changeVoters(set, now: BootTime(milliseconds: now))
             }
             if nodes[node].consensus?.voters == set { metrics.changes += 1 }
         }

@@ -1,4 +1,5 @@
 import CarillonCoreFixtures
+import CarillonPrimitives
 import Wire
 
 @testable import CarillonConsensus
@@ -140,7 +141,7 @@ struct ConsensusWorld {
             }
         case .wake(let node):
             nodes[node].wakeAt = .max
-            turn(node) { $0.tick(now: $1) }
+            turn(node) { $0.tick(now: BootTime(milliseconds: $1)) }
         case .written(let node): written(node)
         case .propose: propose()
         case .strike: strike()
@@ -171,7 +172,7 @@ struct ConsensusWorld {
         }
         let consensus = Consensus(
             settings: settings, me: nodes[node].name, voters: nodes[node].bootstrapConfig, stored: stored,
-            random: dice.next(), now: nodes[node].local(time))
+            random: dice.next(), now: BootTime(milliseconds: nodes[node].local(time)))
         if consensus.fault != nil, !nodes[node].isSpoilt { record("the log of node \(node) is damaged by itself") }
         nodes[node].begin(consensus)
         checkLog(node)
@@ -220,7 +221,7 @@ struct ConsensusWorld {
 
     private mutating func wake(_ node: Int) {
         guard let consensus = nodes[node].consensus else { return }
-        let at = max(time + 1, nodes[node].global(consensus.nextDeadline))
+        let at = max(time + 1, nodes[node].global(consensus.nextDeadline.milliseconds))
         guard at < nodes[node].wakeAt else { return }
         nodes[node].wakeAt = at
         plan(.wake(node), on: node, after: at - time)
@@ -263,7 +264,7 @@ struct ConsensusWorld {
         nodes[node].writeFirst()
         for (message, to) in first.sends { send(message, from: node, to: to) }
         if !nodes[node].batches.isEmpty { planWrite(node) }
-        turn(node) { $0.saved(mark: first.mark, now: $1) }
+        turn(node) { $0.saved(mark: first.mark, now: BootTime(milliseconds: $1)) }
     }
 
     private mutating func compact(_ node: Int) {
@@ -293,7 +294,7 @@ struct ConsensusWorld {
 
     private mutating func deliver(_ message: ConsensusMessage, from: Int, to: Int) {
         let sender = nodes[from].name
-        turn(to) { $0.handle(message, from: sender, now: $1) }
+        turn(to) { $0.handle(message, from: sender, now: BootTime(milliseconds: $1)) }
     }
 
     mutating func record(_ problem: String) { problems.append("at \(time) ms: \(problem)") }

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Testing
 import Wire
 

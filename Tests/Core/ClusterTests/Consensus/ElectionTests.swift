@@ -1,4 +1,5 @@
 import CarillonConsensus
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -129,7 +130,7 @@ import Wire
     @Test func aLateResponseProlongsNoLease() {
         var node = ConsensusDriver()
         node.win()
-        let sentAt = UInt64(node.now)
+        let sentAt = UInt64(node.now.milliseconds)
         node.now += 500
         node.hear(.appended(term: 1, matched: 1, isRejected: false, hint: 0, round: sentAt), from: 2)
         #expect(node.consensus.hasQuorum(now: node.now) && !node.consensus.hasQuorum(now: node.now + 40))

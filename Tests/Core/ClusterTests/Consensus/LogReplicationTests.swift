@@ -1,4 +1,5 @@
 import CarillonCoreFixtures
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -188,7 +189,7 @@ import Wire
         node.win()
         node.save()
         for byte in [UInt8](0..<3) { _ = node.consensus.propose([byte], now: node.now) }
-        let round = UInt64(node.now)
+        let round = UInt64(node.now.milliseconds)
         node.hear(.appended(term: 1, matched: 2, isRejected: false, hint: 0, round: round), from: 2)
         _ = node.sent()
         func sentAgain(round: UInt64) -> [UInt64] {

@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -17,7 +19,7 @@ import Wire
             now += 10
             return watch.judge(
                 voters[number - 1], wallMilliseconds: 1_800_000_000_000 + now + ahead, isProven: isProven,
-                voters: voters, now: now)
+                voters: voters, now: BootTime(milliseconds: now))
         }
     }
 
@@ -69,10 +71,10 @@ import Wire
         bench.now += 990
         _ = bench.ask(3, ahead: -Self.hour)
         #expect(
-            bench.watch.clock(of: voters[2], now: bench.now)
+            bench.watch.clock(of: voters[2], now: BootTime(milliseconds: bench.now))
                 == MemberClock(offsetMilliseconds: -Self.hour, offForMilliseconds: 1_000))
-        #expect(bench.watch.clock(of: voters[0], now: bench.now)?.offForMilliseconds == nil)
-        #expect(bench.watch.clock(of: voters[0], now: bench.now + 20_000) == nil)
+        #expect(bench.watch.clock(of: voters[0], now: BootTime(milliseconds: bench.now))?.offForMilliseconds == nil)
+        #expect(bench.watch.clock(of: voters[0], now: BootTime(milliseconds: bench.now + 20_000)) == nil)
     }
 
     @Test func betweenTwoOthersThatDisagreeTheCoordinatorWaitsForItsOwnClock() {

@@ -123,7 +123,7 @@ struct CoordinatorDriver {
         now = now.advanced(byMilliseconds: Self.stepMilliseconds)
         let reports = reports
         for member in living {
-            let wall = now.wallMilliseconds + (clocksOff[member.id] ?? 0)
+            let wall = now.wall.milliseconds + (clocksOff[member.id] ?? 0)
             if !busy.contains(member.id) {
                 hear(.leaseRequest(request: 1, member, wallMilliseconds: wall, isProven: true), from: member)
             }
@@ -141,7 +141,7 @@ struct CoordinatorDriver {
     private func hear(_ message: CoordinationMessage, from member: Member) {
         let header = MeshHeader(
             cluster: bootstrapConfig.cluster, sender: member.id, generation: member.incarnation.generation)
-        coordinator.noteHeard(header, now: now.bootMilliseconds)
+        coordinator.noteHeard(header, now: now.boot)
         coordinator.handle(
             message, header, state: state, lastIndex: 0, voters: voters.voters, hasQuorum: true, now: now)
     }
@@ -209,7 +209,7 @@ struct CoordinatorDriver {
 
     var stuck: [StuckShard] { coordinator.stuckShards(state: state, view: view, now: now) }
 
-    func holdsLease(_ id: NodeID) -> Bool { coordinator.leaseEnd(of: id) ?? .min > now.bootMilliseconds }
+    func holdsLease(_ id: NodeID) -> Bool { coordinator.leaseEnd(of: id) ?? .distantPast > now.boot }
 
     /// What keeps the placement from being at rest; nil when nothing does.
     var unsettled: String? {

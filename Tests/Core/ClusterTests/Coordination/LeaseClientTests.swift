@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -12,7 +14,7 @@ import Wire
 
     private func ask(_ client: inout LeaseClient, at now: Int64) -> (UInt64, NodeID)? {
         var effects: [LeaseEffect] = []
-        client.tick(me: me, voters: voters, wallMilliseconds: 0, isProven: true, now: now)
+        client.tick(me: me, voters: voters, wallMilliseconds: 0, isProven: true, now: BootTime(milliseconds: now))
         effects += client.takeEffects()
         guard case .send(.leaseRequest(let request, _, _, _, _), let node) = effects.first else { return nil }
         return (request, node)
@@ -22,7 +24,7 @@ import Wire
         _ client: inout LeaseClient, _ message: CoordinationMessage, from node: NodeID, at now: Int64
     ) -> [LeaseEffect] {
         var effects: [LeaseEffect] = []
-        client.handle(message, from: node, now: now)
+        client.handle(message, from: node, now: BootTime(milliseconds: now))
         effects += client.takeEffects()
         client.applied(upTo: 1)
         effects += client.takeEffects()
@@ -35,7 +37,7 @@ import Wire
         #expect(!client.isHeld(at: 1000))
         let effects = hear(
             &client, .lease(request: request, term: 3, milliseconds: 2000, index: 1), from: node, at: 1400)
-        #expect(effects == [.renewed(until: 1000 + 2000 - 100 - settings.marginMilliseconds)])
+        #expect(effects == [.renewed(until: BootTime(milliseconds: 1000 + 2000 - 100 - settings.marginMilliseconds))])
         #expect(client.isHeld(at: 1400))
         #expect(!client.isHeld(at: 2850))
         #expect(client.coordinator == node)
@@ -49,7 +51,7 @@ import Wire
             _ = hear(
                 &client, .lease(request: request, term: term, milliseconds: milliseconds, index: 1), from: node, at: now
             )
-            #expect(client.longestLease(now: now) == 10_000)
+            #expect(client.longestLease(now: BootTime(milliseconds: now)) == 10_000)
         }
         #expect(client.longestLease(now: 9_000) == 5_000 && client.longestLease(now: 60_000) == 2_000)
     }
@@ -70,10 +72,10 @@ import Wire
         effects += client.takeEffects()
         client.applied(upTo: 8)
         effects += client.takeEffects()
-        #expect(effects == [.renewed(until: 1000 + 2000 - 100 - settings.marginMilliseconds)])
+        #expect(effects == [.renewed(until: BootTime(milliseconds: 1000 + 2000 - 100 - settings.marginMilliseconds))])
         client.applied(upTo: 9)
         effects += client.takeEffects()
-        #expect(client.until == 1300 + 2000 - 100 - settings.marginMilliseconds)
+        #expect(client.until.milliseconds == 1300 + 2000 - 100 - settings.marginMilliseconds)
         client.applied(upTo: 10)
         effects += client.takeEffects()
         #expect(effects.count == 2)
@@ -90,7 +92,10 @@ import Wire
         }
         client.applied(upTo: 100)
         effects += client.takeEffects()
-        #expect(effects == [.renewed(until: 1000 + 300 * 39 + 2000 - 100 - settings.marginMilliseconds)])
+        #expect(
+            effects == [
+                .renewed(until: BootTime(milliseconds: 1000 + 300 * 39 + 2000 - 100 - settings.marginMilliseconds))
+            ])
     }
 
     @Test func responsesToNothingAreIgnored() throws {

@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -17,7 +19,7 @@ import Wire
         func sighting(_ node: NodeID, _ state: State) -> MemberWatch.Sighting {
             .init(node: node, isAlive: state != .dead, mayAct: state == .holds, hasLapsed: state != .holds)
         }
-        watch.observe([sighting(me, coordinator), sighting(other, state)], me: me, now: now)
+        watch.observe([sighting(me, coordinator), sighting(other, state)], me: me, now: BootTime(milliseconds: now))
     }
 
     /// A member that has lost its lease so often and has one again, at `now`.
@@ -40,7 +42,9 @@ import Wire
             now += 5_000
             let gone = MemberWatch.Sighting(
                 node: other, isAlive: false, mayAct: false, hasLapsed: true, isStopping: isPlanned)
-            watch.observe([.init(node: me, isAlive: true, mayAct: true, hasLapsed: false), gone], me: me, now: now)
+            watch.observe(
+                [.init(node: me, isAlive: true, mayAct: true, hasLapsed: false), gone], me: me,
+                now: BootTime(milliseconds: now))
             see(&watch, .lapsed, at: now + 1_000)
             see(&watch, .holds, at: now + 1_100)
         }
@@ -54,16 +58,20 @@ import Wire
 
     @Test func oneLapseIsForgiven() {
         var (watch, now) = lapsed(1)
-        #expect(watch.isSettled(other, now: now) && watch.settles(other, now: now) == nil)
+        #expect(
+            watch.isSettled(other, now: BootTime(milliseconds: now))
+                && watch.settles(other, now: BootTime(milliseconds: now)) == nil)
         #expect(watch.takeFlapping().isEmpty)
     }
 
     @Test(arguments: [(2, 10_000), (3, 20_000), (4, 40_000), (16, 600_000)] as [(Int, Int64)])
     func everyFurtherLapseDoublesThePenalty(times: Int, penalty: Int64) {
         var (watch, now) = lapsed(times)
-        #expect(watch.settles(other, now: now) == now + penalty)
-        #expect(!watch.isSettled(other, now: now + penalty - 1) && watch.isSettled(other, now: now + penalty))
-        #expect(watch.isSettled(me, now: now))
+        #expect(watch.settles(other, now: BootTime(milliseconds: now))?.milliseconds == now + penalty)
+        #expect(
+            !watch.isSettled(other, now: BootTime(milliseconds: now + penalty - 1))
+                && watch.isSettled(other, now: BootTime(milliseconds: now + penalty)))
+        #expect(watch.isSettled(me, now: BootTime(milliseconds: now)))
         #expect(watch.takeFlapping().count == times - 1 && watch.takeFlapping().isEmpty)
     }
 
@@ -73,7 +81,7 @@ import Wire
         see(&watch, .holds, at: now)
         see(&watch, .lapsed, at: now + 3000)
         see(&watch, .holds, at: now + 3100)
-        #expect(watch.isSettled(other, now: now + 3100))
+        #expect(watch.isSettled(other, now: BootTime(milliseconds: now + 3100)))
     }
 
     @Test func aLapseThatEndsInDeathCountsOnceAsDeath() {

@@ -36,7 +36,7 @@ import Wire
         #expect(!coordinator.isAtRest && coordinator.clock(of: two, now: driver.now) == nil)
         #expect(!driver.holdsLease(two) && coordinator.asks.isEmpty && coordinator.heard.isEmpty)
         #expect(coordinator.candidates.isEmpty && coordinator.plan == nil)
-        #expect(coordinator.nextDeadline == driver.now.bootMilliseconds)
+        #expect(coordinator.nextDeadline == driver.now.boot)
     }
 
     @Test func aFormerCoordinatorReportsNoOutage() {
@@ -63,8 +63,8 @@ import Wire
     @Test(arguments: [(1_000, 2_300), (10_000, 10_700)]) func theLongerLeaseIsWaitedOut(former: Int64, wait: Int64) {
         let driver = CoordinatorDriver(nodes: 3)
         driver.coordinator.begin(term: 2, formerLease: former, now: driver.now)
-        let end = driver.now.bootMilliseconds + wait
-        #expect(!driver.coordinator.situation(driver.state, [], end - 1).hasLapsed(two))
-        #expect(driver.coordinator.situation(driver.state, [], end).hasLapsed(two))
+        let end = driver.now.boot + wait
+        #expect(!driver.coordinator.situation(driver.state, view: [], now: end - 1).hasLapsed(two))
+        #expect(driver.coordinator.situation(driver.state, view: [], now: end).hasLapsed(two))
     }
 }

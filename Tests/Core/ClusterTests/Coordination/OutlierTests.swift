@@ -90,7 +90,7 @@ import Wire
         net.kill(others[0])
         #expect(net.until(30_000) { isServed($0) })
         #expect(served(net, by: name) == 0)
-        net.give(others[1], .reach(.lost(since: net.now.bootMilliseconds)))
+        net.give(others[1], .reach(.lost(since: net.now.boot)))
         #expect(net.until(30_000) { served($0, by: name) == Self.shards.count })
     }
 

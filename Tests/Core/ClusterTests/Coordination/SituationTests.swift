@@ -37,7 +37,7 @@ import Wire
 
         func situation(seen: MemberState? = .alive, after milliseconds: Int64 = 0) -> Situation {
             let view = seen.map { [MemberRow(member: Self.member(2), state: $0)] } ?? []
-            return coordinator.situation(state, view, now + milliseconds)
+            return coordinator.situation(state, view: view, now: BootTime(milliseconds: now + milliseconds))
         }
     }
 
@@ -108,8 +108,8 @@ import Wire
         driver.members[two]?.isCutOff = true
         driver.members[one]?.isCutOff = !hasSuccessor
         let isNoticed = driver.run(upTo: 2_000) { $0.coordinator.degraded[two] != nil }
-        let end = driver.now.bootMilliseconds + driver.settings.degradedGraceMilliseconds
-        #expect(isNoticed && driver.coordinator.situation(driver.state, [], end - 1).mayOwn(two))
-        #expect(driver.coordinator.situation(driver.state, [], end).mayOwn(two) == !hasSuccessor)
+        let end = driver.now.boot + driver.settings.degradedGraceMilliseconds
+        #expect(isNoticed && driver.coordinator.situation(driver.state, view: [], now: end - 1).mayOwn(two))
+        #expect(driver.coordinator.situation(driver.state, view: [], now: end).mayOwn(two) == !hasSuccessor)
     }
 }

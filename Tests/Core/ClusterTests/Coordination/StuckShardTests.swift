@@ -79,7 +79,7 @@ import Wire
         var driver = halfDead()
         #expect(driver.remove("n4", acceptsLoss: true) == nil)
         driver.run(milliseconds: 1000)
-        #expect(!driver.coordinator.watch.isBraked(now: driver.now.bootMilliseconds))
+        #expect(!driver.coordinator.watch.isBraked(now: driver.now.boot))
     }
 
     @Test func aShardOfWhichNothingIsLeftBeginsEmptyOnMembersThatLive() throws {

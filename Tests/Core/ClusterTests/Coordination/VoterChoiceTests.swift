@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonPrimitives
 import Testing
 import Wire
@@ -56,14 +57,14 @@ import Wire
 
         var next: [UInt64] {
             let coordinator = elected()
-            let situation = coordinator.situation(state, [], now.bootMilliseconds)
+            let situation = coordinator.situation(state, view: [], now: now.boot)
             return coordinator.nextVoters(situation, voterSet, bootstrap).map(\.high).sorted()
         }
 
         /// The voter sets that two reconciliations in a row propose.
         var proposed: [VoterSet] {
             let coordinator = elected()
-            let situation = coordinator.situation(state, [], now.bootMilliseconds)
+            let situation = coordinator.situation(state, view: [], now: now.boot)
             for _ in 0..<2 { coordinator.reconcileVoters(situation, voterSet, bootstrap) }
             return coordinator.takeEffects().compactMap { if case .changeVoters(let set) = $0 { set } else { nil } }
         }

@@ -74,7 +74,7 @@ extension MembershipBench {
     }
 
     @Test func anUnlikelyIncarnationIsBelievedOnlyFromTheNodeItself() {
-        let tomorrow = UInt64(MembershipBench().now.wallMilliseconds) + 86_400_000
+        let tomorrow = UInt64(MembershipBench().now.wall.milliseconds) + 86_400_000
         for odd in [MembershipBench.member(4, generation: tomorrow + 1), MembershipBench.member(4, counter: 1 << 31)] {
             var bench = MembershipBench.quiet(members: 3)
             bench.gossip([.alive(odd)], from: second)

@@ -37,11 +37,11 @@ struct MembershipBench {
 
     /// Ticks whenever it is due, for so long.
     mutating func live(milliseconds: Int64) {
-        let end = now.bootMilliseconds + milliseconds
+        let end = now.boot + milliseconds
         while membership.nextDeadline <= end {
-            tick(after: max(0, membership.nextDeadline - now.bootMilliseconds))
+            tick(after: max(0, membership.nextDeadline - now.boot))
         }
-        now = now.advanced(byMilliseconds: end - now.bootMilliseconds)
+        now = now.advanced(byMilliseconds: end - now.boot)
     }
 
     /// Lives on for some tenths of a second. Members for which `skew` says what their clocks show beyond ours answer
@@ -54,7 +54,7 @@ struct MembershipBench {
             now = now.advanced(byMilliseconds: delay)
             for case .send(.ping(let sequence, _), let member) in pings {
                 guard let skew = skew(member) else { continue }
-                hear(.ack(sequence: sequence, Gossip(wallMilliseconds: now.wallMilliseconds + skew)), from: member)
+                hear(.ack(sequence: sequence, Gossip(wallMilliseconds: now.wall.milliseconds + skew)), from: member)
             }
         }
     }
@@ -342,7 +342,7 @@ struct MembershipBench {
     @Test func aStepOfTheOwnClockMovesAllOffsetsAtOnce() {
         var bench = trio()
         bench.respondToPings(tenths: 40) { _ in 0 }
-        bench.now.wallMilliseconds -= 60_000
+        bench.now.wall -= 60_000
         bench.tick()
         for peer in [second, third] {
             #expect((59_900...60_100).contains(bench.membership.clockOffset(of: peer.id) ?? 0))

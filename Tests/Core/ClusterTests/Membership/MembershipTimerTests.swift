@@ -33,7 +33,7 @@ import Wire
     }
 
     private func runToExchange(_ bench: inout MembershipBench) {
-        bench.live(milliseconds: bench.membership.exchangeDue - bench.now.bootMilliseconds)
+        bench.live(milliseconds: bench.membership.exchangeDue - bench.now.boot)
     }
 
     @Test(

@@ -206,7 +206,7 @@ struct MembershipWorld {
 
     private mutating func planTick(_ index: Int) {
         // Never earlier than the millisecond in which the clock shows the deadline.
-        let due = max(time, nodes[index].membership.nextDeadline.multipliedOrMax(by: 1_000))
+        let due = max(time, nodes[index].membership.nextDeadline.milliseconds.multipliedOrMax(by: 1_000))
         guard due < nodes[index].plannedTick else { return }
         nodes[index].plannedTick = due
         agenda.plan(.tick(index), at: due)

@@ -24,7 +24,7 @@ import Wire
 
     @Test(arguments: [(250, 0), (251, 1)]) func onlyMoreThanATimeOutIsAStall(lateness: Int64, stalls: Int) {
         var bench = MembershipBench()
-        bench.tick(after: bench.membership.nextDeadline - bench.now.bootMilliseconds + lateness)
+        bench.tick(after: bench.membership.nextDeadline - bench.now.boot + lateness)
         #expect(bench.membership.counters.stalls == UInt64(stalls) && bench.membership.health == stalls)
     }
 

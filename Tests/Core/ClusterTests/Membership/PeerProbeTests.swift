@@ -7,12 +7,12 @@ import Wire
 extension MembershipBench {
     /// Lives until the next probe starts.
     mutating func nextProbe() throws -> PeerProbe {
-        live(milliseconds: membership.probeDue - now.bootMilliseconds)
+        live(milliseconds: membership.probeDue - now.boot)
         return try #require(membership.probe)
     }
 
     mutating func ack(_ sequence: UInt32, from node: NodeID) {
-        hear(.ack(sequence: sequence, Gossip(wallMilliseconds: now.wallMilliseconds)), from: Self.member(node.low))
+        hear(.ack(sequence: sequence, Gossip(wallMilliseconds: now.wall.milliseconds)), from: Self.member(node.low))
     }
 }
 
@@ -35,7 +35,7 @@ extension MembershipBench {
         var bench = MembershipBench.quiet(members: 3)
         bench.membership.changeHealth(by: 3)
         let probe = try bench.nextProbe()
-        #expect(probe.askDeadline == bench.now.bootMilliseconds + 4 * 250)
+        #expect(probe.askDeadline == bench.now.boot + 4 * 250)
         for _ in 0..<2 { bench.ack(probe.sequence, from: probe.node) }
         #expect(bench.membership.health == 2)
     }

@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -19,7 +21,7 @@ import Wire
         ]
         for step in steps {
             let counts = suspicion.confirm(by: id(step.accuser))
-            #expect(counts == step.counts && suspicion.deadline == step.deadline, "\(step)")
+            #expect(counts == step.counts && suspicion.deadline.milliseconds == step.deadline, "\(step)")
         }
     }
 

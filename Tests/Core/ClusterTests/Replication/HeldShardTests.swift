@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -38,7 +40,7 @@ import Wire
     }
 
     @Test func theWaitBeforeTombstonesAreDroppedBeginsAnewWithEachOwnership() {
-        func due(at now: Int64) -> ShardVersion { shard.purgeDue(now: now, keepMilliseconds: 100) }
+        func due(at now: BootTime) -> ShardVersion { shard.purgeDue(now: now, keepMilliseconds: 100) }
         shard.table.watermark = .at(1, 5)
         #expect(due(at: 0) == .zero)
         shard.stepDown(to: nil)

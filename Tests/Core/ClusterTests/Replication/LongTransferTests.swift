@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonPrimitives
 import CarillonRandomness
@@ -14,7 +15,7 @@ import Wire
     private let sets: [ShardSet]
     private var inboxes: [[ReplicationMessage]] = [[], []]
     private var batch: UInt64 = 20
-    private var now: Int64 = 0
+    private var now: BootTime = 0
     private var mostStored = 0
     private var mostApplied = 0
     private var saidItCopies = false
@@ -39,7 +40,7 @@ import Wire
 
     private func place(epoch: UInt64) {
         let entry = ShardEntry(epoch: epoch, replicas: [ids[0]], learners: [ids[1]])
-        for set in sets { set.place(Shard.registry, entry, batch: batch, now: now) }
+        for set in sets { set.place(Shard.registry, entry: entry, batch: batch, now: now) }
     }
 
     /// One turn of each node.

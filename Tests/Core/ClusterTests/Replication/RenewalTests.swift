@@ -1,5 +1,7 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonCoreTypes
+import CarillonPrimitives
 import CarillonReplication
 import Testing
 import Wire
@@ -17,11 +19,11 @@ import Wire
     }
 
     private func place(_ entry: ShardEntry, keepsServing: Bool = true) -> [ShardEffect] {
-        hand.turn(owner, batch: 10) { $0.place(shard, entry, keepsServing: keepsServing, batch: 10, now: 0) }
+        hand.turn(owner, batch: 10) { $0.place(shard, entry: entry, keepsServing: keepsServing, batch: 10, now: 0) }
     }
 
     private func tick(batch: UInt64, now: Int64 = 0) -> [ShardEffect] {
-        hand.turn(owner, batch: batch) { $0.tick(batch: batch, now: now) }
+        hand.turn(owner, batch: batch) { $0.tick(batch: batch, now: BootTime(milliseconds: now)) }
     }
 
     @Test func writesWaitForTheEpochAndAreCommittedInIt() {
@@ -74,7 +76,9 @@ import Wire
         _ = place(hand.entry(2, [0, 1, 2]))
         let limit = ShardSettings().renewalMilliseconds
         _ = hand.turn(owner, batch: 11) {
-            $0.place(shard, hand.entry(3, [0, 1, 2]), keepsServing: true, batch: 11, now: limit - 1)
+            $0.place(
+                shard, entry: hand.entry(3, [0, 1, 2]), keepsServing: true, batch: 11,
+                now: BootTime(milliseconds: limit - 1))
         }
         #expect(tick(batch: 12, now: limit).contains(.deactivated(shard: shard)))
     }
@@ -90,7 +94,7 @@ import Wire
         let registry = Shard.registry
         _ = hand.placed(sets, hand.entry(1, [0, 1, 2]), of: registry)
         let effects = hand.turn(owner, batch: 10) {
-            $0.place(registry, hand.entry(2, [0, 1, 2]), keepsServing: true, batch: 10, now: 0)
+            $0.place(registry, entry: hand.entry(2, [0, 1, 2]), keepsServing: true, batch: 10, now: 0)
             $0.write([ShardWrite(shard: registry, kind: 1, key: [1], value: [7])], batch: 10, now: 0)
             $0.release([registry])
         }

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -21,7 +22,7 @@ import Wire
         let replica = ShardDriver { $0.rowsMergedPerTurn = 1 }.follow()
         replica.tick(at: 0)
         for number in 0...2 as ClosedRange<UInt32> { replica.receive(rows(number, isLast: number == 2)) }
-        #expect(replica.keys == [0] && replica.watermark == .zero && replica.set.nextDeadline == .min)
+        #expect(replica.keys == [0] && replica.watermark == .zero && replica.set.nextDeadline == .distantPast)
         return replica
     }
 

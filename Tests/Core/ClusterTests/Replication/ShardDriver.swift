@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -46,7 +47,7 @@ final class ShardDriver {
     @discardableResult func turn(_ body: (_ batch: UInt64) -> Void) -> Turn {
         batch += 1
         body(batch)
-        set.endTurn(batch: batch, now: now)
+        set.endTurn(batch: batch, now: BootTime(milliseconds: now))
         let effects = set.takeEffects()
         for case .send(.copies(let stream, _), let node) in effects { streams[node] = stream }
         return Turn(effects: effects)
@@ -55,26 +56,29 @@ final class ShardDriver {
     func place(epoch: UInt64, _ replicas: [UInt64], learners: [UInt64] = [], former: [UInt64] = []) {
         let entry = ShardEntry(
             epoch: epoch, replicas: replicas.map(Self.id), learners: learners.map(Self.id), former: former.map(Self.id))
-        turn { set.place(Self.shard, entry, batch: $0, now: now) }
+        turn { set.place(Self.shard, entry: entry, batch: $0, now: BootTime(milliseconds: now)) }
     }
 
     /// Makes all earlier turns durable.
-    @discardableResult func store() -> Turn { turn { set.stored(upTo: $0 - 1, now: now) } }
+    @discardableResult func store() -> Turn { turn { set.stored(upTo: $0 - 1, now: BootTime(milliseconds: now)) } }
 
     @discardableResult func tick(at time: Int64) -> Turn {
         now = time
-        return turn { set.tick(batch: $0, now: now) }
+        return turn { set.tick(batch: $0, now: BootTime(milliseconds: now)) }
     }
 
     @discardableResult func write(_ key: UInt8) -> Turn {
         let write = ShardWrite(shard: Self.shard, RowContent(kind: 1, key: [key], value: [1]))
-        return turn { set.write([write], batch: $0, now: now) }
+        return turn { set.write([write], batch: $0, now: BootTime(milliseconds: now)) }
     }
 
     @discardableResult func receive(_ message: ReplicationMessage, from node: UInt64 = 1, generation: UInt64 = 1)
         -> Turn
     {
-        turn { set.handle(message, from: Self.id(node), generation: generation, batch: $0, now: now) }
+        turn {
+            set.handle(
+                message, from: Self.id(node), generation: generation, batch: $0, now: BootTime(milliseconds: now))
+        }
     }
 
     /// `node` promises the shard's current epoch.

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonPrimitives
 import Testing
 import Wire
@@ -16,7 +17,7 @@ import Wire
 
     @Test func changesLeaveWhenTheEarliestIsDue() {
         peer.hurrySections()
-        for due: Int64 in [30, 10, 20] { peer.add(change, due: due) }
+        for due: BootTime in [30, 10, 20] { peer.add(change, due: due) }
         #expect(!peer.mustSendSections(now: 9) && peer.mustSendSections(now: 10))
         #expect(peer.takeSections().count == 3 && !peer.mustSendSections(now: 99))
     }

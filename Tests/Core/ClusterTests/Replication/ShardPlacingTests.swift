@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import Testing
 import Wire
 
@@ -15,7 +16,7 @@ import Wire
 
     private func place(_ epoch: UInt64, _ replicas: [UInt64], isReplayed: Bool = false) -> ShardDriver.Turn {
         let entry = ShardEntry(epoch: epoch, replicas: replicas.map(ShardDriver.id))
-        return node.turn { node.set.place(shard, entry, isReplayed: isReplayed, batch: $0, now: 0) }
+        return node.turn { node.set.place(shard, entry: entry, isReplayed: isReplayed, batch: $0, now: 0) }
     }
 
     /// The shards of a node that restarts with what these turns have stored.
@@ -69,7 +70,7 @@ import Wire
     @Test func anAmendedEntryKeepsProgressAndAsksNewMembers() {
         _ = node.lead()
         let entry = ShardEntry(epoch: 1, replicas: [0, 1].map(ShardDriver.id), learners: [ShardDriver.id(2)])
-        let turn = node.turn { node.set.place(shard, entry, batch: $0, now: 0) }
+        let turn = node.turn { node.set.place(shard, entry: entry, batch: $0, now: 0) }
         #expect(turn.messages(to: 2) == [.promise([PromiseRequest(shard: shard, epoch: 1)])])
         #expect(turn.asked.isEmpty && node.isInSync(1))
     }
@@ -95,7 +96,7 @@ import Wire
 
     @Test func rowsWithoutAStateRowAreNotTrustedAfterARestart() {
         let set = restarted(after: node.lead().write(1))
-        set.place(shard, ShardEntry(epoch: 2, replicas: [1, 0].map(ShardDriver.id)), batch: 1, now: 0)
+        set.place(shard, entry: ShardEntry(epoch: 2, replicas: [1, 0].map(ShardDriver.id)), batch: 1, now: 0)
         #expect(set.watermark(shard) == .at(1, 2) && !set.isValid(shard))
     }
 

@@ -1,4 +1,6 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -95,7 +97,7 @@ import Wire
                 (
                     node,
                     turn(sets[node], batch: batch) {
-                        $0.place(shard, entry, batch: batch, now: 0)
+                        $0.place(shard, entry: entry, batch: batch, now: 0)
                     }
                 ))
         }
@@ -115,7 +117,7 @@ import Wire
 
     @Test func aLoneNodeCommitsWhenItsDiskHasIt() {
         let set = set(0)
-        var effects = turn(set, batch: 1) { $0.place(shard, entry(1, [0]), batch: 1, now: 0) }
+        var effects = turn(set, batch: 1) { $0.place(shard, entry: entry(1, [0]), batch: 1, now: 0) }
         #expect(set.role(shard) == .owner(.opening))
         effects = turn(set, batch: 2) { $0.stored(upTo: 1, now: 0) }
         #expect(effects.contains(.activated(shard: shard, epoch: 1)))
@@ -128,7 +130,7 @@ import Wire
 
     @Test func aShardThatIsReleasedWhileItIsTakenOverIsNotServed() {
         let set = set(0)
-        _ = turn(set, batch: 1) { $0.place(shard, entry(1, [0]), batch: 1, now: 0) }
+        _ = turn(set, batch: 1) { $0.place(shard, entry: entry(1, [0]), batch: 1, now: 0) }
         #expect(set.role(shard) == .owner(.opening))
         #expect(turn(set, batch: 2) { $0.release([shard]) }.isEmpty)
         let effects = turn(set, batch: 2) { $0.stored(upTo: 1, now: 0) }
@@ -165,7 +167,7 @@ import Wire
                 messages(effects, to: 1)[0], from: Self.ids[0], generation: 1, batch: 10, now: 0)
         }
         let next = turn(sets[2], batch: 11) {
-            $0.place(shard, entry(2, [2, 1, 0]), batch: 8, now: 0)
+            $0.place(shard, entry: entry(2, [2, 1, 0]), batch: 8, now: 0)
         }
         let all = settle(sets, [(2, next)])
         #expect(all.contains(.deactivated(shard: shard)))
@@ -180,14 +182,14 @@ import Wire
 
     @Test func anEpochIsNotServedTwice() {
         let first = set(0)
-        var rows = stored(turn(first, batch: 1) { $0.place(shard, entry(4, [0]), batch: 1, now: 0) })
+        var rows = stored(turn(first, batch: 1) { $0.place(shard, entry: entry(4, [0]), batch: 1, now: 0) })
         _ = turn(first, batch: 2) { $0.stored(upTo: 1, now: 0) }
         rows += stored(turn(first, batch: 2) { $0.write([write(1, [7])], batch: 2, now: 0) })
         let second = set(0, rows: rows, generation: 2)
         #expect(second.watermark(shard) == ShardVersion(epoch: 4, count: 2))
-        _ = turn(second, batch: 1) { $0.place(shard, entry(4, [0]), batch: 1, now: 0) }
+        _ = turn(second, batch: 1) { $0.place(shard, entry: entry(4, [0]), batch: 1, now: 0) }
         #expect(second.role(shard) == .owner(.closed) && second.closedCount == 1)
-        _ = turn(second, batch: 1) { $0.place(shard, entry(5, [0]), batch: 1, now: 0) }
+        _ = turn(second, batch: 1) { $0.place(shard, entry: entry(5, [0]), batch: 1, now: 0) }
         _ = turn(second, batch: 2) { $0.stored(upTo: 1, now: 0) }
         #expect(second.isActive(shard) && second.rows(of: shard).count == 1)
     }
@@ -196,7 +198,7 @@ import Wire
     @Test func anEpochThatAResponseNamesIsPromised() {
         let set = set(2)
         let effects = turn(set, batch: 1) {
-            $0.place(shard, entry(3, [1, 0, 2]), batch: 1, now: 0)
+            $0.place(shard, entry: entry(3, [1, 0, 2]), batch: 1, now: 0)
             $0.handle(
                 .promise([PromiseRequest(shard: shard, epoch: 2)]), from: Self.ids[1], generation: 1, batch: 1, now: 0)
         }
@@ -215,7 +217,9 @@ import Wire
         var settings = Self.timeless
         settings.chunkBytes = 100
         let sets = (0..<3).map { set($0, settings: settings) }
-        let placed = sets.map { set in turn(set, batch: 1) { $0.place(shard, entry(1, [0, 1, 2]), batch: 1, now: 0) } }
+        let placed = sets.map { set in
+            turn(set, batch: 1) { $0.place(shard, entry: entry(1, [0, 1, 2]), batch: 1, now: 0) }
+        }
         _ = settle(sets, placed.enumerated().map { ($0, $1) })
         let owner = sets[0]
         let value = [UInt8](repeating: 7, count: 60)
@@ -242,7 +246,7 @@ import Wire
 
     @Test func aSectionThatDoesNotFollowIsRefused() {
         let set = set(1)
-        _ = turn(set, batch: 1) { $0.place(shard, entry(1, [0, 1, 2]), batch: 1, now: 0) }
+        _ = turn(set, batch: 1) { $0.place(shard, entry: entry(1, [0, 1, 2]), batch: 1, now: 0) }
         _ = turn(set, batch: 1) {
             $0.handle(
                 .promise([PromiseRequest(shard: shard, epoch: 1)]), from: Self.ids[0], generation: 1, batch: 1,
@@ -270,7 +274,7 @@ import Wire
     /// Copies stand on rows that come after them in the same turn: the acknowledgement must not claim those copies.
     @Test func aRefusalStaysUntilWhatWasRefusedIsHere() {
         let set = set(1)
-        _ = turn(set, batch: 1) { $0.place(shard, entry(1, [0, 1, 2]), batch: 1, now: 0) }
+        _ = turn(set, batch: 1) { $0.place(shard, entry: entry(1, [0, 1, 2]), batch: 1, now: 0) }
         func hear(_ messages: [ReplicationMessage], batch: UInt64) -> [ShardEffect] {
             turn(set, batch: batch) { set in
                 for message in messages {
@@ -302,7 +306,7 @@ import Wire
     /// Rows that were under way on a connection that broke come behind the changes that followed them.
     @Test func rowsThatWereOutrunDoNotTakeATableBack() {
         let set = set(1)
-        _ = turn(set, batch: 1) { $0.place(shard, entry(1, [0, 1, 2]), batch: 1, now: 0) }
+        _ = turn(set, batch: 1) { $0.place(shard, entry: entry(1, [0, 1, 2]), batch: 1, now: 0) }
         func hear(_ message: ReplicationMessage, batch: UInt64) -> [ShardEffect] {
             turn(set, batch: batch) {
                 $0.handle(message, from: Self.ids[0], generation: 1, batch: batch, now: 0)
@@ -328,7 +332,7 @@ import Wire
 
     @Test(arguments: [true, false]) func rowsOfAnUnknownKindAreNotAcknowledged(isStreamed: Bool) {
         let set = set(1)
-        _ = turn(set, batch: 1) { $0.place(shard, entry(1, [0, 1, 2]), batch: 1, now: 0) }
+        _ = turn(set, batch: 1) { $0.place(shard, entry: entry(1, [0, 1, 2]), batch: 1, now: 0) }
         func hear(_ message: ReplicationMessage) -> [ReplicationMessage] {
             let effects = turn(set, batch: 2) { $0.handle(message, from: Self.ids[0], generation: 1, batch: 2, now: 0) }
             return messages(effects, to: 0)
@@ -357,9 +361,9 @@ import Wire
         let set = set(0)
         let rows = set.distrust()
         #expect(rows.count == 4097)
-        _ = turn(set, batch: 1) { $0.place(shard, entry(2, [0, 1]), batch: 1, now: 0) }
+        _ = turn(set, batch: 1) { $0.place(shard, entry: entry(2, [0, 1]), batch: 1, now: 0) }
         #expect(set.role(shard) == .owner(.closed))
-        _ = turn(set, batch: 1) { $0.place(7, entry(2, [0]), batch: 1, now: 0) }
+        _ = turn(set, batch: 1) { $0.place(7, entry: entry(2, [0]), batch: 1, now: 0) }
         #expect(set.role(7) == .owner(.opening), "there is no other copy")
         let effects = turn(set, batch: 1) {
             $0.handle(
@@ -428,14 +432,14 @@ import Wire
             _ = turn(sets[to], batch: 20) {
                 $0.handle(
                     message, from: Self.ids[(to + 1) % 3], generation: 1, batch: 20, now: 0)
-                $0.tick(batch: 20, now: Int64(dice.below(100_000)))
+                $0.tick(batch: 20, now: BootTime(milliseconds: Int64(dice.below(100_000))))
             }
         }
         #expect(sets.contains { $0.counters.unknownShards > 0 })
     }
 
     /// The nodes that an owner sends copies to in a turn with one write.
-    private func copied(_ owner: ShardSet, batch: UInt64, now: Int64, writes: Bool = true) -> [Int] {
+    private func copied(_ owner: ShardSet, batch: UInt64, now: BootTime, writes: Bool = true) -> [Int] {
         if writes { owner.write([write(1, [UInt8(batch)])], batch: batch, now: now) }
         owner.endTurn(batch: batch, now: now)
         let effects = owner.takeEffects()
@@ -454,7 +458,7 @@ import Wire
     @Test func theOtherReplicaStandsInForAnOwnDiskThatStalls() {
         let sets = [set(0, settings: ShardSettings()), set(1), set(2)]
         _ = placed(sets, entry(1, [0, 1, 2]))
-        #expect(copied(sets[0], batch: 10, now: 0) == [1] && sets[0].nextDeadline ?? .max <= 10)
+        #expect(copied(sets[0], batch: 10, now: 0) == [1] && sets[0].nextDeadline ?? .distantFuture <= 10)
         #expect(copied(sets[0], batch: 11, now: 10, writes: false) == [2])
     }
 

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import Testing
 import Wire
 

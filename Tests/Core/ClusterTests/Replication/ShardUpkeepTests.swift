@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonPrimitives
 import Testing
@@ -14,8 +15,8 @@ extension ShardSetTests {
     }
 
     private func ticked(_ sets: [ShardSet], _ now: Int64, batch: UInt64) -> [ShardEffect] {
-        sets[0].tick(batch: batch, now: now)
-        sets[0].endTurn(batch: batch, now: now)
+        sets[0].tick(batch: batch, now: BootTime(milliseconds: now))
+        sets[0].endTurn(batch: batch, now: BootTime(milliseconds: now))
         return settle(sets, [(0, sets[0].takeEffects())], batch: batch)
     }
 
@@ -49,7 +50,7 @@ extension ShardSetTests {
     @Test func anOnlyReplicaTellsItsLearnerNothingBeforeItsPromiseIsDurable() {
         let owner = set(0)
         let entry = ShardEntry(epoch: 1, replicas: [Self.ids[0]], learners: [Self.ids[1]])
-        _ = turn(owner, batch: 1) { $0.place(shard, entry, batch: 1, now: 0) }
+        _ = turn(owner, batch: 1) { $0.place(shard, entry: entry, batch: 1, now: 0) }
         owner.peerChanged(Self.ids[1], generation: 1, now: 0)
         #expect(messages(turn(owner, batch: 2) { $0.tick(batch: 2, now: 500) }, to: 1).isEmpty)
     }
@@ -58,8 +59,8 @@ extension ShardSetTests {
     func aDamagedTableIsNotTrustedForHavingBeenTheOnlyReplicaOnce(validity: ShardTable.Validity) {
         let owner = set(0)
         owner.shards[Int(shard)].table.validity = validity
-        owner.place(shard, entry(1, [0]), isReplayed: true, batch: 1, now: 0)
-        _ = turn(owner, batch: 1) { $0.place(shard, entry(2, [0, 1, 2]), batch: 1, now: 0) }
+        owner.place(shard, entry: entry(1, [0]), isReplayed: true, batch: 1, now: 0)
+        _ = turn(owner, batch: 1) { $0.place(shard, entry: entry(2, [0, 1, 2]), batch: 1, now: 0) }
         #expect(!owner.isValid(shard))
     }
 
@@ -75,7 +76,7 @@ extension ShardSetTests {
     /// Places the shard on node 2, and carries all messages but those that are lost.
     private func recover(_ sets: [ShardSet], loses: (ReplicationMessage) -> Bool = { _ in false }) -> [ShardEffect] {
         let entry = ShardEntry(epoch: 2, replicas: [Self.ids[2]], former: [ShardEntry.givenUp, Self.ids[1]])
-        let effects = turn(sets[2], batch: 20) { $0.place(shard, entry, batch: 20, now: 0) }
+        let effects = turn(sets[2], batch: 20) { $0.place(shard, entry: entry, batch: 20, now: 0) }
         return settle(sets, [(2, effects)], batch: 20, loses: loses)
     }
 
@@ -336,7 +337,7 @@ extension ShardSetTests {
         _ = wrote(sets, (0..<100 as Range<UInt8>).map { write($0, [UInt8](repeating: $0, count: 20)) }, batch: 10)
         let next = ShardEntry(epoch: 2, replicas: [Self.ids[0]], learners: [Self.ids[1]])
         let first = sets.indices.map { node in
-            (node, turn(sets[node], batch: 11) { $0.place(shard, next, batch: 11, now: 0) })
+            (node, turn(sets[node], batch: 11) { $0.place(shard, entry: next, batch: 11, now: 0) })
         }
         var pieces = 0
         _ = settle(sets, first, batch: 11) { message in

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -17,7 +18,9 @@ import Wire
         }
     }
 
-    private func due(at now: Int64) -> ShardVersion { shard.purgeDue(now: now, keepMilliseconds: 100) }
+    private func due(at now: Int64) -> ShardVersion {
+        shard.purgeDue(now: BootTime(milliseconds: now), keepMilliseconds: 100)
+    }
 
     @Test(arguments: [(15, 9, 3), (16, 9, 9), (16, 2, 3), (2_001, 2_001, 2_000)] as [(UInt64, UInt64, UInt64)])
     func aWriteDropsStoredTombstonesInGroups(tombstones: UInt64, stored: UInt64, purge: UInt64) {

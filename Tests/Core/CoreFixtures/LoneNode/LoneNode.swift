@@ -77,7 +77,7 @@ final class LoneNode {
         for _ in 0..<1000 where !core.isServing(now: now) { turn() }
     }
 
-    var wallMilliseconds: Int64 { now.wallMilliseconds }
+    var wallMilliseconds: Int64 { now.wall.milliseconds }
 
     /// While it is set, the core offers nothing.
     var lanesAreFull: Bool {
@@ -87,8 +87,8 @@ final class LoneNode {
 
     /// Lets some time pass.
     func turn(milliseconds: Int64 = 50) {
-        now.wallMilliseconds += milliseconds
-        now.bootMilliseconds += milliseconds
+        now.wall += milliseconds
+        now.boot += milliseconds
         core.handle(.tick, now: now)
         core.endTurn(now: now)
         withPeer { gateway.watch(core, now: now) }
@@ -101,7 +101,7 @@ final class LoneNode {
         let state = core.state
         _ = core.log.apply(ClusterCommand.encode([.enrol(other)]))
         body()
-        _ = core.log.install(state, now: 0)
+        _ = core.log.install(state, now: .zero)
     }
 
     /// APNs makes the channels that it was asked for while `makesChannels` was false.
@@ -111,13 +111,13 @@ final class LoneNode {
         carryOut()
     }
 
-    func setClockAhead(milliseconds: Int64) { now.wallMilliseconds += milliseconds }
+    func setClockAhead(milliseconds: Int64) { now.wall += milliseconds }
 
     /// Lets time pass without any turn.
     func standStill(milliseconds: Int64) {
         gateway.noteTime(now)
-        now.wallMilliseconds += milliseconds
-        now.bootMilliseconds += milliseconds
+        now.wall += milliseconds
+        now.boot += milliseconds
         gateway.noteTime(now)
         for _ in 0..<1000 where !core.isServing(now: now) { turn() }
     }
@@ -125,26 +125,29 @@ final class LoneNode {
     /// Hands a message in, and gives what all connections hear within a moment.
     func submit(_ message: ProducerMessage, from connection: UInt64 = 1, _ principal: Principal? = nil) -> [String] {
         gateway.receive(
-            ProducerMessage.decode(message.frames()), from: Connection(number: connection), core, now: now
+            ProducerMessage.decode(message.frames()), from: Connection(number: connection), core: core, now: now
         ) { principal }
         return responses()
     }
 
     /// Hands in a message that has waited in its door.
-    func submit(_ message: ProducerMessage, afterMilliseconds age: Int64) -> [String] {
-        let since = now.bootMilliseconds - age
+    func submit(_ message: ProducerMessage, afterMilliseconds age: BootTime) -> [String] {
+        let since = now.boot - age
         withPeer {
-            gateway.receive(.success(message), from: Connection(number: 1), core, since: since, now: now) { nil }
+            gateway.receive(
+                .success(message), from: Connection(number: 1), core: core, since: BootTime(milliseconds: since),
+                now: now
+            ) { nil }
         }
         return responses()
     }
 
     /// Hands in messages whose connection has closed, and ends its session before any response, as a listener may.
     func submit(
-        leftovers messages: [ProducerMessage], of sender: Principal, on connection: Connection, age: Int64 = 0,
+        leftovers messages: [ProducerMessage], of sender: Principal, on connection: Connection, age: BootTime = .zero,
         wasCut: Bool = false
     ) {
-        let leftover = Leftover(of: sender, since: now.bootMilliseconds - age, wasCut: wasCut)
+        let leftover = Leftover(of: sender, since: BootTime(milliseconds: now.boot - age), wasCut: wasCut)
         for message in messages { gateway.receive(.success(message), from: connection, as: leftover, core, now: now) }
         gateway.ended(connection.number)
         _ = responses()
@@ -153,7 +156,7 @@ final class LoneNode {
     /// Hands in several messages in one turn.
     func submit(together messages: [ProducerMessage]) -> [String] {
         for message in messages {
-            gateway.receive(.success(message), from: Connection(number: 1), core, now: now) { nil }
+            gateway.receive(.success(message), from: Connection(number: 1), core: core, now: now) { nil }
         }
         return responses()
     }
@@ -163,7 +166,7 @@ final class LoneNode {
         let phones = Principal(user: ProducerProtocol.phoneCaller, credential: "phones", role: .producer)
         _ = gateway.greet(phones, on: Connection(number: 2), client: "test", sequence: 0, now: now)
         for message in messages {
-            gateway.receive(.success(message), from: Connection(number: 2), core, now: now) { nil }
+            gateway.receive(.success(message), from: Connection(number: 2), core: core, now: now) { nil }
         }
         gateway.watch(core, now: now)
         obey()
@@ -175,7 +178,7 @@ final class LoneNode {
     /// Hands in a batch as it was read, with items that no encoder writes.
     func submit(decoded batch: Batch) -> [String] {
         let message: Result<ProducerMessage, WireFault> = .success(.batch(batch))
-        gateway.receive(message, from: Connection(number: 1), core, now: now) { nil }
+        gateway.receive(message, from: Connection(number: 1), core: core, now: now) { nil }
         return responses()
     }
 
@@ -227,7 +230,7 @@ final class LoneNode {
     /// Sends an event on a detour. The core does not know the relay, so the next turn gives the event up.
     func sendOnDetour(_ publish: Publish) {
         let linter = PayloadLinter(inspector: PayloadInspector())
-        let report = linter.lint(publish.payload.span, as: .device, nowMilliseconds: now.wallMilliseconds)
+        let report = linter.lint(publish.payload.span, as: .device, nowMilliseconds: now.wall.milliseconds)
         guard let layout = report.layout else { return }
         let request = OutgoingRequest(publish, Inspection(event: .update, layout: layout), core)
         let call = Call(caller: .newChannel(publish.target.name), user: Array("scores".utf8))

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonPrimitives
 import CarillonRandomness
 import Testing
@@ -45,7 +46,7 @@ import Testing
             admission.request(keyHandle: UInt64(keyHandle), account: account, cost: 1, urgent: false, now: moment(0))
         }
         #expect(release(&admission, 0, atMost: 4) == [0, 1, 2, 3])
-        #expect(admission.nextDeadline ?? .max <= 0)
+        #expect(admission.nextDeadline ?? .distantFuture <= 0)
         #expect(release(&admission, 0, atMost: 2) == [7, 8])
         #expect(release(&admission, 0, atMost: 2) == [4, 5])
         #expect(release(&admission, 0) == [9, 6])
@@ -181,29 +182,30 @@ import Testing
 
     @Test func notBeforeIsNotLateWhenTheWallClockIsSetForward() {
         var admission = admission()
-        let wanted = moment(900_000).wallMilliseconds
+        let wanted = moment(900_000).wall
         admission.request(
             keyHandle: 1, account: activity, cost: 1, urgent: false, notBeforeMilliseconds: wanted, now: moment(0))
         var released: [UInt64] = []
-        admission.release(now: Moment(wallMilliseconds: wanted, bootMilliseconds: 5_000), into: &released)
+        admission.release(now: Moment(wallMilliseconds: wanted.milliseconds, bootMilliseconds: 5_000), into: &released)
         #expect(released == [1])
     }
 
     @Test func notBeforeIsHonouredWhenTheWallClockSteps() {
         var admission = admission()
-        let wanted = moment(5_000).wallMilliseconds
+        let wanted = moment(5_000).wall
         admission.request(
             keyHandle: 1, account: activity, cost: 1, urgent: false, notBeforeMilliseconds: wanted, now: moment(0))
         #expect(admission.deferral(of: 1) == .notBefore && admission.nextDeadline == 5_000)
         // The wall clock was set back by two seconds meanwhile.
         var released: [UInt64] = []
-        let back = Moment(wallMilliseconds: wanted - 2_000, bootMilliseconds: 5_000)
+        let back = Moment(wallMilliseconds: wanted.milliseconds - 2_000, bootMilliseconds: 5_000)
         admission.release(now: back, into: &released)
         #expect(released.isEmpty && admission.nextDeadline == 7_000)
         admission.release(now: back.advanced(byMilliseconds: 2_000), into: &released)
         #expect(released == [1])
         admission.request(
-            keyHandle: 2, account: activity, cost: 1, urgent: false, notBeforeMilliseconds: .max, now: moment(8_000))
+            keyHandle: 2, account: activity, cost: 1, urgent: false, notBeforeMilliseconds: .distantFuture,
+            now: moment(8_000))
         #expect(release(&admission, 20_000).isEmpty && admission.isWaiting(2))
     }
 
@@ -285,7 +287,7 @@ import Testing
         }
         while let deadline = admission.nextDeadline {
             #expect(admission.waitingCount > 0, "seed \(seed): an idle key has a deadline")
-            time = max(time, deadline)
+            time = max(time, deadline.milliseconds)
             let before = admission.waitingCount + admission.count
             step(release(&admission, time))
             #expect(admission.waitingCount + admission.count <= before)

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import CarillonRandomness
 import Testing
 
@@ -25,12 +26,12 @@ import Testing
         }
 
         mutating func run(until end: Int64) {
-            while let deadline = admission.nextDeadline, deadline <= end {
-                time = max(time, deadline)
+            while let deadline = admission.nextDeadline, deadline.milliseconds <= end {
+                time = max(time, deadline.milliseconds)
                 var released: [UInt64] = []
                 admission.release(now: moment(time), into: &released)
                 releases += released.map { ($0, time) }
-                guard admission.nextDeadline ?? .max > time else {
+                guard admission.nextDeadline?.milliseconds ?? .max > time else {
                     Issue.record("Admit would be asked again and again at \(time)")
                     break
                 }

@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import CarillonRandomness
 import Testing
 
@@ -9,7 +11,7 @@ import Testing
         var bucket = TokenBucket(Budget(capacity: 3, refillMillitokensPerSecond: 1_500), bootMilliseconds: 0)
         var taken = 0
         for time in stride(from: Int64(0), through: 1_000_000, by: 7) {
-            bucket.refill(bootMilliseconds: time)
+            bucket.refill(bootMilliseconds: BootTime(milliseconds: time))
             while bucket.holds(1) {
                 bucket.debit(1)
                 taken += 1
@@ -51,18 +53,20 @@ import Testing
     }
 
     @Test func extremesDoNotOverflow() {
-        for start in [Int64.min, 0, Int64.max] {
+        for start in [BootTime.distantPast, 0, BootTime.distantFuture] {
             var bucket = TokenBucket(
                 Budget(capacity: .max, refillMillitokensPerSecond: .max), bootMilliseconds: start)
             bucket.debit(.max)
             bucket.debit(.max)
             bucket.debit(-5)
-            for time in [Int64.max, .min, 0, .max] { bucket.refill(bootMilliseconds: time) }
+            for time in [BootTime.distantFuture, .distantPast, 0, .distantFuture] {
+                bucket.refill(bootMilliseconds: time)
+            }
             #expect(bucket.wait(.max) >= 0)
         }
-        var slow = TokenBucket(Budget(capacity: 0, refillMillitokensPerSecond: -1), bootMilliseconds: .min)
+        var slow = TokenBucket(Budget(capacity: 0, refillMillitokensPerSecond: -1), bootMilliseconds: .distantPast)
         slow.debit(1)
-        slow.refill(bootMilliseconds: .max)
+        slow.refill(bootMilliseconds: .distantFuture)
         #expect(slow.tokens == 1)
     }
 
@@ -97,7 +101,7 @@ import Testing
         var taken: Int64 = 0
         for _ in 0..<3_000 {
             time += random.below(300)
-            bucket.refill(bootMilliseconds: time)
+            bucket.refill(bootMilliseconds: BootTime(milliseconds: time))
             let urgent = random.once(in: 2)
             if bucket.holds(1, urgent: urgent) {
                 bucket.debit(1)
@@ -105,7 +109,7 @@ import Testing
             } else {
                 var later = bucket
                 let at = bucket.availableAt(1, urgent: urgent)
-                #expect(at > time)
+                #expect(at.milliseconds > time)
                 later.refill(bootMilliseconds: at)
                 #expect(later.holds(1, urgent: urgent), "seed \(seed)")
             }

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonPrimitives
 import Testing
 
@@ -75,7 +76,7 @@ import Testing
         world.offer(0..<5)
         world.run(0.5)
         #expect(!world.sender.canDispatch(world.sender.routes[0]))
-        #expect((1...100).contains(try #require(world.sender.nextDeadline) - world.now.bootMilliseconds))
+        #expect((1...100).contains(try #require(world.sender.nextDeadline) - world.now.boot))
     }
 
     @Test func manyThrottledDestinationsLowerEvenTheDefaultRateUntilTheyStop() {
@@ -83,13 +84,13 @@ import Testing
         var world = world(budget) { $0.time < 5_000 && $0.number % 2 == 0 ? .response(429) : .response(200) }
         let rates = rates(&world, seconds: 15, load: 0..<400)
         #expect(rates[0] >= 400 && rates[3] <= 100 && rates[14] >= 400, "\(rates)")
-        let usage = budget.withBudget { $0.usage(of: 0, now: world.now.bootMilliseconds) }
+        let usage = budget.withBudget { $0.usage(of: 0, now: world.now.boot) }
         #expect(usage.throttledPerSecond == nil && usage.slowdowns >= 3)
     }
 
     @Test func oneThrottledDestinationLowersNothing() {
         var budget = AppBudget(Budget(capacity: 10, refillPerSecond: 100), now: 0)
-        for time in 0..<100 as Range<Int64> { budget.noteThrottled(token(1), now: time) }
+        for time in 0..<100 as Range<Int64> { budget.noteThrottled(token(1), now: BootTime(milliseconds: time)) }
         #expect(budget.usage(now: 1_000).limitPerSecond == 100)
     }
 

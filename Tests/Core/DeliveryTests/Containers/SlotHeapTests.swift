@@ -8,8 +8,8 @@ import Testing
     /// Against a sorted array, with two heaps over one table.
     @Test(arguments: 0..<10) func behavesLikeASortedArray(seed: Int) {
         var random = SplitMix64(seed: UInt64(seed))
-        var positions = [Int32](repeating: SlotHeap.nowhere, count: 64)
-        var heaps = [SlotHeap(), SlotHeap()]
+        var positions = [Int32](repeating: HeapPosition.nowhere, count: 64)
+        var heaps = [SlotHeap<BootTime>(), SlotHeap<BootTime>()]
         var models: [[(key: Int64, order: UInt64, slot: Int)]] = [[], []]
         var place = [Int?](repeating: nil, count: 64)
         for step in 0..<3_000 {
@@ -21,7 +21,7 @@ import Testing
             } else {
                 let heap = Int(random.below(2))
                 let key = random.below(20)
-                heaps[heap].insert(slot, key: key, order: UInt64(step), positions: &positions)
+                heaps[heap].insert(slot, key: BootTime(milliseconds: key), order: UInt64(step), positions: &positions)
                 models[heap].append((key, UInt64(step), slot))
                 place[slot] = heap
             }

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonPrimitives
 import CarillonRandomness
 import LiveActivity
@@ -18,7 +19,7 @@ private final class FCMWorld {
     init(members: Int = 1, perSecond: Double = 10_000) {
         sender.charge(to: budget, loop: 0)
         sender.addApp(0, pool: PoolSettings(), broadcastsApart: false, now: now)
-        var lease = SendingLease(untilBootMilliseconds: .max)
+        var lease = SendingLease(untilBootMilliseconds: .distantFuture)
         lease.shares = [
             CeilingShare(app: 0, clusterPerSecond: perSecond, fraction: 1, provider: .fcm, members: members)
         ]
@@ -30,9 +31,9 @@ private final class FCMWorld {
     func offer(to device: Int, activity: UInt64 = 1, important: Bool = false, isFleeting: Bool = false) {
         sequence += 1
         var item = fcmItem(#"{"aps":{"content-state":{"n":\#(sequence)},"alert":"Goal"}}"#, isFleeting: isFleeting)
-        item.expirationSeconds = now.wallMilliseconds / 1_000 + 3_600
+        item.expirationSeconds = now.wall.seconds + 3_600
         (item.keyHandle, item.sequence, item.important) = (activity, sequence, important)
-        item.timestampSeconds = now.wallMilliseconds / 1_000
+        item.timestampSeconds = now.wall.seconds
         let token = Destination(kind: .startToken, app: 0, address: Array("@token-of-device:\(device)".utf8))
         sender.lanes.offer(
             item, to: CardAddress(start: activity, generation: 1, floor: 0).subscriber(of: token), now: now)
@@ -144,7 +145,7 @@ private final class FCMWorld {
     @Test(arguments: [false, true]) func startsPassPlainUpdatesAndClaimTheQuota(isWindowWide: Bool) {
         let world = FCMWorld(perSecond: 100)
         var item = fcmItem("{}")
-        (item.isBulk, item.timestampSeconds) = (true, world.now.wallMilliseconds / 1_000)
+        (item.isBulk, item.timestampSeconds) = (true, world.now.wall.seconds)
         for device in 0..<1_200 {
             let token = Destination(kind: .startToken, app: 0, address: Array("@token:\(device)".utf8))
             let card = CardAddress(start: 1, generation: 1, floor: 0).subscriber(of: token)
@@ -153,7 +154,7 @@ private final class FCMWorld {
             world.sender.lanes.offer(item, to: item.event == .start ? token : card, now: world.now)
         }
         world.run(for: 500)
-        let demand = world.budget.withBudget { $0.measureDemand(now: world.time)[0] }
+        let demand = world.budget.withBudget { $0.measureDemand(now: BootTime(milliseconds: world.time))[0] }
         #expect(demand.startsPerSecond > 0 && demand.urgentPerSecond == 0)
         world.run(for: 3_000)
         #expect(world.sent.prefix(216).count { $0.request.item.event == .start } == 200)
@@ -178,9 +179,13 @@ private final class FCMWorld {
         world.run(for: 1_000)
         for device in 0..<40 { world.offer(to: device, activity: 2, important: true) }
         world.run(for: 100)
-        #expect(world.budget.withBudget { $0.measureDemand(now: world.time)[0].urgentPerSecond } > 0)
+        #expect(
+            world.budget.withBudget { $0.measureDemand(now: BootTime(milliseconds: world.time))[0].urgentPerSecond } > 0
+        )
         world.run(for: 900)
-        #expect(world.budget.withBudget { $0.measureDemand(now: world.time)[0].urgentPerSecond } == 0)
+        #expect(
+            world.budget.withBudget { $0.measureDemand(now: BootTime(milliseconds: world.time))[0].urgentPerSecond }
+                == 0)
         #expect(world.sent.count { $0.request.item.important } == 40 && world.sent.count <= 210)
     }
 }

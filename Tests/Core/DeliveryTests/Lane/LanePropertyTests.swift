@@ -59,15 +59,15 @@ struct LaneWorld {
     mutating func offerSomething() {
         guard let destination = random.pick(destinations), lanes[destination]!.end == nil else { return }
         let event: EventKind = random.once(in: endChance) ? .end : .update
-        let expires = random.once(in: 10) ? now.wallMilliseconds + random.below(3_000) : nil
-        offer(event, important: random.once(in: 5), expiresAt: expires, destination)
+        let expires = random.once(in: 10) ? now.wall + random.below(3_000) : nil
+        offer(event, important: random.once(in: 5), expiresAt: expires, destination: destination)
     }
 
     mutating func offer(
-        _ event: EventKind, important: Bool, expiresAt: Int64?, quiet: Bool = false, _ destination: Destination
+        _ event: EventKind, important: Bool, expiresAt: WallTime?, quiet: Bool = false, destination: Destination
     ) {
         let sequence = lanes[destination]!.lastOffered + 1 + UInt64(random.below(2))
-        let new = item(sequence, event, important: important, quiet: quiet, at: now, expiresAt: expiresAt)
+        let new = item(sequence, event: event, important: important, quiet: quiet, at: now, expiresAt: expiresAt)
         lanes[destination]!.lastOffered = sequence
         if event == .end { lanes[destination]!.end = sequence }
         lanes[destination]!.open[sequence] = new
@@ -189,7 +189,7 @@ struct LaneWorld {
         guard ended == nil || item.event == .end else { return }
         offer(
             item.event, important: item.important, expiresAt: item.expiresAtMilliseconds,
-            quiet: item.quiet || report.mayHaveArrived, report.destination)
+            quiet: item.quiet || report.mayHaveArrived, destination: report.destination)
     }
 
     /// Input has stopped and APNs answers: everything must come to rest with the newest sent.
@@ -199,7 +199,7 @@ struct LaneWorld {
             respondToSomething(kindly: true)
             if flights.isEmpty, table.readyCount(Outlet(app: 0, broadcast: true)) == 0 {
                 guard let deadline = table.nextDeadline else { break }
-                passTime(max(1, deadline - now.bootMilliseconds))
+                passTime(max(1, deadline - now.boot))
             }
         }
         for destination in destinations {
@@ -250,9 +250,12 @@ struct LaneWorld {
             case 0...1:
                 let event = random.pick([EventKind.update, .update, .update, .end, .start])!
                 var odd = item(
-                    random.below(20) == 0 ? .max : UInt64(random.below(50)), event, important: random.once(in: 3),
+                    random.below(20) == 0 ? .max : UInt64(random.below(50)), event: event,
+                    important: random.once(in: 3),
                     keyHandle: UInt64(random.below(3)), at: now)
-                if random.once(in: 5) { odd.expiresAtMilliseconds = random.below(60_000) - 10_000 }
+                if random.once(in: 5) {
+                    odd.expiresAtMilliseconds = WallTime(milliseconds: random.below(60_000) - 10_000)
+                }
                 table.offer(odd, to: destination, now: now)
                 effects += table.takeEffects()
             case 2:

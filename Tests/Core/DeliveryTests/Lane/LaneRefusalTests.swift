@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonPrimitives
 import LiveActivity
 import Testing
@@ -20,7 +21,7 @@ import Testing
         #expect(try bench.sent().item.sequence == 2)
         #expect(bench.reports().last == "1: failed(status: 404, reason: \"HTTP 404\")")
         let start = Outlet(app: 0, broadcast: false)
-        bench.offer(item(1, .start), to: token(kind: .startToken))
+        bench.offer(item(1, event: .start), to: token(kind: .startToken))
         try bench.respond(bench.sent(start).id, 400, "SomethingNew")
         #expect(bench.reports() == ["1: failed(status: 400, reason: \"SomethingNew\")"])
     }
@@ -29,7 +30,7 @@ import Testing
         let outlet = Outlet(app: 0, broadcast: true)
         var bench = LaneBench()
         func refused() -> Int64? {
-            bench.table.record(of: outlet)?.refusedMilliseconds(now: bench.now.bootMilliseconds, within: 60_000)
+            bench.table.record(of: outlet)?.refusedMilliseconds(now: bench.now.boot, within: 60_000)
         }
         for number in 1...2 {
             bench.offer(item(1, at: bench.now), to: channel(number))
@@ -63,7 +64,7 @@ import Testing
     @Test func anOrdinaryNotificationIsNeverTooOld() throws {
         var bench = LaneBench()
         let phone = token(kind: .ordinaryToken)
-        bench.offer(item(1, .start, important: true, expiresAt: moment(60_000).wallMilliseconds), to: phone)
+        bench.offer(item(1, event: .start, important: true, expiresAt: moment(60_000).wall), to: phone)
         bench.wait(30_000)
         let request = try bench.sent(Outlet(phone))
         bench.respond(request.id, 503)

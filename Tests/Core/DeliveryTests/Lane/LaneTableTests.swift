@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonPrimitives
 import LiveActivity
 import Testing
@@ -75,8 +76,8 @@ struct LaneBench {
 
     @Test func anExpiredOfferIsReportedAtOnceAndReplacesNothing() {
         var bench = LaneBench()
-        bench.offer(item(1, expiresAt: bench.now.wallMilliseconds + 1))
-        bench.offer(item(2, expiresAt: bench.now.wallMilliseconds - 1))
+        bench.offer(item(1, expiresAt: bench.now.wall + 1))
+        bench.offer(item(2, expiresAt: bench.now.wall - 1))
         #expect(bench.reports() == ["2: expired"])
         #expect(bench.send()?.item.sequence == 1)
     }
@@ -94,7 +95,7 @@ struct LaneBench {
         var bench = LaneBench()
         bench.offer(item(1, important: true))
         let first = try bench.sent()
-        bench.offer(item(2, .end))
+        bench.offer(item(2, event: .end))
         bench.respond(first.id, 503, "ServiceUnavailable")
         #expect(bench.reports() == ["1: deferred(reason: \"ServiceUnavailable\")"])
         bench.wait(5_000)
@@ -116,11 +117,11 @@ struct LaneBench {
     @Test func anItemThatGrewStaleInTheQueueDoesNotWaitAgain() {
         var bench = LaneBench()
         let outlet = Outlet(app: 0, broadcast: false)
-        bench.offer(item(1, .end), to: token(0))
+        bench.offer(item(1, event: .end), to: token(0))
         bench.wait(11_000)
         for number in 1...3 { bench.offer(item(5, at: bench.now), to: token(number)) }
         #expect(bench.send(outlet)?.item.sequence == 5 && bench.reports() == ["1: stale"])
-        bench.offer(item(2, .end, at: bench.now), to: token(0))
+        bench.offer(item(2, event: .end, at: bench.now), to: token(0))
         #expect(bench.send(outlet)?.item.event == .end)
     }
 
@@ -128,7 +129,7 @@ struct LaneBench {
     @Test func anImportantItemSaysWhenItGivesWay() throws {
         func givesWay(_ event: EventKind = .update, after problem: (inout LaneBench, SendID) -> Void) throws -> Bool {
             var bench = LaneBench()
-            bench.offer(item(1, event, important: true))
+            bench.offer(item(1, event: event, important: true))
             problem(&bench, try bench.sent().id)
             return bench.effects.contains { if case .report(let report) = $0 { report.givesWay } else { false } }
         }
@@ -175,13 +176,13 @@ struct LaneBench {
             var settings = LaneSettings()
             settings.timestampAgeMaxMilliseconds = .max / 2
             var bench = LaneBench(settings)
-            bench.offer(item(1, event))
+            bench.offer(item(1, event: event))
             var pauses: [Int64] = []
             for _ in 0..<12 {
                 let sent = try bench.sent()
                 #expect(pauses.isEmpty || sent.item.quiet)
                 bench.fail(sent.id, .unknown)
-                let due = try #require(bench.table.nextDeadline) - bench.now.bootMilliseconds
+                let due = try #require(bench.table.nextDeadline) - bench.now.boot
                 pauses.append(due)
                 bench.wait(due)
             }
@@ -197,7 +198,7 @@ struct LaneBench {
         bench.offer(item(1))
         for _ in 0..<5 {
             try bench.fail(bench.sent().id, .unknown)
-            bench.wait(try #require(bench.table.nextDeadline) - bench.now.bootMilliseconds)
+            bench.wait(try #require(bench.table.nextDeadline) - bench.now.boot)
         }
         try bench.fail(bench.sent().id, .unknown)
         bench.offer(item(2, at: bench.now))
@@ -220,8 +221,8 @@ struct LaneBench {
     @Test func aStartIsSentOnceAndStartsDoNotConflate() throws {
         var bench = LaneBench()
         let start = Outlet(app: 0, broadcast: false)
-        bench.offer(item(1, .start, keyHandle: 1), to: token(kind: .startToken))
-        bench.offer(item(1, .start, keyHandle: 2), to: token(kind: .startToken))
+        bench.offer(item(1, event: .start, keyHandle: 1), to: token(kind: .startToken))
+        bench.offer(item(1, event: .start, keyHandle: 2), to: token(kind: .startToken))
         let first = try bench.sent(start)
         let second = try bench.sent(start)
         #expect(first.item.keyHandle != second.item.keyHandle)
@@ -337,7 +338,7 @@ struct LaneBench {
 
     @Test func anEndWhoseResponseWasLostIsSentAgainAlthoughTheKeyWasStartedAgain() throws {
         var bench = LaneBench()
-        bench.offer(item(4, .end, important: true, keyHandle: 1))
+        bench.offer(item(4, event: .end, important: true, keyHandle: 1))
         let first = try bench.sent()
         bench.offer(item(1, keyHandle: 2))
         bench.fail(first.id, .unknown)
@@ -351,7 +352,7 @@ struct LaneBench {
 
     @Test func anEndWhoseResponsesAreLostDoesNotHoldTheNextKeyForEver() throws {
         var bench = LaneBench()
-        bench.offer(item(4, .end, important: true, keyHandle: 1))
+        bench.offer(item(4, event: .end, important: true, keyHandle: 1))
         bench.offer(item(1, keyHandle: 2))
         for _ in 0..<3 {
             try bench.fail(bench.sent().id, .unknown)
@@ -379,9 +380,9 @@ struct LaneBench {
 
     @Test func expiredItemsAreNotTaken() {
         var bench = LaneBench()
-        bench.offer(item(1, expiresAt: bench.now.wallMilliseconds))
+        bench.offer(item(1, expiresAt: bench.now.wall))
         #expect(bench.send() == nil)
-        bench.offer(item(2, expiresAt: bench.now.wallMilliseconds + 10))
+        bench.offer(item(2, expiresAt: bench.now.wall + 10))
         bench.wait(10)
         #expect(bench.send() == nil)
         #expect(bench.reports() == ["1: expired", "2: expired"])
@@ -389,7 +390,7 @@ struct LaneBench {
 
     @Test func aKeyStartedAgainOnItsChannel() throws {
         var bench = LaneBench()
-        bench.offer(item(9, .end, important: true, keyHandle: 1))
+        bench.offer(item(9, event: .end, important: true, keyHandle: 1))
         bench.offer(item(1, keyHandle: 2))
         bench.offer(item(2, keyHandle: 2))
         let end = try bench.sent()

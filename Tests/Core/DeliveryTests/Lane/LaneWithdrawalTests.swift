@@ -107,7 +107,7 @@ import Testing
 
     @Test func anEndThatWasForgottenFencesNothing() throws {
         var bench = LaneBench()
-        bench.offer(item(9, .end))
+        bench.offer(item(9, event: .end))
         let flight = try bench.sent()
         bench.respond(flight.id)
         bench.table.withdraw(keyHandles: [1], now: bench.now)

@@ -15,7 +15,7 @@ import Testing
             sent.id, ResponseClassifier.classify(.broadcast, response), now: bench.now)
         bench.effects += bench.table.takeEffects()
         bench.offer(item(2))
-        #expect(bench.table.nextDeadline == bench.now.bootMilliseconds + 1_800_000)
+        #expect(bench.table.nextDeadline == bench.now.boot + 1_800_000)
         let told = bench.table.record(of: Outlet(app: 0, broadcast: true))?.streak?.reason ?? ""
         if status == 429 { #expect(told.contains("Retry-After, backing off until ")) }
     }
@@ -30,7 +30,7 @@ import Testing
         bench.table.answered(
             sent.id, ResponseClassifier.classify(.broadcast, response), now: bench.now)
         bench.effects += bench.table.takeEffects()
-        #expect(bench.table.nextDeadline == bench.now.bootMilliseconds + 3_600_000)
+        #expect(bench.table.nextDeadline == bench.now.boot + 3_600_000)
         let reports = bench.reports()
         #expect(reports.count == 1 && reports[0].contains("Retry-After, backing off until "), "\(reports)")
     }

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonPrimitives
 import Testing
 

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonPrimitives
 import Testing
 
@@ -193,7 +194,7 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         for id in 1...8 as ClosedRange<UInt64> {
             bench.closed(id)
             #expect(bench.said().isEmpty)
-            let wait = (bench.pool.nextDeadline ?? 0) - bench.now.bootMilliseconds
+            let wait = (bench.pool.nextDeadline ?? 0) - bench.now.boot
             waits.append(wait)
             bench.wait(wait - 1)
             #expect(bench.said().isEmpty)
@@ -210,7 +211,7 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         #expect(bench.pool.counters.failedConnects == 9)
         // But it is the first of its kind: the outage before it is over.
         bench.closed(9, .asked)
-        #expect((500...1_000).contains((bench.pool.nextDeadline ?? 0) - bench.now.bootMilliseconds))
+        #expect((500...1_000).contains((bench.pool.nextDeadline ?? 0) - bench.now.boot))
     }
 
     @Test func aServingConnectionThatEndsIsReplacedAtOnceButNotForEver() {
@@ -292,7 +293,7 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
             ])
         bench.closed(1, .asked)
         bench.closed(2, .asked)
-        #expect(bench.pool.isRefused && bench.pool.room == 0 && bench.pool.nextDeadline == wait)
+        #expect(bench.pool.isRefused && bench.pool.room == 0 && bench.pool.nextDeadline?.milliseconds == wait)
         bench.need(100)
         #expect(bench.said().isEmpty)
         bench.wait(wait)

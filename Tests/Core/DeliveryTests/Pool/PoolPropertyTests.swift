@@ -223,9 +223,9 @@ struct PoolWorld {
         var same = 0
         for _ in 0..<500 {
             guard let deadline = world.pool.nextDeadline else { break }
-            same = deadline <= world.now.bootMilliseconds ? same + 1 : 0
+            same = deadline <= world.now.boot ? same + 1 : 0
             #expect(same < 3, "seed \(seed): tick changes nothing")
-            world.passTime(max(0, deadline - world.now.bootMilliseconds))
+            world.passTime(max(0, deadline - world.now.boot))
         }
     }
 }

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonPrimitives
 import Testing
 
@@ -92,7 +93,7 @@ import Testing
         bench.opened(4)
         #expect(bench.pool.problem != nil, "requests met it")
         // What waited may have expired: then nothing is tried again, and nobody misses anything.
-        let minutes = bench.now.bootMilliseconds + 120_000
+        let minutes = bench.now.boot + 120_000
         #expect(bench.pool.problem?.isRecent(bootMilliseconds: minutes) == false, "nobody has tried since")
     }
 

@@ -7,9 +7,9 @@ import Testing
 @Suite struct PoolSizeTests {
     /// Lets 50 ms pass for each round trip, in which APNs completes every handshake, PING and request.
     private func send(_ requests: Int, _ bench: inout PoolBench) -> Int64 {
-        let began = bench.now.bootMilliseconds
+        let began = bench.now.boot
         var waiting = requests
-        while waiting > 0, bench.now.bootMilliseconds - began < 60_000 {
+        while waiting > 0, bench.now.boot - began < 60_000 {
             var sent: [UInt64] = []
             bench.pool.wake(now: bench.now)
             while sent.count < waiting, let id = bench.begin() { sent.append(id) }
@@ -23,7 +23,7 @@ import Testing
             }
             for id in sent { bench.respond(id) }
         }
-        return bench.now.bootMilliseconds - began
+        return bench.now.boot - began
     }
 
     private func bench(max: Int, _ trust: Outlet.Trust = .proven) -> PoolBench {

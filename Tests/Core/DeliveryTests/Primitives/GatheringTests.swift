@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonPrimitives
 import Testing
 
@@ -14,11 +15,11 @@ import Testing
     {
         var gathering = Gathering(milliseconds: milliseconds)
         var (messages, turns, streamed) = (0, 0, 0)
-        for now in 1...Int64(20_000) where now >= gathering.until {
+        for now in 1...Int64(20_000) where now >= gathering.until.milliseconds {
             let due = Int(Double(min(now, streamEnds)) * perMillisecond)
             let count = due - streamed + (now >= from ? waiting : 0)
             streamed = due
-            gathering.took(count, isAll: true, now: now)
+            gathering.took(count, isAll: true, now: BootTime(milliseconds: now))
             messages += count
             turns += min(count, 1)
         }
@@ -33,8 +34,8 @@ import Testing
     @Test func aStreamWithARhythmGathersToo() {
         var gathering = Gathering(milliseconds: 10)
         var (waiting, turns) = (0, 0)
-        for now in 1...Int64(20_000) {
-            waiting += now % 100 == 70 ? 51 : 1
+        for now in (1...20_000).map(BootTime.init(milliseconds:)) {
+            waiting += now.milliseconds % 100 == 70 ? 51 : 1
             guard now >= gathering.until else { continue }
             gathering.took(waiting, isAll: true, now: now)
             (waiting, turns) = (0, turns + 1)

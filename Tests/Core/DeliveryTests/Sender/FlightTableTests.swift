@@ -1,10 +1,12 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import CarillonRandomness
 import Testing
 
 @testable import CarillonDelivery
 
 @Suite struct FlightTableTests {
-    private func flight(_ started: Int64, _ send: UInt64 = 1) -> FlightTable.Flight {
+    private func flight(_ started: BootTime, send: UInt64 = 1) -> FlightTable.Flight {
         FlightTable.Flight(
             send: SendID(rawValue: send), operation: .device,
             link: LinkID(route: 0, connection: ConnectionID(rawValue: 1)), departure: Departure(),
@@ -41,19 +43,19 @@ import Testing
 
     @Test func trimmingKeepsOpenFlightsAndReusesNoID() {
         var table = FlightTable()
-        let old = (0..<2_000).map { table.insert(flight($0)) }
+        let old = (0..<2_000).map { table.insert(flight(BootTime(milliseconds: $0))) }
         for id in old {
             #expect(table.remove(id) != nil)
             table.trim()
         }
-        #expect(Set(old).isDisjoint(with: (0..<2_000).map { table.insert(flight($0)) }))
+        #expect(Set(old).isDisjoint(with: (0..<2_000).map { table.insert(flight(BootTime(milliseconds: $0))) }))
     }
 
     @Test func agreesWithAPlainModel() {
         var random = SplitMix64(seed: 5)
         var table = FlightTable()
-        var model: [(id: FlightID, started: Int64)] = []
-        for time in Int64(0)..<5000 {
+        var model: [(id: FlightID, started: BootTime)] = []
+        for time in (0..<5000).map(BootTime.init(milliseconds:)) {
             switch random.next() % 4 {
             case 0, 1: model.append((table.insert(flight(time)), time))
             case 2:

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Testing
 
 @testable import CarillonDelivery
@@ -31,7 +32,7 @@ import Testing
         for (start, patience) in [(0, 4_000), (5_000, 1_000)] as [(Int64, Int64)] {
             sender.lanes.offer(item(1), to: token().with(.sandbox), now: moment(start))
             #expect((dispatch(at: start) + dispatch(at: start + patience - 1)).isEmpty)
-            #expect(sender.takeReports().isEmpty && sender.nextDeadline == start + patience)
+            #expect(sender.takeReports().isEmpty && sender.nextDeadline?.milliseconds == start + patience)
             #expect(dispatch(at: start + patience).isEmpty)
             #expect(sender.takeReports().map(\.outcome) == [.environmentUnavailable])
         }

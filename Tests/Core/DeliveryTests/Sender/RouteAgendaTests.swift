@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonPrimitives
 import CarillonRandomness
 import Testing
@@ -38,11 +39,11 @@ import Testing
     }
 
     @Test func parkedRoutesKeepTheirDeadlines() throws {
-        let deadline: Int64 = try #require(sender.routes[0].pool.nextDeadline)
+        let deadline: Int64 = try #require(sender.routes[0].pool.nextDeadline).milliseconds
         sender.routes[0].pool.heard(links[0].connection, now: moment(5))
-        #expect(turn(at: deadline - 1).isEmpty && sender.nextDeadline == deadline)
+        #expect(turn(at: deadline - 1).isEmpty && sender.nextDeadline?.milliseconds == deadline)
         #expect(turn(at: deadline) == links.dropFirst().map { .ping($0) })
-        #expect(sender.nextDeadline == deadline + 5)
+        #expect(sender.nextDeadline?.milliseconds == deadline + 5)
     }
 
     @Test(arguments: UInt64(1)...8) func theEffectsAreThoseOfVisitingAllRoutes(seed: UInt64) {

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import Testing
 
 @testable import CarillonDelivery

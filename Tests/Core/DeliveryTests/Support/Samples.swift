@@ -19,12 +19,12 @@ func token(_ number: Int = 1, kind: Destination.Kind = .token) -> Destination {
 
 /// An item whose timestamp is that of `at`.
 func item(
-    _ sequence: UInt64, _ event: EventKind = .update, important: Bool = false, quiet: Bool = false,
+    _ sequence: UInt64, event: EventKind = .update, important: Bool = false, quiet: Bool = false,
     keyHandle: UInt64 = 1,
-    at: Moment = moment(0), expiresAt: Int64? = nil
+    at: Moment = moment(0), expiresAt: WallTime? = nil
 ) -> PushItem {
     PushItem(
-        keyHandle: keyHandle, sequence: sequence, timestampSeconds: at.wallMilliseconds / 1000, event: event,
+        keyHandle: keyHandle, sequence: sequence, timestampSeconds: at.wall.seconds, event: event,
         important: important, quiet: quiet, priority: 10, expirationSeconds: 0, expiresAtMilliseconds: expiresAt,
         payload: Array("{}".utf8),
         layout: PayloadLayout(stampOffset: 1, stampLength: 0, stampInsertion: .alone))

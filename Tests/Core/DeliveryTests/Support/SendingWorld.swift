@@ -18,7 +18,7 @@ struct SendingWorld {
         /// Requests of the connection count from 1.
         var number: Int
         var destination: Destination
-        var time: Int64
+        var time: BootTime
     }
 
     private enum Event {
@@ -38,7 +38,7 @@ struct SendingWorld {
     private var offered: [Destination: UInt64] = [:]
     private var links: [LinkID: (number: Int, requests: Int)] = [:]
     private var flights: [FlightID: PushRequest] = [:]
-    private var agenda: [Int64: [Event]] = [:]
+    private var agenda: [BootTime: [Event]] = [:]
     private let peer: (Arrival) -> Reply
 
     init(connections: Int = 4, _ peer: @escaping (Arrival) -> Reply) {
@@ -49,7 +49,7 @@ struct SendingWorld {
     }
 
     /// Seconds since the beginning.
-    var seconds: Double { Double(now.bootMilliseconds - 1_000) / 1_000 }
+    var seconds: Double { Double(now.boot.milliseconds - 1_000) / 1_000 }
     var connects: Int { links.count }
     /// The pool for lanes that are not stuck.
     var pool: ConnectionPool { sender.routes[0].pool }
@@ -77,7 +77,7 @@ struct SendingWorld {
 
     mutating func step() {
         now = now.advanced(byMilliseconds: 10)
-        for event in agenda.removeValue(forKey: now.bootMilliseconds) ?? [] { happen(event) }
+        for event in agenda.removeValue(forKey: now.boot) ?? [] { happen(event) }
         sender.tick(now: now)
         settle()
         sender.dispatch(now: now) { _ in Departure() }
@@ -85,7 +85,7 @@ struct SendingWorld {
     }
 
     private mutating func plan(_ event: Event, after milliseconds: Int64) {
-        agenda[now.bootMilliseconds + milliseconds, default: []].append(event)
+        agenda[now.boot + milliseconds, default: []].append(event)
     }
 
     private mutating func happen(_ event: Event) {
@@ -135,7 +135,7 @@ struct SendingWorld {
         let reply = peer(
             Arrival(
                 connection: link.number, number: link.requests, destination: request.destination,
-                time: now.bootMilliseconds))
+                time: now.boot))
         if case .nothing = reply { return }
         plan(.reply(request.id, reply), after: Self.roundTrip)
     }

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Testing
 
 @testable import CarillonDelivery
@@ -6,9 +7,9 @@ import Testing
     private var fence = PauseFence()
 
     private mutating func overdue(at now: Int64, leaseUntil: Int64 = .max, paused: Set<UInt16>) -> Set<UInt16> {
-        var lease = SendingLease(untilBootMilliseconds: leaseUntil)
+        var lease = SendingLease(untilBootMilliseconds: BootTime(milliseconds: leaseUntil))
         lease.pausedApps = paused
-        fence.observe(lease, now: now)
+        fence.observe(lease, now: BootTime(milliseconds: now))
         return fence.overdueApps
     }
 

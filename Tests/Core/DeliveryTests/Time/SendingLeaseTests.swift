@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonDelivery
 import CarillonPrimitives
 import Testing
@@ -25,7 +26,7 @@ import Testing
         let lease = SendingLease(untilBootMilliseconds: 3_000)
         let now = Moment(wallMilliseconds: -5, bootMilliseconds: 2_999)
         #expect(lease.isHeld(at: now) && lease.corrected(now) == now)
-        #expect(SendingLease(untilBootMilliseconds: .max).isHeld(at: now.advanced(byMilliseconds: 1 << 40)))
+        #expect(SendingLease(untilBootMilliseconds: .distantFuture).isHeld(at: now.advanced(byMilliseconds: 1 << 40)))
     }
 
     @Test func theTimeIsThatOfTheLease() {

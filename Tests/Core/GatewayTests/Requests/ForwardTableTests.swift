@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -30,13 +32,15 @@ import Wire
             _ = table.expire(now: 1)
         }
         #expect(table.hasRoom(for: []))
-        let over = table.expire(now: RequestTable.timeoutMilliseconds)
+        let over = table.expire(now: BootTime(milliseconds: RequestTable.timeoutMilliseconds))
         #expect(over == [0])
     }
 
     @Test func timeRunsOutInOrder() {
         var table = ForwardTable()
-        for origin: UInt64 in 1...5 { table.add(origin, to: member(1), now: Int64(origin) * 10) }
+        for origin: UInt64 in 1...5 {
+            table.add(origin, to: member(1), now: BootTime(milliseconds: Int64(origin) * 10))
+        }
         let limit = RequestTable.timeoutMilliseconds
         let early = table.expire(now: 9 + limit)
         #expect(early.isEmpty)
@@ -119,7 +123,7 @@ import Wire
         #expect(table.count == 0)
         for origin in 0..<UInt64(ForwardTable.nameMax) { table.add(origin, of: [1], to: member(1), now: 0) }
         #expect(!table.hasRoom(for: [1]) && table.hasRoom(for: [2]))
-        let over = table.expire(now: RequestTable.timeoutMilliseconds)
+        let over = table.expire(now: BootTime(milliseconds: RequestTable.timeoutMilliseconds))
         #expect(over.count == ForwardTable.nameMax && table.hasRoom(for: [1]))
     }
 }
@@ -136,7 +140,9 @@ import Wire
         var table = ForwardTable()
         let node = Member(
             id: NodeID(high: 1, low: 1), incarnation: Incarnation(generation: 1), name: "n2", control: "", data: "")
-        for origin in 1...3 as ClosedRange<UInt64> { table.add(origin, to: node, now: Int64(origin) * 1_000) }
+        for origin in 1...3 as ClosedRange<UInt64> {
+            table.add(origin, to: node, now: BootTime(milliseconds: Int64(origin) * 1_000))
+        }
         #expect(table.abandon(sentUpTo: 2_000) { _, _ in true } == [1, 2])
         #expect(table.abandon { _, _ in true } == [3])
     }

@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import Testing
 
 @testable import CarillonGateway
@@ -13,9 +14,11 @@ import Testing
             guard !hidden.hasTooMany(key, connections: 16) else { return }
             last += 1
             let now = Int64(last) * 1_000
-            hidden.opened(last, with: key, now: now)
+            hidden.opened(last, with: key, now: BootTime(milliseconds: now))
             if choosesIdentity { count += 1 }
-            if hidden.isCountDue(now: now) { hidden.counted(count, now: now) }
+            if hidden.isCountDue(now: BootTime(milliseconds: now)) {
+                hidden.counted(count, now: BootTime(milliseconds: now))
+            }
         }
     }
 

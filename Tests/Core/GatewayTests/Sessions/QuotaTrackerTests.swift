@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Codes
 import Testing
 
@@ -15,7 +17,7 @@ import Testing
     }
 
     private func connection(
-        _ descriptor: Int32, _ name: String?, waiting: Int = 0, acceptedAt: Int64 = 0
+        _ descriptor: Int32, name: String?, waiting: Int = 0, acceptedAt: BootTime = 0
     ) -> QuotaTracker.Connection {
         .init(descriptor: descriptor, name: name, acceptedAt: acceptedAt, waitingBytes: waiting)
     }
@@ -27,7 +29,8 @@ import Testing
     @Test func connectionsAreLimitedByName() {
         var tracker = tracker { ($0.caller.sessions, $0.connectionsPerMinute) = (2, 100_000) }
         var allowed: [UInt64] = []
-        for number in 1...9 as ClosedRange<UInt64> where tracker.allows(number, of: "scores", now: Int64(number)) {
+        for number in 1...9 as ClosedRange<UInt64>
+        where tracker.allows(number, of: "scores", now: BootTime(milliseconds: Int64(number))) {
             allowed.append(number)
             tracker.heard(number, of: "scores")
         }
@@ -41,9 +44,11 @@ import Testing
     /// libzmq connects the workers of a producer again when the node is back, and they have nothing to say.
     @Test func whoSaysNothingStaysUpToANumber() {
         var tracker = tracker { ($0.caller.sessions, $0.connectionsPerMinute) = (3, 100_000) }
-        let silent = (1...3).map { connection($0, nil, acceptedAt: Int64($0)) }
+        let silent = (1...3).map { connection($0, name: nil, acceptedAt: BootTime(milliseconds: Int64($0))) }
         for number in 1...3 as ClosedRange<UInt64> {
-            #expect(tracker.allows(number, of: "scores", as: "scores key", now: Int64(number)) == true)
+            #expect(
+                tracker.allows(number, of: "scores", as: "scores key", now: BootTime(milliseconds: Int64(number)))
+                    == true)
         }
         #expect(tracker.excess(silent, now: 86_400_000) == [])
         #expect(tracker.allows(4, of: "scores", now: 86_400_000) == false)
@@ -62,7 +67,7 @@ import Testing
             #expect(tracker.allows(number, of: "scores", as: "scores key", now: 10) == true)
         }
         #expect(tracker.allows(4, of: "other", as: "other key", now: 11) == true)
-        let all = (1...4).map { connection($0, nil, acceptedAt: 9) }
+        let all = (1...4).map { connection($0, name: nil, acceptedAt: 9) }
         #expect(tracker.excess(all, now: 10_000) == [])
         #expect(tracker.allows(5, of: "scores", now: 10_001) == false)
         #expect(tracker.excess([all[3]], now: 20_000) == [])
@@ -77,10 +82,10 @@ import Testing
     /// An attacker can delay a handshake to choose when it is let in, and so which other caller falls under suspicion.
     @Test func nobodyHasToWaitForWhatAnotherOneMayHaveDone() {
         var tracker = tracker()
-        let acceptedAt: Int64 = 100_000
+        let acceptedAt: BootTime = 100_000
         #expect(tracker.allows(1, of: "honest", now: acceptedAt + 1) == true)
         #expect(tracker.allows(2, of: "scores", now: acceptedAt + 4_300) == true)
-        let flood = connection(9, nil, waiting: QuotaTracker.unheardBytesMax + 1000, acceptedAt: acceptedAt)
+        let flood = connection(9, name: nil, waiting: QuotaTracker.unheardBytesMax + 1000, acceptedAt: acceptedAt)
         #expect(tracker.excess([flood], now: acceptedAt + 4_400) == [9], "it is cut all the same")
         #expect(tracker.allows(3, of: "honest", now: acceptedAt + 4_500) == true)
         #expect(tracker.allows(4, of: "scores", now: acceptedAt + 4_500) == true)
@@ -91,11 +96,12 @@ import Testing
         var allowed = (scores: 0, honest: 0)
         for number in 1...131 as ClosedRange<UInt64> {
             let now = Int64(number) * 20_000
-            if tracker.allows(1000 + number, of: "honest", now: now) { allowed.honest += 1 }
-            if tracker.allows(number, of: "scores", now: now) {
+            if tracker.allows(1000 + number, of: "honest", now: BootTime(milliseconds: now)) { allowed.honest += 1 }
+            if tracker.allows(number, of: "scores", now: BootTime(milliseconds: now)) {
                 allowed.scores += 1
-                let flood = connection(9, nil, waiting: QuotaTracker.unheardBytesMax + 1, acceptedAt: now)
-                _ = tracker.excess([flood], now: now + 20)
+                let flood = connection(
+                    9, name: nil, waiting: QuotaTracker.unheardBytesMax + 1, acceptedAt: BootTime(milliseconds: now))
+                _ = tracker.excess([flood], now: BootTime(milliseconds: now + 20))
             }
             tracker.heard(1000 + number, of: "honest")
             tracker.ended("honest")
@@ -149,8 +155,8 @@ import Testing
     @Test func theConnectionThatHoldsMostIsCutFirst() {
         var tracker = tracker { $0.waitingBytes = 1000 }
         let all = [
-            connection(1, "scores", waiting: 300), connection(2, "scores", waiting: 600),
-            connection(3, "scores", waiting: 400), connection(4, "other", waiting: 9000),
+            connection(1, name: "scores", waiting: 300), connection(2, name: "scores", waiting: 600),
+            connection(3, name: "scores", waiting: 400), connection(4, name: "other", waiting: 9000),
         ]
         #expect(tracker.excess(all, now: 0) == [2])
         #expect(refused(tracker, "scores", .waitingBytes) == 1 && refused(tracker, "other", .waitingBytes) == 0)
@@ -170,19 +176,21 @@ import Testing
     /// Days of heartbeats look like bytes that nobody reads.
     @Test func heartbeatsAreNoFlood() {
         var tracker = tracker { $0.waitingBytes = 1000 }
-        #expect(tracker.excess([connection(1, "scores", waiting: 1_400_000)], now: 86_400_000) == [])
-        #expect(tracker.excess([connection(1, nil, waiting: 1_400_000)], now: 86_400_000) == [], "nor of who is silent")
+        #expect(tracker.excess([connection(1, name: "scores", waiting: 1_400_000)], now: 86_400_000) == [])
+        #expect(
+            tracker.excess([connection(1, name: nil, waiting: 1_400_000)], now: 86_400_000) == [],
+            "nor of who is silent")
     }
 
     @Test func whoeverSentWhatCannotBeReadHasToWaitLongerEachTime() {
         var tracker = tracker()
-        var now: Int64 = 1_000_000
+        var now: BootTime = 1_000_000
         var waits: [Int64] = []
         for number in 1...9 as ClosedRange<UInt64> {
             #expect(tracker.allows(number, of: "scores", now: now + 3) == true)
             #expect(tracker.allows(100 + number, of: "honest", now: now + 4) == true)
             tracker.heard(100 + number, of: "honest")
-            let flood = connection(9, nil, waiting: QuotaTracker.unheardBytesMax + 1, acceptedAt: now)
+            let flood = connection(9, name: nil, waiting: QuotaTracker.unheardBytesMax + 1, acceptedAt: now)
             #expect(tracker.excess([flood], now: now + 20) == [9])
             let begin = now
             while !tracker.allows(50, of: "scores", now: now) { now += 60_000 }

@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 
 @testable import CarillonGateway
@@ -5,7 +7,7 @@ import Testing
 @Suite struct RateLimitTests {
     @Test func aRateAllowsItsBurstAndThenItself() {
         var limit = RateLimit(60, inMilliseconds: 60_000, burst: 3)
-        let taken = (0..<10_000).filter { limit.charge(now: Int64(1_000_000 + $0)) }
+        let taken = (0..<10_000).filter { limit.charge(now: BootTime(milliseconds: Int64(1_000_000 + $0))) }
         #expect(taken.count == 12, "three at once and one each second: \(taken)")
         #expect(taken.prefix(3) == [0, 1, 2])
     }

@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -5,7 +7,7 @@ import Wire
 
 @Suite struct SessionTableTests {
     private func session(
-        _ identity: UInt8, user: String = "scores", role: Role = .producer, heardAt: Int64 = 0
+        _ identity: UInt8, user: String = "scores", role: Role = .producer, heardAt: BootTime = 0
     ) -> Session {
         Session(
             Principal(user: user, credential: user + "#key", role: role),
@@ -14,7 +16,7 @@ import Wire
     }
 
     private func open(_ table: inout SessionTable, _ session: Session, now: Int64 = 0) -> Bool {
-        table.open(session, now: now)
+        table.open(session, now: BootTime(milliseconds: now))
     }
 
     private func find(_ table: inout SessionTable, _ identity: UInt8) -> Session? {
@@ -89,6 +91,7 @@ import Wire
         let listener = session(1)
         listener.isGreetedByListener = true
         #expect(open(&table, listener))
-        #expect(table.makeRoom(for: session(2), most: 1, now: now) && find(&table, 1) === listener)
+        #expect(
+            table.makeRoom(for: session(2), most: 1, now: BootTime(milliseconds: now)) && find(&table, 1) === listener)
     }
 }

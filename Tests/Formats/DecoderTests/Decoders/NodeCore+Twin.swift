@@ -105,5 +105,5 @@ extension NodeTwin {
     }
 
     /// The log has come to this state.
-    func become(_ state: ClusterState) { change { core, _ in _ = core.log.install(state, now: 0) } }
+    func become(_ state: ClusterState) { change { core, _ in _ = core.log.install(state, now: .zero) } }
 }

@@ -28,7 +28,7 @@ extension NodeTwin {
         let principal = Principal(user: user, credential: user, role: isAdmin ? Role.admin : Role.producer)
         let connection = Connection(number: isAdmin ? 2 : 1)
         _ = gateway.greet(principal, on: connection, client: "test", sequence: 0, now: now)
-        gateway.receive(message, from: connection, core, now: now) { principal }
+        gateway.receive(message, from: connection, core: core, now: now) { principal }
         if obeyGateway() { settle() }
     }
 

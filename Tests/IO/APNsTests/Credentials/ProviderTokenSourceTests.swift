@@ -39,8 +39,8 @@ import Testing
             Issue.record("unexpected case")
             return
         }
-        now.bootMilliseconds += 25 * 60_000
-        now.wallMilliseconds += 25 * 60_000
+        now.boot += 25 * 60_000
+        now.wall += 25 * 60_000
         for _ in 0..<10_000 {
             source.expired(serial: first.serial, now)
             guard case .token(let token) = source.current(now) else {

@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 
 @testable import CarillonAPNs
@@ -17,8 +19,8 @@ import Testing
 
     @Test func connectionsAreReplacedTheMoreSeldomTheMoreWereGivenUp() {
         var trust = ManagementTrust()
-        var times: [Int64] = []
-        var now: Int64 = 0
+        var times: [BootTime] = []
+        var now: BootTime = 0
         for _ in 0..<9 {
             now = trust.mayReplaceAt(now)
             trust.gaveUp(now)

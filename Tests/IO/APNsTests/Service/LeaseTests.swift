@@ -1,4 +1,5 @@
 import CLinux
+import CarillonClockLiterals
 import CarillonDelivery
 import CarillonHTTP2
 import CarillonHTTP2Server
@@ -9,7 +10,7 @@ import Testing
 @testable import CarillonAPNs
 
 @Suite struct LeaseTests {
-    private func leased(until deadline: Int64, _ seen: Lock<Int>) throws -> ServiceBench {
+    private func leased(until deadline: BootTime, _ seen: Lock<Int>) throws -> ServiceBench {
         try ServiceBench(change: { $0.leasedUntilBootMilliseconds = deadline }) { turn in
             for request in turn.requests {
                 seen.withLock { $0 += 1 }
@@ -25,23 +26,24 @@ import Testing
         expectSoon("the offers are in their lanes") { bench.service.statistics().loops[0].lanes == 50 }
         for _ in 0..<20 { bench.server.each { _ in } }
         #expect(seen.withLock { $0 } == 0)
-        bench.service.lease(SendingLease(untilBootMilliseconds: Clock.bootMilliseconds() + 60_000))
+        bench.service.lease(
+            SendingLease(untilBootMilliseconds: BootTime(milliseconds: Clock.bootMilliseconds() + 60_000)))
         expectSoon("all leave with the lease") { bench.acceptedCount == 50 }
-        bench.service.lease(SendingLease(untilBootMilliseconds: Clock.bootMilliseconds() - 1))
+        bench.service.lease(SendingLease(untilBootMilliseconds: BootTime(milliseconds: Clock.bootMilliseconds() - 1)))
         bench.offer(50..<60)
         expectSoon("more are in their lanes") { bench.service.statistics().loops[0].lanes == 10 }
         for _ in 0..<20 { bench.server.each { _ in } }
         #expect(seen.withLock { $0 } == 50)
         // The newest version leaves when the lease is back.
         bench.offer(50..<60, sequence: 2)
-        bench.service.lease(SendingLease(untilBootMilliseconds: .max))
+        bench.service.lease(SendingLease(untilBootMilliseconds: .distantFuture))
         expectSoon("they leave in the end") { bench.acceptedCount == 60 }
         bench.stop()
     }
 
     @Test func aLeaseRunsOutByItself() throws {
         let bodies = Lock<[String]>([])
-        let bench = try ServiceBench(change: { $0.leasedUntilBootMilliseconds = .max }) { turn in
+        let bench = try ServiceBench(change: { $0.leasedUntilBootMilliseconds = .distantFuture }) { turn in
             for request in turn.requests {
                 bodies.withLock { $0.append(request.bodyText) }
                 turn.respond(request)
@@ -51,7 +53,7 @@ import Testing
         bench.offer(0..<1, sequence: sequence)
         expectSoon("the connection is open") { bench.acceptedCount == 1 }
         let deadline = Clock.bootMilliseconds() + 300
-        bench.service.lease(SendingLease(untilBootMilliseconds: deadline))
+        bench.service.lease(SendingLease(untilBootMilliseconds: BootTime(milliseconds: deadline)))
         expectSoon("the lease is over") {
             sequence += 1
             bench.offer(0..<1, sequence: sequence)
@@ -83,7 +85,7 @@ import Testing
         #expect(bench.service.withdraw(keyHandles: Array(10..<20)))
         // Offered after the withdrawal: the key has come back.
         bench.offer(15..<16, sequence: 1)
-        bench.service.lease(SendingLease(untilBootMilliseconds: .max))
+        bench.service.lease(SendingLease(untilBootMilliseconds: .distantFuture))
         expectSoon("the others arrive") { bench.acceptedCount == 21 }
         expectSoon("the figures say so") { bench.service.statistics().loops[0].counters.withdrawn == 10 }
         #expect(bench.reports.withLock { $0.count } == 21)
@@ -118,7 +120,7 @@ import Testing
         }
         #expect(bench.service.offer(batch).isEmpty)
         expectSoon("they are on the connection") { bench.service.statistics().apps[0].requests == 200 }
-        var lease = SendingLease(untilBootMilliseconds: pauses ? .max : 0)
+        var lease = SendingLease(untilBootMilliseconds: pauses ? .distantFuture : 0)
         if pauses { lease.pausedApps = [0] }
         bench.service.lease(lease)
         isHeld.withLock { $0 = pauses }
@@ -128,7 +130,7 @@ import Testing
         #expect(app.unprocessed > 100)
         for _ in 0..<20 { bench.server.each { _ in } }
         #expect(seen.withLock { $0 } < 60)
-        bench.service.lease(SendingLease(untilBootMilliseconds: .max))
+        bench.service.lease(SendingLease(untilBootMilliseconds: .distantFuture))
         // A pause gives the pushes back to the core.
         if !pauses { expectSoon("all arrive in the end") { bench.acceptedCount == 200 } }
         bench.stop()

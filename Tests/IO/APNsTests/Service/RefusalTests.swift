@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonDelivery
 import CarillonHTTP2
 import CarillonHTTP2Server

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonClockLiterals
 import CarillonCluster
 import CarillonConfiguration
 import CarillonCoreTypes

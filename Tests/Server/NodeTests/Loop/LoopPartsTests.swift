@@ -1,4 +1,5 @@
 import CarillonAPNs
+import CarillonClockLiterals
 import CarillonCluster
 import CarillonConfiguration
 import CarillonDelivery

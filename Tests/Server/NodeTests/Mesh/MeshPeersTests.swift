@@ -1,3 +1,5 @@
+import CarillonClockLiterals
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -36,7 +38,7 @@ import Wire
 
     @Test func complaintsComeOnceAMinuteForEach() {
         var peers = MeshPeers()
-        let times: [(String, Int64)] = [
+        let times: [(String, BootTime)] = [
             ("n1", 0), ("n1", 59_999), ("n2", 10), ("n1", 60_000), ("n2", 60_009), ("n2", 60_010),
         ]
         let told = times.map { name, now in peers.claimComplaint(about: name, now: now) }

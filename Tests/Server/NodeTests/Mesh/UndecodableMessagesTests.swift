@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import Codes
 import Testing
 import Wire

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonConfiguration
 import CarillonGateway
 import Testing

@@ -114,7 +114,7 @@ import Wire
         ]
         let data = PageData(
             own: own, nodes: [NodeResponse(name: own, result: .success(status))], responses: responses, earlier: [:],
-            now: node.now.wallMilliseconds)
+            now: node.now.wall.milliseconds)
         return Page(address)?.response(data).text ?? ""
     }
 }

@@ -1,4 +1,5 @@
 package import CarillonDelivery
+package import CarillonPrimitives
 package import LiveActivity
 package import Wire
 
@@ -23,8 +24,8 @@ package struct ActivityResponse: Hashable, Sendable {
     package var scheduled: [ScheduledStartView] = []
     package var scheduledCount: Int = 0
     package var timeline: TimelineView?
-    /// When its scheduled end is due, in milliseconds since 1970.
-    package var endsAt: Int64?
+    /// When its scheduled end is due.
+    package var endsAt: WallTime?
     package var isCancelled: Bool = false
 
     package init(
@@ -48,8 +49,8 @@ package struct ActivityToken: Hashable, Sendable {
     package var attributesType: [UInt8]
     /// The device that the token belongs to.
     package var name: DeviceName
-    /// When the token was registered, in milliseconds since 1970.
-    package var registeredAtMilliseconds: Int64
+    /// When the token was registered.
+    package var registeredAtMilliseconds: WallTime
     /// Whether the token has yet to get the state that is sent on registration.
     package var isBehind: Bool
     /// Why the token is in quarantine; nil while it is in use.
@@ -60,11 +61,11 @@ package struct ActivityToken: Hashable, Sendable {
     package var isLate: Bool = false
     /// Whether the update token's card was started after the end, and waits for the next run.
     package var awaitsNextRun: Bool = false
-    /// Until when the update token waits for the `run` that it names, in milliseconds since 1970.
-    package var awaitsRunUntil: Int64?
+    /// Until when the update token waits for the `run` that it names.
+    package var awaitsRunUntil: WallTime?
 
     package init(
-        destination: Destination, attributesType: [UInt8], name: DeviceName, registeredAtMilliseconds: Int64,
+        destination: Destination, attributesType: [UInt8], name: DeviceName, registeredAtMilliseconds: WallTime,
         isBehind: Bool, fault: TokenFault? = nil, isOnChannel: Bool = false
     ) {
         self.destination = destination
@@ -83,13 +84,13 @@ package struct ActivityStart: Hashable, Sendable {
     /// The instance of the activity that the start is for.
     package var instance: UInt32
     package var state: StartState
-    /// When the start entered this state, in milliseconds since 1970.
-    package var sinceMilliseconds: Int64
+    /// When the start entered this state.
+    package var sinceMilliseconds: WallTime
     /// Why the start failed; empty if it has not.
     package var reason: String
     package var card: CardReason?
 
-    package init(name: DeviceName, instance: UInt32, state: StartState, sinceMilliseconds: Int64, reason: String) {
+    package init(name: DeviceName, instance: UInt32, state: StartState, sinceMilliseconds: WallTime, reason: String) {
         self.name = name
         self.instance = instance
         self.state = state

@@ -1,3 +1,5 @@
+package import CarillonPrimitives
+
 /// The response to a `CardInput` or a `ScheduleInput`.
 package enum CardResponse: Hashable, Sendable {
     /// The payload and timestamp of an activity's newest update or end, returned to a card that may have missed it.
@@ -20,7 +22,7 @@ package enum CardResponse: Hashable, Sendable {
     /// How many starts were moved or cancelled. `timeline` is nil for a cancellation, and without pending entries.
     case rescheduled(starts: Int, timeline: TimelineMove?)
     /// `began` is when the instance's first start was accepted. It is for phones whose cards can outlive their name.
-    case keep(State?, began: Int64? = nil)
+    case keep(State?, began: WallTime? = nil)
     /// The app should take the card off the screen.
     case remove(CardReason)
 }

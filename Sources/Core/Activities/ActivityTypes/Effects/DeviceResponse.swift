@@ -1,4 +1,5 @@
 package import CarillonDelivery
+package import CarillonPrimitives
 package import Codes
 package import Wire
 
@@ -48,11 +49,12 @@ package struct DeviceSummary: Hashable, Sendable {
         /// The attributes type that a push-to-start token starts. Empty if it serves all types, and for an ordinary
         /// token.
         package var attributesType: [UInt8]
-        package var registeredAtMilliseconds: Int64
+        package var registeredAtMilliseconds: WallTime
         package var fault: TokenFault?
 
         package init(
-            destination: Destination, attributesType: [UInt8], registeredAtMilliseconds: Int64, fault: TokenFault? = nil
+            destination: Destination, attributesType: [UInt8], registeredAtMilliseconds: WallTime,
+            fault: TokenFault? = nil
         ) {
             self.destination = destination
             self.attributesType = attributesType

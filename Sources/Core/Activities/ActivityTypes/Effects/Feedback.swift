@@ -11,11 +11,12 @@ package enum Feedback: Hashable, Sendable {
         /// For an update token, the activity that it subscribes to; nil for a device's token.
         package let activity: Key?
         package let reason: String
-        /// When APNs says that the token became invalid, in milliseconds since 1970.
-        package let sinceMilliseconds: Int64?
+        /// When APNs says that the token became invalid.
+        package let sinceMilliseconds: WallTime?
 
-        package init(token: Destination, device: DeviceName?, activity: Key?, reason: String, sinceMilliseconds: Int64?)
-        {
+        package init(
+            token: Destination, device: DeviceName?, activity: Key?, reason: String, sinceMilliseconds: WallTime?
+        ) {
             self.token = token
             self.device = device
             self.activity = activity

@@ -1,3 +1,4 @@
+package import CarillonPrimitives
 package import Wire
 
 /// A timeline's entries as futures, and what a loss of data does to them.
@@ -6,8 +7,8 @@ extension StoredTimeline {
     /// running.
     package func plans(_ state: FutureState) -> [PlanView] {
         let handled: [(at: Int64, isEnd: Bool, state: FutureState)] = past.map { ($0.at, $0.isEnd, $0.result.state) }
-        let end: Int64? = endMilliseconds
-        let all = handled + pending.map { ($0.atMilliseconds, $0.atMilliseconds == end, .pending) }
+        let end: WallTime? = endMilliseconds
+        let all = handled + pending.map { ($0.atMilliseconds, $0.dueAt == end, .pending) }
         return all.indices.filter { all[$0].state == state }.map {
             PlanView(all[$0].isEnd ? PlanView.Kind.end : .timeline, id: entryID($0), dueAt: all[$0].at)
         }
@@ -16,23 +17,23 @@ extension StoredTimeline {
     /// Applies a loss of data. `unsettled` has the IDs of the key's stored events that have no outcome, and `newest`
     /// the ID of its newest event.
     package mutating func recover(
-        from loss: DataLoss, unsettled: [[UInt8]], newest: [UInt8], recent: RecentEvents, now: Int64
+        from loss: DataLoss, unsettled: [[UInt8]], newest: [UInt8], recent: RecentEvents, now: WallTime
     ) {
         for index in unsentEntries(unsettled: unsettled, newest: newest, recent: recent) {
             past[index].result = Result(past[index].result.state.after(.foundUnsent))
         }
-        while let first = pending.first, loss.affects(.pending, dueAt: first.atMilliseconds) {
+        while let first = pending.first, loss.affects(.pending, dueAt: first.dueAt) {
             pass(.recovered, now: now)
         }
     }
 
     /// Moves the first entry of `pending` to `past`, with the result that `event` leads to.
-    package mutating func pass(_ event: FutureState.Event, now: Int64) {
+    package mutating func pass(_ event: FutureState.Event, now: WallTime) {
         pass(as: Result(FutureState.pending.after(event)), now: now)
     }
 
-    package mutating func passAll(dueBy time: Int64, _ event: FutureState.Event, now: Int64) {
-        while let first = pending.first, first.atMilliseconds <= time { pass(event, now: now) }
+    package mutating func passAll(dueBy time: WallTime, _ event: FutureState.Event, now: WallTime) {
+        while let first = pending.first, first.dueAt <= time { pass(event, now: now) }
     }
 
     /// The positions in `past` of the entries whose events will never be sent.

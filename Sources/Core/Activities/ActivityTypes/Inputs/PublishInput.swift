@@ -1,3 +1,4 @@
+package import CarillonPrimitives
 package import LiveActivity
 package import Wire
 
@@ -45,10 +46,10 @@ package struct PublishInput: Hashable, Sendable {
     package var priority: UInt8
     /// The producer's revision of the state. The event is refused if the instance already has a higher one.
     package var revision: Optional<Int64>
-    /// The earliest time at which the event may be sent, in milliseconds since 1970.
-    package var notBeforeMilliseconds: Optional<Int64>
-    /// When the event expires, in milliseconds since 1970.
-    package var expiresAtMilliseconds: Optional<Int64>
+    /// The earliest time at which the event may be sent.
+    package var notBeforeMilliseconds: Optional<WallTime>
+    /// When the event expires.
+    package var expiresAtMilliseconds: Optional<WallTime>
     /// The devices that a start is for. With nil, no device is started.
     package var audience: Optional<StartAudience>
     /// The topics, recipients and translated alerts of a start that has more than a single recipient or alert. If set,
@@ -79,15 +80,15 @@ package struct PublishInput: Hashable, Sendable {
     /// The entries that replace the key's timeline; nil keeps the current timeline. The gateway has already checked
     /// them. An end carries no entries.
     package var timeline: Optional<[TimelineEntry]>
-    /// When a split activity accepted the event, in milliseconds since 1970. Set only in the copy for a partition.
-    package var acceptedAtMilliseconds: Optional<Int64>
+    /// When a split activity accepted the event. Set only in the copy for a partition.
+    package var acceptedAtMilliseconds: Optional<WallTime>
     package var limits: Limits
 
     /// Makes an event. A nil `priority` is chosen by `DefaultPriority`.
     package init(
         origin: UInt64, producer: [UInt8], app: UInt16, key: Key, instance: UInt32?, begins: Bool, replaces: Bool,
         eventID: [UInt8], event: EventKind, important: Bool, priority: UInt8?, revision: Int64?,
-        notBeforeMilliseconds: Int64?, expiresAtMilliseconds: Int64?, acceptedAtMilliseconds: Int64?,
+        notBeforeMilliseconds: WallTime?, expiresAtMilliseconds: WallTime?, acceptedAtMilliseconds: WallTime?,
         audience: StartAudience?, targets: StartTargets?, payload: [UInt8], layout: PayloadLayout, wantsReceipts: Bool,
         conflates: Bool, isUnstored: Bool, wantsFallback: Bool, isEntry: Bool, lifecycle: LifecycleOptions,
         storedLifecycle: StoredLifecycle?, timeline: [TimelineEntry]?, limits: Limits

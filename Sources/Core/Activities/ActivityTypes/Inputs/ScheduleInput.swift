@@ -1,10 +1,11 @@
+package import CarillonPrimitives
 package import Wire
 
 /// Moves or cancels starts that are not due yet. The reply is `CardResponse.rescheduled`.
 package struct ScheduleInput: Hashable, Sendable {
     package enum Operation: Hashable, Sendable {
-        /// Makes the starts due at this time, in milliseconds since 1970. A time in the past means now.
-        case move(notBeforeMilliseconds: Int64)
+        /// Makes the starts due at this time. A time in the past means now.
+        case move(notBeforeMilliseconds: WallTime)
         case cancel
     }
 

@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+package import CarillonPrimitives
 import LiveActivity
 package import Wire
 
@@ -24,7 +25,7 @@ package struct ActivityChange: Hashable, Sendable {
     private var startsMax: Int64 = 0
     /// The event ID of the scheduled start to move or cancel; empty means all scheduled starts.
     private var eventID: [UInt8] = []
-    private var notBeforeMilliseconds: Int64 = 0
+    private var notBeforeMilliseconds: WallTime = .zero
 
     package init() {}
 
@@ -63,9 +64,9 @@ package struct ActivityChange: Hashable, Sendable {
 
     /// The change's event as an input for the partition `key`; nil if the change carries no event. The automatic end is
     /// removed, because the activity publishes that itself.
-    package func event(for key: Key, app: UInt16, now: Int64) -> PublishInput? {
+    package func event(for key: Key, app: UInt16, now: WallTime) -> PublishInput? {
         guard let record else { return nil }
-        let acceptedAt: Int64 = min(now, record.acceptedAtMilliseconds)
+        let acceptedAt: WallTime = min(now, record.acceptedAtMilliseconds)
         var lifecycle: StoredLifecycle? = record.lifecycle
         lifecycle?.idleEndSeconds = 0
         return PublishInput(

@@ -1,12 +1,12 @@
+package import CarillonPrimitives
 package import Wire
 
-/// What the owner keeps in memory about a name's latest calls, if they were unusual. Times are in milliseconds since
-/// 1970.
+/// What the owner keeps in memory about a name's latest calls, if they were unusual.
 package struct CallHistory {
     /// Refusals without an accepted call between them.
     private struct Streak {
-        let firstAt: Int64
-        var lastAt: Int64
+        let firstAt: WallTime
+        var lastAt: WallTime
         var count: Int = 1
         var longestGap: Int64 = 0
     }
@@ -27,8 +27,8 @@ package struct CallHistory {
     private var streak: Streak?
     /// How many late calls have followed `dispute` without taking its place.
     private var hiddenCount: Int = 0
-    private var retry: (id: UInt64, firstAt: Int64)?
-    private var warnedAt: Int64?
+    private var retry: (id: UInt64, firstAt: WallTime)?
+    private var warnedAt: WallTime?
 
     package init() {}
 
@@ -37,7 +37,7 @@ package struct CallHistory {
 
     /// Records a call. Nil means that it was carried out as stated. `isOvertaken` means that it is a `put` with a lower
     /// revision than the open run's, which counts as late until such refusals persist.
-    package mutating func record(_ latest: Dispute?, isOvertaken: Bool = false, now: Int64) {
+    package mutating func record(_ latest: Dispute?, isOvertaken: Bool = false, now: WallTime) {
         let earlier: Int = dispute.flatMap { $0.cause == latest?.cause ? $0.count : nil } ?? 0
         if latest?.cause != .retry { retry = nil }
         // A straggler must not hide that the backend's current calls are refused.
@@ -48,7 +48,7 @@ package struct CallHistory {
         dispute = latest
         dispute?.count = earlier + 1
         if isOvertaken, !followsLastingDispute, earlier + 1 < Dispute.lastingRefusalsMin { dispute?.isLate = true }
-        dispute?.lastAt = now
+        dispute?.lastAt = now.milliseconds
         guard let latest, latest.cause.refusal != nil, !latest.isRoutine else { return streak = nil }
         guard var longer = streak, now - longer.lastAt <= Self.gapMax else {
             return streak = Streak(firstAt: now, lastAt: now)
@@ -61,28 +61,30 @@ package struct CallHistory {
 
     /// Whether an end that has left the cards running stays in view. If calls for a run go on long after its end, their
     /// backend was not done with it after all.
-    private func hidesStraggler(now: Int64) -> Bool {
+    private func hidesStraggler(now: WallTime) -> Bool {
         guard let end = unappliedEnd else { return false }
-        let goesOn: Bool = hiddenCount + 1 >= Dispute.lastingRefusalsMin && now - end.lastAt >= Self.lockoutMilliseconds
+        let goesOn: Bool =
+            hiddenCount + 1 >= Dispute.lastingRefusalsMin
+            && now - WallTime(milliseconds: end.lastAt) >= Self.lockoutMilliseconds
         return end.cause != .otherRun || !goesOn
     }
 
     /// Whether calls have been refused for five minutes, and still come at their pace.
-    package func isLockedOut(now: Int64) -> Bool {
+    package func isLockedOut(now: WallTime) -> Bool {
         guard let streak, streak.count >= Self.lockoutCountMin else { return false }
         return streak.lastAt - streak.firstAt >= Self.lockoutMilliseconds
             && now - streak.lastAt <= max(Self.minute, 2 * streak.longestGap)
     }
 
     /// Records a retry. Returns whether the backend has sent nothing else for a minute, and so means it.
-    package mutating func insists(onID id: UInt64, now: Int64) -> Bool {
+    package mutating func insists(onID id: UInt64, now: WallTime) -> Bool {
         if let retry, retry.id == id { return now - retry.firstAt >= Self.minute }
         retry = (id, now)
         return false
     }
 
     /// Whether an ack may have warnings now. Clients log each, so a name gets them once a minute.
-    package mutating func admitsWarnings(now: Int64) -> Bool {
+    package mutating func admitsWarnings(now: WallTime) -> Bool {
         if let warnedAt, abs(now - warnedAt) < Self.minute { return false }
         warnedAt = now
         return true

@@ -1,3 +1,4 @@
+package import CarillonPrimitives
 package import Codes
 import LiveActivity
 package import Wire
@@ -33,9 +34,9 @@ package struct PutInput: Sendable {
     /// Whether the call or one of its timeline entries asks for fallback notifications.
     package var hasFallback: Bool { wantsFallback || event.timeline?.contains(where: \.fallback) == true }
 
-    /// When the call's timeline ends the run, in milliseconds since 1970.
-    package var timelineEnd: Int64? {
-        event.timeline?.last.flatMap { $0.summary.event == .end ? $0.atMilliseconds : nil }
+    /// When the call's timeline ends the run.
+    package var timelineEnd: WallTime? {
+        event.timeline?.last.flatMap { $0.summary.event == .end ? $0.dueAt : nil }
     }
 }
 

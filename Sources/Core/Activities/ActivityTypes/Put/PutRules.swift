@@ -1,7 +1,8 @@
+package import CarillonPrimitives
 import Codes
 package import Wire
 
-/// Decides what a `put` or an `end` does (Docs/Put.md). It is pure. Times are in milliseconds since 1970.
+/// Decides what a `put` or an `end` does (Docs/Put.md). It is pure.
 package struct PutRules {
     /// What becomes of the previous run when another opens.
     package enum Succession: Equatable {
@@ -19,7 +20,7 @@ package struct PutRules {
         case refuse(PutRefusal)
         case open(Succession)
         /// The call may be a late one of the run that ended at this time, so only the waiting cards get it.
-        case openForWaitingCards(endedAt: Int64)
+        case openForWaitingCards(endedAt: WallTime)
         case update
         /// The call shows what the previous one did.
         case skip
@@ -33,7 +34,7 @@ package struct PutRules {
         /// The end is for another run than the latest, which is remembered as over.
         case retire
         /// The backend agrees with an admin's end, so a reset by prefix must leave the run alone.
-        case confirm(endedAt: Int64)
+        case confirm(endedAt: WallTime)
         /// The backend ends a run that an admin has ended and reset, so late calls are kept out again.
         case undoReset
         /// A repeated end adds `allow_reopen`.
@@ -51,9 +52,9 @@ package struct PutRules {
     private let revision: Int64?
     package let memory: RunMemory
     package let phase: RunPhase
-    private let now: Int64
+    private let now: WallTime
 
-    package init(call: PutDigest, revision: Int64?, memory: RunMemory, phase: RunPhase, now: Int64) {
+    package init(call: PutDigest, revision: Int64?, memory: RunMemory, phase: RunPhase, now: WallTime) {
         assert(phase.admits(memory.closure), "the phase contradicts the memory")
         (self.call, self.revision, self.memory, self.phase, self.now) = (call, revision, memory, phase, now)
     }
@@ -92,11 +93,11 @@ package struct PutRules {
 
     /// `timelineEnd` is when the call's timeline ends the run. `hasWaitingCards` means that an app has started a card
     /// since the end.
-    package func decidePut(timelineEnd: Int64?, hasWaitingCards: Bool) -> PutDecision {
+    package func decidePut(timelineEnd: WallTime?, hasWaitingCards: Bool) -> PutDecision {
         if namesEndedRun {
             return .refuse(PutRefusal(Fault(.ended, "this run has ended; give the next one another `run`"), .runEnded))
         }
-        if namesOtherRun || !phase.isOpen, timelineEnd ?? .max <= now {
+        if namesOtherRun || !phase.isOpen, timelineEnd ?? .distantFuture <= now {
             return .refuse(PutRefusal(Fault(.ended, "the timeline's end has passed, so the call opens no run"), nil))
         }
         if resumesResetRun { return .open(.resumes) }
@@ -115,7 +116,7 @@ package struct PutRules {
         }
     }
 
-    private func decidePut(afterEndAt time: Int64, hasWaitingCards: Bool) -> PutDecision {
+    private func decidePut(afterEndAt time: WallTime, hasWaitingCards: Bool) -> PutDecision {
         guard abs(now - time) < Self.lateCallMilliseconds else { return .open(.follows) }
         guard hasWaitingCards else {
             let remedy: String = "to reopen it, give a new `run`, or give each `end` the field `allow_reopen`"
@@ -162,7 +163,7 @@ package struct PutRules {
     }
 
     /// Whether a poller should go on. `cards` counts those that exist or are awaited.
-    package static func isWatched(_ memory: RunMemory, cards: Int, hasPendingStarts: Bool, now: Int64) -> Bool {
+    package static func isWatched(_ memory: RunMemory, cards: Int, hasPendingStarts: Bool, now: WallTime) -> Bool {
         cards > 0 || hasPendingStarts || memory.notifiesUsers || now - memory.grownAt < watchedMilliseconds
     }
 

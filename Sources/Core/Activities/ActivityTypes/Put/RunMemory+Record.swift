@@ -1,3 +1,4 @@
+package import CarillonPrimitives
 package import Wire
 
 /// Converts between a `RunMemory` and its stored form.
@@ -16,7 +17,7 @@ extension RunMemory {
     ///   - newestDueAt: When the key's newest event was due. No real end of the run lies before that.
     ///   - call: The call that is being served, if any. Only a call with a held audience can recognize it. To any
     ///     other it is somebody else's audience, and is stored again as it was.
-    package init(_ record: RunRecord, newestDueAt: Int64, call: PutDigest?) {
+    package init(_ record: RunRecord, newestDueAt: WallTime, call: PutDigest?) {
         self.init(instance: record.instance)
         usesPut = record.usesPut
         run = record.run
@@ -29,18 +30,22 @@ extension RunMemory {
         attributesType = record.attributesType
         notifiesUsers = record.notifiesUsers
         revision = record.revision
-        grownAt = record.grownAt
+        grownAt = WallTime(milliseconds: record.grownAt)
         recentAlerts = record.recentAlerts
         alertIDs = record.alertIDs
-        if record.endedAt != 0 { closure = record.endedAt < newestDueAt ? .waived : .confirmed(at: record.endedAt) }
+        if record.endedAt != 0 {
+            closure =
+                WallTime(milliseconds: record.endedAt) < newestDueAt
+                ? .waived : .confirmed(at: WallTime(milliseconds: record.endedAt))
+        }
         if let call, record.audience == ~call.audience {
-            audience = .held(call.audience, formerRunEndedAt: record.grownAt)
+            audience = .held(call.audience, formerRunEndedAt: WallTime(milliseconds: record.grownAt))
         } else if record.audience != 0 {
             audience = .started(record.audience)
         }
     }
 
-    package func record(newestDueAt: Int64) -> RunRecord {
+    package func record(newestDueAt: WallTime) -> RunRecord {
         assert(max(pastRuns.count, replacedRuns.count) <= RunRecord.pastRunsMax, "more runs than a row can hold")
         assert(alertIDs.count <= RunRecord.alertIDsMax, "more alert IDs than a row can hold")
         assert(recentAlerts.count <= RunRecord.recentAlertsMax, "more alerts than a row can hold")
@@ -57,21 +62,21 @@ extension RunMemory {
         record.attributesType = attributesType
         record.notifiesUsers = notifiesUsers
         record.revision = revision
-        record.grownAt = grownAt
+        record.grownAt = grownAt.milliseconds
         record.recentAlerts = recentAlerts
         record.alertIDs = alertIDs
         switch closure {
         case .byEvent: break
         // The node that accepted the event may have had a faster clock.
-        case .confirmed(let time): record.endedAt = max(time, newestDueAt)
-        case .waived: record.endedAt = newestDueAt - Self.waiverMilliseconds
+        case .confirmed(let time): record.endedAt = max(time, newestDueAt).milliseconds
+        case .waived: record.endedAt = (newestDueAt - Self.waiverMilliseconds).milliseconds
         }
         switch audience {
         case .none: break
         case .started(let hash): record.audience = hash
         case .held(let hash, let endedAt):
             record.audience = ~hash
-            record.grownAt = endedAt
+            record.grownAt = endedAt.milliseconds
         }
         return record
     }

@@ -1,6 +1,7 @@
+package import CarillonPrimitives
 package import Wire
 
-/// Which alerts are new, and what one run leaves to the next. Times are in milliseconds since 1970.
+/// Which alerts are new, and what one run leaves to the next.
 extension RunMemory {
     /// An alert is not sent again within this time, even if other calls came between, as from a flapping source.
     private static let quietMilliseconds: Int64 = 60_000
@@ -48,7 +49,7 @@ extension RunMemory {
     package func hasStartedAudience(of call: PutDigest) -> Bool { audience == .started(call.audience) }
 
     /// Whether the call's audience is not to be started yet.
-    package func holdsAudience(of call: PutDigest, now: Int64) -> Bool {
+    package func holdsAudience(of call: PutDigest, now: WallTime) -> Bool {
         guard case .held(call.audience, let endedAt) = audience else { return false }
         return abs(now - endedAt) < PutRules.lateCallMilliseconds
     }
@@ -75,14 +76,15 @@ extension RunMemory {
     }
 
     /// Records a call's alert, or that it has none. Returns whether the alert is new, and so is to be sent.
-    package mutating func admitAlert(of call: PutDigest, now: Int64) -> Bool {
-        recentAlerts.removeAll { abs(now - $0.at) >= Self.quietMilliseconds }
+    package mutating func admitAlert(of call: PutDigest, now: WallTime) -> Bool {
+        recentAlerts.removeAll { abs(now - WallTime(milliseconds: $0.at)) >= Self.quietMilliseconds }
         let isRepeat: Bool = call.alert == alert || recentAlerts.contains { $0.alert == call.alert }
         alert = call.alert
         // An alert that shows nothing must not use up the ID of the real one.
         if call.hasBlankAlert, call.alertID != 0 { return !alertIDs.contains(call.alertID) }
         guard call.alert != 0, call.alertID == 0 ? !isRepeat : admitAlert(withID: call.alertID) else { return false }
-        recentAlerts = (recentAlerts + [RunRecord.SentAlert(call.alert, at: now)]).suffix(RunRecord.recentAlertsMax)
+        recentAlerts = (recentAlerts + [RunRecord.SentAlert(call.alert, at: now.milliseconds)]).suffix(
+            RunRecord.recentAlertsMax)
         return true
     }
 

@@ -1,7 +1,8 @@
+package import CarillonPrimitives
 import Wire
 
 /// What a key remembers in order to compare a `put` with earlier calls, and to let each `alert_id` alert once. It holds
-/// only hashes (`StableHash`), of which 0 means none. Times are in milliseconds since 1970.
+/// only hashes (`StableHash`), of which 0 means none.
 package struct RunMemory: Hashable, Sendable {
     /// The instance that all other fields, except `pastRuns` and `replacedRuns`, are about.
     package var instance: UInt32
@@ -28,7 +29,7 @@ package struct RunMemory: Hashable, Sendable {
     /// The run's highest revision, which may be that of a call that changed nothing.
     package internal(set) var revision: Int64?
     /// When the run opened, or its audience last grew.
-    package var grownAt: Int64 = 0
+    package var grownAt: WallTime = .zero
     /// The alerts of the last minute, oldest first.
     var recentAlerts: [RunRecord.SentAlert] = []
     /// The `alert_id`s that have been sent in this run, oldest first.

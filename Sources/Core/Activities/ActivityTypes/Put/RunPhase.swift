@@ -1,3 +1,5 @@
+package import CarillonPrimitives
+
 /// Where the latest run of a name stands. It follows from the name's newest event and its `RunClosure`.
 ///
 /// `PutRules` has the transitions:
@@ -24,14 +26,13 @@ package enum RunPhase: Hashable, Sendable {
     case reopenable(End)
 
     package struct End: Hashable, Sendable {
-        /// In milliseconds since 1970.
-        package let at: Int64
+        package let at: WallTime
         /// False if the end came from a backup, so that phones may lack it.
         package let isSent: Bool
         /// Whether the event that ended the cards is an admin's.
         package let isAdmins: Bool
 
-        package init(at time: Int64, isSent: Bool, isAdmins: Bool) {
+        package init(at time: WallTime, isSent: Bool, isAdmins: Bool) {
             self.at = time
             self.isSent = isSent
             self.isAdmins = isAdmins
@@ -71,13 +72,12 @@ package enum RunPhase: Hashable, Sendable {
     }
 }
 
-/// What a name remembers about the end of its run, beyond what its newest event says. Times are in milliseconds since
-/// 1970.
+/// What a name remembers about the end of its run, beyond what its newest event says.
 package enum RunClosure: Hashable, Sendable {
     /// Nothing: the run is open, or its end speaks for itself.
     case byEvent
     /// The backend has ended the run, although the event that ended the cards is not its own.
-    case confirmed(at: Int64)
+    case confirmed(at: WallTime)
     /// A reset or `allow_reopen` has waived the minute in which calls count as late.
     case waived
 }
@@ -89,5 +89,5 @@ package enum RunAudience: Hashable, Sendable {
     case started(UInt64)
     /// The call that opened the run may be a late one of the run before, which ended at this time. So the audience
     /// is not started until a minute later.
-    case held(UInt64, formerRunEndedAt: Int64)
+    case held(UInt64, formerRunEndedAt: WallTime)
 }

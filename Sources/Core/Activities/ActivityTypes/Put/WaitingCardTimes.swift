@@ -1,23 +1,24 @@
+package import CarillonPrimitives
 import Wire
 
-/// When the cards that wait for an activity's next run were registered, in milliseconds since 1970.
+/// When the cards that wait for an activity's next run were registered.
 package struct WaitingCardTimes: Hashable, Sendable {
     /// For how long a card that the app has started after the end waits for the next run.
     private static let waitMilliseconds: Int64 = 600_000
-    private static let times: Range<Int64> = 0..<1 << 50
+    private static let times: Range<WallTime> = .zero..<WallTime(milliseconds: 1 << 50)
 
     /// The instance that the cards wait in.
     package private(set) var instance: UInt32
-    private var first: Int64
-    private var last: Int64
+    private var first: WallTime
+    private var last: WallTime
 
-    package init(instance: UInt32, first: Int64, last: Int64) {
+    package init(instance: UInt32, first: WallTime, last: WallTime) {
         (self.instance, self.first, self.last) = (instance, first, last)
     }
 
     /// When the cards get the last run's end after all. A later card gets its full time too, but a stream of cards does
     /// not keep the first waiting for ever.
-    package var endMilliseconds: Int64 { min(last, first + Self.waitMilliseconds) + Self.waitMilliseconds }
+    package var endMilliseconds: WallTime { min(last, first + Self.waitMilliseconds) + Self.waitMilliseconds }
 
     /// Includes the cards of another part of a split activity.
     package func merged(with other: WaitingCardTimes?) -> WaitingCardTimes {
@@ -27,10 +28,10 @@ package struct WaitingCardTimes: Hashable, Sendable {
 
     /// Nil is coded as instance 0, which no card waits in.
     static func code(_ value: inout WaitingCardTimes?, _ coder: inout Coder) {
-        var coded: WaitingCardTimes = value ?? WaitingCardTimes(instance: 0, first: 0, last: 0)
+        var coded: WaitingCardTimes = value ?? WaitingCardTimes(instance: 0, first: .zero, last: .zero)
         coder.field(&coded.instance)
-        coder.field(&coded.first)
-        coder.field(&coded.last)
+        coder.field(&coded.first.milliseconds)
+        coder.field(&coded.last.milliseconds)
         coder.require(times.contains(coded.first) && times.contains(coded.last))
         value = coded.instance == 0 ? nil : coded
     }

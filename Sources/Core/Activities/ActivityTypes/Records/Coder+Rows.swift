@@ -1,5 +1,5 @@
 package import CarillonDelivery
-import CarillonPrimitives
+package import CarillonPrimitives
 import Wire
 
 /// Encodes and decodes field types that occur in stored rows.
@@ -10,6 +10,9 @@ extension Coder {
         field(&milliseconds)
         if isReading { milliseconds = Moment.bounded(milliseconds: milliseconds) }
     }
+
+    /// Encodes or decodes a time.
+    package mutating func time(_ value: inout WallTime) { time(&value.milliseconds) }
 
     /// Encodes or decodes one byte: a token's quarantine fault in the low four bits, and its APNs environment in the
     /// high four. In each half, 0 stands for nil.

@@ -50,24 +50,24 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
     @inlinable package var priority: UInt8 { bytes[position(.priority)] }
     /// Highest revision that a producer gave for this instance; nil when none did.
     @inlinable package var revision: Int64? { optional(at: position(.revision)) }
-    /// The earliest time at which the event may be sent, in milliseconds since 1970.
-    @inlinable @inline(__always) package var notBeforeMilliseconds: Int64? {
-        optional(at: notBeforePosition).map(Moment.bounded(milliseconds:))
+    /// The earliest time at which the event may be sent.
+    @inlinable @inline(__always) package var notBeforeMilliseconds: WallTime? {
+        optional(at: notBeforePosition).map(WallTime.init(clamping:))
     }
-    /// When the event expires, in milliseconds since 1970.
-    @inlinable @inline(__always) package var expiresAtMilliseconds: Int64? {
-        optional(at: expiryPosition).map(Moment.bounded(milliseconds:))
+    /// When the event expires.
+    @inlinable @inline(__always) package var expiresAtMilliseconds: WallTime? {
+        optional(at: expiryPosition).map(WallTime.init(clamping:))
     }
-    /// When the event was accepted, in milliseconds since 1970.
-    @inlinable @inline(__always) package var acceptedAtMilliseconds: Int64 {
-        Moment.bounded(milliseconds: number(at: acceptedPosition))
+    /// When the event was accepted.
+    @inlinable @inline(__always) package var acceptedAtMilliseconds: WallTime {
+        WallTime(clamping: number(at: acceptedPosition))
     }
-    /// When the event becomes due, in milliseconds since 1970: its `not_before`, but no earlier than its acceptance.
-    package var dueAtMilliseconds: Int64 { max(acceptedAtMilliseconds, notBeforeMilliseconds ?? .min) }
+    /// When the event becomes due: its `not_before`, but no earlier than its acceptance.
+    package var dueAtMilliseconds: WallTime { max(acceptedAtMilliseconds, notBeforeMilliseconds ?? .distantPast) }
     /// The seconds from `dueAtMilliseconds` until the automatic end; nil if there is none.
     package var idleSeconds: Int64? {
         guard let end = lifecycle?.idleEndSeconds, end > 0 else { return nil }
-        return max(1, end - (dueAtMilliseconds + 999) / 1_000)
+        return max(1, end - dueAtMilliseconds.secondsRoundedUp)
     }
     /// A copy of the caller's event ID, 1…255 bytes.
     package var eventID: [UInt8] { Array(bytes[eventIDRange]) }

@@ -1,4 +1,5 @@
 import CarillonDelivery
+package import CarillonPrimitives
 package import LiveActivity
 package import Wire
 
@@ -46,9 +47,9 @@ package import Wire
     package var flags: Flags
     package var priority: UInt8
     package var revision: Optional<Int64>
-    package var notBeforeMilliseconds: Optional<Int64>
-    package var expiresAtMilliseconds: Optional<Int64>
-    package var acceptedAtMilliseconds: Int64
+    package var notBeforeMilliseconds: Optional<WallTime>
+    package var expiresAtMilliseconds: Optional<WallTime>
+    package var acceptedAtMilliseconds: WallTime
     package var eventID: [UInt8]
     var producer: [UInt8]
     package var audience: [UInt8]
@@ -60,8 +61,8 @@ package import Wire
     package init(
         version: Version = Version(epoch: 0, sequence: 0), originalSequence: UInt64 = 0, instance: UInt32 = 0,
         timestampSeconds: Int64 = 0, event: EventKind = EventKind.update, important: Bool = false, flags: Flags = [],
-        priority: UInt8 = 0, revision: Int64? = nil, notBeforeMilliseconds: Int64? = nil,
-        expiresAtMilliseconds: Int64? = nil, acceptedAtMilliseconds: Int64 = 0, eventID: [UInt8] = [],
+        priority: UInt8 = 0, revision: Int64? = nil, notBeforeMilliseconds: WallTime? = nil,
+        expiresAtMilliseconds: WallTime? = nil, acceptedAtMilliseconds: WallTime = .zero, eventID: [UInt8] = [],
         producer: [UInt8] = [], audience: [UInt8] = [],
         layout: PayloadLayout = PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace),
         payload: [UInt8] = [], lifecycle: StoredLifecycle? = nil
@@ -106,9 +107,9 @@ package import Wire
         coder.field(&flags.rawValue)
         coder.field(&priority)
         coder.optional(&revision)
-        coder.optional(&notBeforeMilliseconds)
-        coder.optional(&expiresAtMilliseconds)
-        coder.field(&acceptedAtMilliseconds)
+        coder.optional(&notBeforeMilliseconds.milliseconds)
+        coder.optional(&expiresAtMilliseconds.milliseconds)
+        coder.field(&acceptedAtMilliseconds.milliseconds)
         _ = eventID.withUnsafeBytes { coder.place(of: $0, limit: Self.nameBytesMax) }
         _ = producer.withUnsafeBytes { coder.place(of: $0, limit: Self.nameBytesMax) }
         layout.code(&coder)

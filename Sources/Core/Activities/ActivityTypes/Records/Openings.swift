@@ -1,3 +1,4 @@
+import CarillonPrimitives
 package import Wire
 
 /// The starts that began a key's latest instances, oldest first. A key gets them with its second instance. They are
@@ -56,6 +57,6 @@ extension InstanceOpening {
     package init(_ record: EventRecord) {
         self.init()
         (idHash, payloadHash) = (record.eventMark, record.publishedHash)
-        (instance, version, dueAt) = (record.instance, record.version.sequence, record.dueAtMilliseconds)
+        (instance, version, dueAt) = (record.instance, record.version.sequence, record.dueAtMilliseconds.milliseconds)
     }
 }

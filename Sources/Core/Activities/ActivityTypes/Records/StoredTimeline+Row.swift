@@ -1,4 +1,4 @@
-import CarillonPrimitives
+package import CarillonPrimitives
 package import Wire
 
 /// The stored form of a timeline. It begins with the time of the next entry, so that timers need not decode it.
@@ -19,23 +19,23 @@ extension StoredTimeline {
 
     /// When the first pending entry is due, read from a timeline's valid row without decoding the rest. Nil if none is
     /// pending.
-    package static func nextEntryMilliseconds(inStored value: ArraySlice<UInt8>) -> Int64? {
-        var next: Int64?
+    package static func nextEntryMilliseconds(inStored value: ArraySlice<UInt8>) -> WallTime? {
+        var next: WallTime?
         value.withUnsafeBytes { bytes in
             var coder = Coder(reading: bytes)
-            codeHead(&next, &coder)
+            codeHead(&next, coder: &coder)
         }
         return next
     }
 
-    private static func codeHead(_ next: inout Int64?, _ coder: inout Coder) {
+    private static func codeHead(_ next: inout WallTime?, coder: inout Coder) {
         coder.version(layoutVersion)
-        coder.optional(&next, blank: 0) { $1.time(&$0) }
+        coder.optional(&next, blank: .zero) { $1.time(&$0) }
     }
 
     private mutating func code(row coder: inout Coder) {
-        var next: Int64? = pending.first?.atMilliseconds
-        Self.codeHead(&next, &coder)
+        var next: WallTime? = pending.first?.dueAt
+        Self.codeHead(&next, coder: &coder)
         coder.bytes(&eventID, limit: EventRecordFields.nameBytesMax, prefix: .oneByte)
         coder.bytes(&producer, limit: EventRecordFields.nameBytesMax, prefix: .oneByte)
         coder.time(&acceptedAt)
@@ -47,7 +47,7 @@ extension StoredTimeline {
             $1.choice(&$0.result)
         }
         coder.timeline(&pending)
-        coder.require(next == pending.first?.atMilliseconds && past.count + pending.count <= TimelineEntry.countMax)
-        coder.require(pending.allSatisfy { $0.atMilliseconds == Moment.bounded(milliseconds: $0.atMilliseconds) })
+        coder.require(next == pending.first?.dueAt && past.count + pending.count <= TimelineEntry.countMax)
+        coder.require(pending.allSatisfy { $0.dueAt == WallTime(clamping: $0.atMilliseconds) })
     }
 }

@@ -1,7 +1,8 @@
+package import CarillonPrimitives
 package import LiveActivity
 package import Wire
 
-/// What becomes of a timeline's entries when they are due (Docs/Decisions/0024). Times are in milliseconds since 1970.
+/// What becomes of a timeline's entries when they are due (Docs/Decisions/0024).
 extension StoredTimeline {
     /// An entry that is to be published.
     package struct Due {
@@ -15,7 +16,7 @@ extension StoredTimeline {
     static let alertLateMilliseconds: Int64 = 120_000
 
     /// When the entry that ends the instance is due, if one is pending.
-    package var endMilliseconds: Int64? { pending.last.flatMap { $0.summary.event == .end ? $0.atMilliseconds : nil } }
+    package var endMilliseconds: WallTime? { pending.last.flatMap { $0.summary.event == .end ? $0.dueAt : nil } }
 
     package var view: TimelineView {
         func id(_ index: Int) -> String { String(decoding: entryID(index), as: UTF8.self) }
@@ -42,18 +43,18 @@ extension StoredTimeline {
     }
 
     /// Moves the first entry of `pending` to `past`, and records `result` for it.
-    mutating func pass(as result: Result, now: Int64) {
+    mutating func pass(as result: Result, now: WallTime) {
         let entry: TimelineEntry = pending.removeFirst()
         let summary: TimelinePayload.Summary = entry.summary
         var handled = Past()
-        (handled.at, handled.handledAt, handled.result) = (entry.atMilliseconds, now, result)
+        (handled.at, handled.handledAt, handled.result) = (entry.atMilliseconds, now.milliseconds, result)
         (handled.isEnd, handled.hasAlert) = (summary.event == .end, summary.hasAlert)
         past.append(handled)
     }
 
     /// Skips the entries up to `time`, which earlier events have already described. An end is never skipped.
-    package mutating func skipHistory(upTo time: Int64, now: Int64) {
-        passAll(dueBy: min(time, (endMilliseconds ?? .max) - 1), .overtaken, now: now)
+    package mutating func skipHistory(upTo time: WallTime, now: WallTime) {
+        passAll(dueBy: min(time, (endMilliseconds ?? .distantFuture) - 1), .overtaken, now: now)
     }
 
     /// Moves the pending entries by this many milliseconds.
@@ -64,20 +65,22 @@ extension StoredTimeline {
     /// Moves all due entries from `pending` to `past`. Returns the last of them if it is to be published; the others
     /// are skipped. An entry without a state of its own takes that of `newest`, the key's newest record. Pass nil if
     /// that state must not be sent.
-    package mutating func takeDue(now: Int64, newest: EventRecord?, kind: RequestKind) -> Due? {
-        let due: ArraySlice<TimelineEntry> = pending.prefix { $0.atMilliseconds <= now }
+    package mutating func takeDue(now: WallTime, newest: EventRecord?, kind: RequestKind) -> Due? {
+        let due: ArraySlice<TimelineEntry> = pending.prefix { $0.dueAt <= now }
         guard let entry = due.last else { return nil }
         for _ in due.dropLast() { pass(.overtaken, now: now) }
         // An update that was accepted after the entry became due has a newer state than the entry.
-        let updatedAt: Int64 = newest.map(\.acceptedAtMilliseconds).flatMap { $0 > acceptedAt ? $0 : nil } ?? .min
+        let accepted = WallTime(milliseconds: acceptedAt)
+        let updatedAt: WallTime =
+            newest.map(\.acceptedAtMilliseconds).flatMap { $0 > accepted ? $0 : nil } ?? .distantPast
         let summary: TimelinePayload.Summary = entry.summary
-        let isOvertaken: Bool = summary.event != .end && entry.atMilliseconds < updatedAt
-        let isAlertLate: Bool = summary.hasAlert && now - entry.atMilliseconds > Self.alertLateMilliseconds
+        let isOvertaken: Bool = summary.event != .end && entry.dueAt < updatedAt
+        let isAlertLate: Bool = summary.hasAlert && now - entry.dueAt > Self.alertLateMilliseconds
         guard !isOvertaken || summary.hasAlert && !isAlertLate else {
             pass(.overtaken, now: now)
             return nil
         }
-        let skipped: TimelineEntry? = due.dropLast().last { $0.atMilliseconds >= updatedAt && $0.summary.hasState }
+        let skipped: TimelineEntry? = due.dropLast().last { $0.dueAt >= updatedAt && $0.summary.hasState }
         guard
             let payload = TimelinePayload(
                 entry: isOvertaken ? Self.removingState(from: entry.payload) : entry.payload,

@@ -1,9 +1,11 @@
+package import CarillonPrimitives
+
 /// An owner's counters for metrics, counted since the node started.
 package struct OwnerCounters: Hashable, Sendable {
     /// New events that were accepted, counted before they are committed.
     package var accepted: UInt64 = 0
-    /// When a complete export was last confirmed to this node, in milliseconds since 1970; 0 if none was.
-    package var lastExportAt: Int64 = 0
+    /// When a complete export was last confirmed to this node; 0 if none was.
+    package var lastExportAt: WallTime = .zero
     /// Events whose ID was seen before.
     package var repeated: UInt64 = 0
     /// Calls of `put` or `end` that changed no card.

@@ -68,7 +68,7 @@ package struct StartTally: Hashable, Sendable {
     }
 
     private static func turn(_ entry: inout Entry, _ now: Moment) {
-        let hour = now.bootMilliseconds / 3_600_000
+        let hour = now.boot.milliseconds / 3_600_000
         guard hour != entry.hour else { return }
         entry.before = hour == entry.hour + 1 ? entry.now : Counts()
         (entry.hour, entry.now) = (hour, Counts())

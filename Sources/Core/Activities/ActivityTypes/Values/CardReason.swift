@@ -1,3 +1,4 @@
+package import CarillonPrimitives
 package import Wire
 
 /// Why a device has, gets or lacks a card. Raw values are in the API.
@@ -46,25 +47,25 @@ package enum CardReason: String, CaseIterable, Sendable {
     case activityEnded = "activity-ended"
 }
 
-/// Why a device has or lacks a card, as shown to operators. Times are in milliseconds since 1970.
+/// Why a device has or lacks a card, as shown to operators.
 package struct CardExplanation: Hashable, Sendable {
     package var reason: CardReason
     /// When the next action on the card is due: its scheduled start, a repeated start or its renewal. Nil if none is
     /// planned.
-    package var nextAt: Int64?
+    package var nextAt: WallTime?
     /// The card's number among the successive cards on this phone. 0 if the app does not identify its cards, or started
     /// this one itself.
     package var generation: UInt16 = 0
     package var isOnChannel: Bool = false
     package var isMuted: Bool = false
     /// When the latest start was sent; nil if the app does not identify its cards, or started this one itself.
-    package var startedAt: Int64?
+    package var startedAt: WallTime?
     /// When the phone last listed its cards.
-    package var reportedAt: Int64?
+    package var reportedAt: WallTime?
     /// The limit that has refused the start, if it is one of Carillon's own.
     package var limit: StartLimit?
     /// Nil unless no push reaches the card.
     package var frozenBy: FrozenCards.Cause?
 
-    package init(_ reason: CardReason, nextAt: Int64? = nil) { (self.reason, self.nextAt) = (reason, nextAt) }
+    package init(_ reason: CardReason, nextAt: WallTime? = nil) { (self.reason, self.nextAt) = (reason, nextAt) }
 }

@@ -1,3 +1,4 @@
+package import CarillonPrimitives
 package import LiveActivity
 package import Wire
 
@@ -33,12 +34,12 @@ package struct ChannelEntry: Hashable, Sendable {
     package var replacements: UInt32 = 0
     /// The certificate name of the producer that created the channel; empty without a certificate.
     package var producer: [UInt8] = []
-    /// The earliest time at which the channel may be deleted for having ended, in milliseconds since 1970. Each
-    /// `create` request extends it, because the caller may still use the ID. 0 if the last `create` was not recorded,
-    /// as when the app has no `delete_channels_after_ms`.
-    package var keptUntil: Int64 = 0
-    /// When the name was created, in milliseconds since 1970; 0 if that was before all nodes ran 0.6.
-    package var createdAt: Int64 = 0
+    /// The earliest time at which the channel may be deleted for having ended. Each `create` request extends it,
+    /// because the caller may still use the ID. 0 if the last `create` was not recorded, as when the app has no
+    /// `delete_channels_after_ms`.
+    package var keptUntil: WallTime = .zero
+    /// When the name was created; 0 if that was before all nodes ran 0.6.
+    package var createdAt: WallTime = .zero
     package var marks: ChannelMarks = []
     /// Apple's IDs of the name's former channels that still exist and also get its events. Stored in a separate row.
     package var alsoServed: [[UInt8]] = []
@@ -58,11 +59,10 @@ package struct ChannelEntry: Hashable, Sendable {
     /// How many times in quick succession the channel was replaced, which delays the next replacement. It is not
     /// stored, so only this coordinator knows it.
     package var vainReplacements = 0
-    /// When the channel was last checked or replaced, in milliseconds since boot.
-    package var lookedAt = Int64.min
-    /// When APNs' channel management API first reported the channel missing, in milliseconds since boot; nil if it has
-    /// not.
-    package var missedAt: Int64?
+    /// When the channel was last checked or replaced.
+    package var lookedAt = BootTime.distantPast
+    /// When APNs' channel management API first reported the channel missing; nil if it has not.
+    package var missedAt: BootTime?
 
     /// The entry encoded as the value of its row.
     package var row: [UInt8] {
@@ -79,7 +79,8 @@ package struct ChannelEntry: Hashable, Sendable {
     }
 
     private mutating func code(_ coder: inout Coder) {
-        var version: UInt8 = Self.layoutVersion + (!marks.isEmpty ? 3 : createdAt != 0 ? 2 : keptUntil != 0 ? 1 : 0)
+        var version: UInt8 =
+            Self.layoutVersion + (!marks.isEmpty ? 3 : createdAt != .zero ? 2 : keptUntil != .zero ? 1 : 0)
         coder.field(&version)
         coder.require((Self.layoutVersion...Self.layoutVersion + 3).contains(version))
         coder.choice(&policy)
@@ -92,14 +93,15 @@ package struct ChannelEntry: Hashable, Sendable {
         coder.field(&replacements)
         coder.bytes(&producer, limit: Self.producerBytesMax)
         guard version > Self.layoutVersion else { return }
-        coder.field(&keptUntil)
-        guard version > Self.layoutVersion + 1 else { return coder.require(keptUntil > 0) }
-        coder.field(&createdAt)
-        guard version > Self.layoutVersion + 2 else { return coder.require(keptUntil >= 0 && createdAt > 0) }
+        coder.field(&keptUntil.milliseconds)
+        guard version > Self.layoutVersion + 1 else { return coder.require(keptUntil > .zero) }
+        coder.field(&createdAt.milliseconds)
+        guard version > Self.layoutVersion + 2 else { return coder.require(keptUntil >= .zero && createdAt > .zero) }
         var bits: UInt8 = marks.rawValue
         coder.field(&bits)
         marks = ChannelMarks(rawValue: bits)
-        coder.require(keptUntil >= 0 && createdAt >= 0 && !marks.isEmpty && marks.isSubset(of: [.permanent, .adopted]))
+        coder.require(
+            keptUntil >= .zero && createdAt >= .zero && !marks.isEmpty && marks.isSubset(of: [.permanent, .adopted]))
     }
 
     package init(app: UInt16, policy: StoragePolicy, state: ChannelState) {

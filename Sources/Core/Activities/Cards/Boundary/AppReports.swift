@@ -33,7 +33,7 @@ package struct AppReports {
         if !plan.ledger.hasCards, registry.table.hasEndedTopics,
             registry.table.profileWithoutTopics(of: plan.ledger.device(at: ordinal))?.endedTopics.isEmpty == false
         {
-            records.schedule.check(ordinal, in: plan, at: context.now.wallMilliseconds)
+            records.schedule.check(ordinal, in: plan, at: context.now.wall)
         }
         if wasSending, isCertain { recall(ordinal, in: plan) }
     }
@@ -80,8 +80,8 @@ package struct AppReports {
 
     private func counter(for end: ActivityEnd, of keyState: KeyState) -> WritableKeyPath<ClosedCards, Int32> {
         if end == .dismissed { return \.dismissedCount }
-        let grownAt: Int64 = keyState.hasRunMemory ? keyState.runMemory.grownAt : 0
-        return mayHaveRunOut(since: grownAt > 0 ? grownAt : nil, at: context.now) ? \.lateEndedCount : \.endedCount
+        let grownAt: WallTime = keyState.hasRunMemory ? keyState.runMemory.grownAt : .zero
+        return mayHaveRunOut(since: grownAt > .zero ? grownAt : nil, at: context.now) ? \.lateEndedCount : \.endedCount
     }
 
     /// Emits `dismissed` feedback, unless the dismissal is already recorded or the activity's end has been sent.

@@ -106,7 +106,7 @@ package struct CardErasure {
     private func covers(_ start: DeviceStart) -> Bool {
         guard let time = registry.erasureTime(of: start.name) else { return false }
         let revoked: Card? = start.card?.revocation == nil ? nil : start.card?.card
-        let isLaterEnd: Bool = revoked?.sentAt ?? .min > time + DeviceRegistry.skewMilliseconds
+        let isLaterEnd: Bool = revoked?.sentAt ?? .distantPast > time + DeviceRegistry.skewMilliseconds
         return start.sinceMilliseconds <= time || registry.table.slot(of: start.name) == nil && !isLaterEnd
     }
 

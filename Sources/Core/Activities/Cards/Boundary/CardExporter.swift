@@ -56,7 +56,7 @@ extension TransferRecord {
         (record.key, record.instance, record.user, record.device) = (key, ledger.instance, device.user, device.device)
         record.state = status.state.name
         record.reason = status.state.hasFailed ? status.reason : rules.exportedLabel(of: status).text
-        (record.since, record.marks) = (status.since, status.marks.rawValue)
+        (record.since, record.marks) = (status.since.milliseconds, status.marks.rawValue)
         record.card = ledger.storedCard(at: ordinal).flatMap {
             $0.exported(startID: plan.requests[$0.card.request]?.storedEvent.record.eventID)
         }

@@ -30,10 +30,13 @@ package struct CardImporter {
     package func completes(_ audience: TransferRecord.Audience, of keyState: KeyState, opens: Bool) -> Bool? {
         request(for: audience, of: keyState).map {
             let record: EventRecord = $0.storedEvent.record
-            guard $0.storedEvent.isRetired, record.acceptedAtMilliseconds == audience.event.acceptedAt else {
+            guard $0.storedEvent.isRetired,
+                record.acceptedAtMilliseconds == WallTime(milliseconds: audience.event.acceptedAt)
+            else {
                 return false
             }
-            return $0.storage != .ownRow || opens && record.notBeforeMilliseconds == audience.event.notBefore
+            return $0.storage != .ownRow
+                || opens && record.notBeforeMilliseconds == audience.event.notBefore.map(WallTime.init(milliseconds:))
         }
     }
 
@@ -57,7 +60,7 @@ package struct CardImporter {
     package func add(_ start: TransferRecord.Start, as state: StartState, to keyState: KeyState) throws(Fault) -> Bool {
         let status = StoredStatus(
             state: state == .sending ? .unknown : state, marks: CardMarks(rawValue: start.marks),
-            reason: start.reason, since: start.since)
+            reason: start.reason, since: WallTime(milliseconds: start.since))
         let plan: StartPlan = records.plan(of: keyState)
         if status.marks.contains(.ofTopic) {
             guard hasAudience(keyState) else { return false }
@@ -115,7 +118,7 @@ package struct CardImporter {
             events.writer.touchSettlement(keyState)
         }
         events.timers.watch(loaded: keyState, now: now)
-        request.loadedAt = now.wallMilliseconds
+        request.loadedAt = now.wall
         keyState.noteUse(stored: request.dueAt)
         records.store(request)
         reconciler.open(request)

@@ -48,8 +48,8 @@ package enum CardAbsence: Hashable, Sendable {
 }
 
 /// Whether iOS may have ended a card of a run that began at `start`. An app's card can be a little older than its run.
-func mayHaveRunOut(since start: Int64?, at now: Moment) -> Bool {
-    start.map { now.wallMilliseconds >= $0 + Tolerance.lifetime - Tolerance.lifetimeMargin } ?? false
+func mayHaveRunOut(since start: WallTime?, at now: Moment) -> Bool {
+    start.map { now.wall >= $0 + Tolerance.lifetime - Tolerance.lifetimeMargin } ?? false
 }
 
 /// Explains an activity that has no card, for `why` and the console.

@@ -1,6 +1,7 @@
 import CarillonActivityTypes
 import CarillonEvents
 package import CarillonKeys
+import CarillonPrimitives
 import CarillonRows
 package import LiveActivity
 import Wire
@@ -29,8 +30,8 @@ extension CardLayer {
         }
         let kept: Int32 = record.lifecycle?.startExpirationSeconds ?? 0
         let expiry: Int64 = min(
-            record.dueAtMilliseconds / 1_000 + (kept > 0 ? Int64(kept) : context.settings.storedSeconds),
-            (record.expiresAtMilliseconds ?? .max) / 1_000)
+            record.dueAtMilliseconds.seconds + (kept > 0 ? Int64(kept) : context.settings.storedSeconds),
+            (record.expiresAtMilliseconds ?? .distantFuture).seconds)
         let staleAt: Int64? = (try? JSONValue(parsing: payload.span))?["aps"]?["stale-date"]?.integer
         return staleAt ?? .max < expiry ? own + [.staleStart] : own
     }

@@ -153,7 +153,7 @@ extension CardLayer {
     /// has been accepted or has become due.
     package func noteEnd(of keyState: KeyState) {
         guard let plan = records[keyState] else { return }
-        channels.noteEnd(of: keyState, at: keyState.newest?.dueAtMilliseconds ?? .min)
+        channels.noteEnd(of: keyState, at: keyState.newest?.dueAtMilliseconds ?? .distantPast)
         if plan.hasEnded(now: context.now) { reconciler.close(plan) }
     }
 

@@ -3,11 +3,11 @@ import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
 package import CarillonKeys
-import CarillonPrimitives
+package import CarillonPrimitives
 import CarillonRows
 import LiveActivity
 
-/// Queries for `why` and the console. Times are in milliseconds since 1970.
+/// Queries for `why` and the console.
 extension CardLayer {
     /// The most starts of one activity that these queries examine.
     private static let requestsMax: Int = 64
@@ -28,10 +28,10 @@ extension CardLayer {
     }
 
     /// When the activity's earliest scheduled start is due; nil if it has none, or if a start has already become due.
-    package func scheduledTime(of keyState: KeyState) -> Int64? {
+    package func scheduledTime(of keyState: KeyState) -> WallTime? {
         guard schedules.count(of: keyState) > 0, let plan = records[keyState], !plan.mayHaveCards else { return nil }
         let open = plan.requests.prefix(Self.requestsMax).filter { !$0.value.isCancelled }
-        return open.map(\.value.dueAt).min().flatMap { $0 > context.now.wallMilliseconds ? $0 : nil }
+        return open.map(\.value.dueAt).min().flatMap { $0 > context.now.wall ? $0 : nil }
     }
 
     /// Whether all of the activity's starts were cancelled, and no app has started it on its own.
@@ -71,18 +71,20 @@ extension CardLayer {
         return events.scheduler.exhaustedApps.contains(keyState.account.app) ? .budget(.app) : .response
     }
 
-    /// The `stale-date` of the activity's current state as `device` has it, in milliseconds since 1970; nil if it has
-    /// none. Without a `device`, it is the date on the phones that were started first.
-    package func staleTime(of keyState: KeyState, on device: DeviceName? = nil) -> Int64? {
+    /// The `stale-date` of the activity's current state as `device` has it; nil if it has none. Without a `device`, it
+    /// is the date on the phones that were started first.
+    package func staleTime(of keyState: KeyState, on device: DeviceName? = nil) -> WallTime? {
         guard let record = keyState.current?.record, record.event != .end else { return nil }
         let plan: StartPlan? = records[keyState]
         let sent: CardRecord? = device.flatMap { plan?.ledger.ordinal(of: $0) }.flatMap { plan?.ledger.record(at: $0) }
         var start: Moment = context.now
-        start.wallMilliseconds = sent?.card?.sentAt ?? sent?.since ?? plan?.anchor?.dueAt ?? 0
+        start.wall = sent?.card?.sentAt ?? sent?.since ?? plan?.anchor?.dueAt ?? .zero
         // A start that was sent after the state was published carries a stale date that counts from its own sending.
-        let isLater: Bool = start.wallMilliseconds > record.acceptedAtMilliseconds
+        let isLater: Bool = start.wall > record.acceptedAtMilliseconds
         let payload: [UInt8] = (isLater ? StaleDate.refreshed(in: record, now: start) : nil) ?? Array(record.payload)
         guard let date = RawObject(RawObject(payload)?["aps"] ?? [])?["stale-date"] else { return nil }
-        return Double(String(decoding: date, as: UTF8.self)).flatMap { Int64(exactly: ($0 * 1_000).rounded()) }
+        return Double(String(decoding: date, as: UTF8.self)).flatMap {
+            Int64(exactly: ($0 * 1_000).rounded()).map(WallTime.init(milliseconds:))
+        }
     }
 }

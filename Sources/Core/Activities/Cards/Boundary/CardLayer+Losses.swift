@@ -34,7 +34,7 @@ extension CardLayer {
     /// report.
     package func markLost(_ mark: UInt64, in keyState: KeyState) {
         guard let event = event(mark, in: keyState), event.isSettled, !event.isLost,
-            event.record.notBeforeMilliseconds ?? 0 > 0
+            event.record.notBeforeMilliseconds ?? .zero > .zero
         else { return }
         if let request = records[keyState]?.requests[mark] { return loader.close(request, by: .foundUnsent) }
         event.apply(.foundUnsent)
@@ -48,7 +48,7 @@ extension CardLayer {
         for request in plan.lostStarts.replaced(by: start, in: plan) {
             request.storedEvent.apply(.publishedAgain)
             if !plan.mayHaveCards {
-                request.storedEvent.cancel(at: context.now.wallMilliseconds)
+                request.storedEvent.cancel(at: context.now.wall)
                 request.outcome = .superseded
                 audiences.forget(request)
             }

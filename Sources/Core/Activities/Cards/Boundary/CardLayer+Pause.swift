@@ -12,7 +12,7 @@ extension CardLayer {
     package func resumeAfterPause(_ keyState: KeyState) {
         guard let plan = records[keyState] else { return }
         reconciler.resume(plan)
-        records.schedule.checkAll(of: plan, at: context.now.wallMilliseconds)
+        records.schedule.checkAll(of: plan, at: context.now.wall)
     }
 
     /// Gives an update's alert to the held starts of a lasting audience. It would otherwise reach none of their cards.
@@ -45,7 +45,7 @@ extension CardLayer {
         let app: UInt16 = keyState.account.app
         var audience: Int = 0
         for (_, request) in plan.requests.all
-        where request.closure == nil && request.dueAt <= context.now.wallMilliseconds {
+        where request.closure == nil && request.dueAt <= context.now.wall {
             for topic in request.targets.topics { audience += registry.table.slots(following: topic, app: app).count }
             for name in request.targets.recipients { audience += registry.table.devices(of: name, app: app).count }
         }

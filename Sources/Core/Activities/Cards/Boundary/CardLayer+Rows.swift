@@ -108,7 +108,7 @@ extension CardLayer {
         guard let plan = records[keyState], plan.instance != instance else { return nil }
         reconciler.close(plan)
         repeater.keepEnd(of: plan)
-        channels.noteEnd(of: keyState, at: context.now.wallMilliseconds)
+        channels.noteEnd(of: keyState, at: context.now.wall)
         return delete(plan)
     }
 

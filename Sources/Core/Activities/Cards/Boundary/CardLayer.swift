@@ -3,6 +3,7 @@ package import CarillonDelivery
 package import CarillonDevices
 package import CarillonEvents
 package import CarillonKeys
+package import CarillonPrimitives
 package import CarillonRows
 package import Wire
 
@@ -105,10 +106,10 @@ package final class CardLayer {
     /// Whether devices that have changed in the device registry still wait for `followRegistry` to process them.
     package var isBehindRegistry: Bool { reconciler.isBehindRegistry }
 
-    /// When this layer next has work, in milliseconds since boot. Without `mayRelease`, only pending writes count.
-    package func deadline(mayRelease: Bool) -> Int64 {
+    /// When this layer next has work. Without `mayRelease`, only pending writes count.
+    package func deadline(mayRelease: Bool) -> BootTime {
         guard mayRelease else { return records.flushAt }
-        let starts: Int64 = min(reconciler.deadline, reviewer.deadline, repeater.deadline)
+        let starts: BootTime = min(reconciler.deadline, reviewer.deadline, repeater.deadline)
         return min(min(records.flushAt, starts), eventFallbacks.deadline, resender.deadline)
     }
 
@@ -125,7 +126,7 @@ package final class CardLayer {
         guard context.knowsDevices, context.settings.cardPolicies[list.device.app] != nil, list.isPlain,
             let profile = registry.table.profileWithoutTopics(of: list.device)
         else { return false }
-        return profile.cards.allSatisfy { $0.isCurrent && $0.generation > 0 } && profile.cardsReportedAt > 0
+        return profile.cards.allSatisfy { $0.isCurrent && $0.generation > 0 } && profile.cardsReportedAt > .zero
     }
 
     /// Handles a phone's list of cards for which `isRoutine` is true. Every node gets such a list, and none stores it.

@@ -1,14 +1,14 @@
 package import CarillonActivityTypes
+package import CarillonPrimitives
 package import Wire
 
 /// The cards that a phone has listed.
 package struct CardList: Sendable {
     package let device: DeviceName
     package let cards: [ReportedCard]
-    /// In milliseconds since 1970.
-    package let reportedAt: Int64
+    package let reportedAt: WallTime
 
-    package init(device: DeviceName, cards: [ReportedCard], reportedAt: Int64) {
+    package init(device: DeviceName, cards: [ReportedCard], reportedAt: WallTime) {
         (self.device, self.cards, self.reportedAt) = (device, cards, reportedAt)
     }
 

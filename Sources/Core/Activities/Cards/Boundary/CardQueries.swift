@@ -54,7 +54,7 @@ package struct CardQueries {
     package func activities(atMost count: Int) -> [KeyState] { records.plans.last(count).map(\.key) }
 
     package typealias Request = (
-        targets: StartTargets, attributesType: [UInt8], cancelledAt: Int64?, startsNoCards: Bool
+        targets: StartTargets, attributesType: [UInt8], cancelledAt: WallTime?, startsNoCards: Bool
     )
 
     /// The audience, attributes type and cancellation time of up to `count` starts of the newest instance, in no order.
@@ -96,9 +96,9 @@ package struct CardQueries {
     }
 
     /// Whether the device's `CardRecord` shows that a card which its phone listed as running has since stopped.
-    package func hasStopped(_ card: RunningCard, on device: DeviceName, in key: KeyState, now: Int64) -> Bool {
+    package func hasStopped(_ card: RunningCard, on device: DeviceName, in key: KeyState, now: WallTime) -> Bool {
         guard let plan = records[key], let own = plan.holders.holder(ofCardOn: device).ordinal else { return false }
-        let (began, loaded): (Int64, Int64) = (plan.anchor?.dueAt ?? 0, plan.anchor?.loadedAt ?? 0)
+        let (began, loaded): (WallTime, WallTime) = (plan.anchor?.dueAt ?? .zero, plan.anchor?.loadedAt ?? .zero)
         switch card.fate(by: plan.ledger.record(at: own), beganAt: began, loadedAt: loaded, now: now) {
         case .running: return false
         case .stopped: return true

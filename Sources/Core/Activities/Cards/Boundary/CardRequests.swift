@@ -3,6 +3,7 @@ import CarillonCoreTypes
 import CarillonDevices
 import CarillonEvents
 package import CarillonKeys
+import CarillonPrimitives
 import CarillonRows
 import Codes
 import Wire
@@ -132,7 +133,7 @@ package struct CardRequests {
             return CardResponse(CardRules.decideCheck(ofForgottenOn: phone), latest: nil)
         }
         let instance: UInt32 = input.instance ?? keyState.instance
-        var began: Int64?
+        var began: WallTime?
         if let plan = records[keyState], plan.instance == instance {
             let rules: CardRules = collector.facts(of: input.name, in: plan).rules
             let isForeign: Bool = collector.isForeign(to: input.name, plan)
@@ -168,7 +169,7 @@ package struct CardRequests {
 }
 
 extension CardResponse {
-    fileprivate init(_ verdict: CardVerdict, latest: StoredEvent?, began: Int64? = nil) {
+    fileprivate init(_ verdict: CardVerdict, latest: StoredEvent?, began: WallTime? = nil) {
         switch (verdict, latest?.record) {
         case (.remove(let reason), _): self = .remove(reason)
         case (.refresh, let record?):

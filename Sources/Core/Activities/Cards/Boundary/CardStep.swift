@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+package import CarillonPrimitives
 
 /// Something that has happened to one device's card, as far as its record or its token still shows it.
 package struct CardStep: Hashable, Sendable {
@@ -17,12 +18,11 @@ package struct CardStep: Hashable, Sendable {
 
     package let kind: Kind
     package let device: DeviceName
-    /// In milliseconds since 1970.
-    package let time: Int64
+    package let time: WallTime
     /// Why a start has failed, or why a token is in quarantine now; otherwise empty.
     package let reason: String
 
-    package init(_ kind: Kind, on device: DeviceName, at time: Int64, reason: String = "") {
+    package init(_ kind: Kind, on device: DeviceName, at time: WallTime, reason: String = "") {
         (self.kind, self.device, self.time, self.reason) = (kind, device, time, reason)
     }
 }
@@ -40,7 +40,7 @@ extension CardRecord {
     }
 
     /// Without a `Card`, the start's time is known only until the next phase replaces it.
-    private var startedAt: Int64? {
+    private var startedAt: WallTime? {
         if let card, card.wasSent { return card.sentAt }
         switch phase {
         case .sending, .sent(.accepted), .sent(.unknown), .showing(.channel): return since

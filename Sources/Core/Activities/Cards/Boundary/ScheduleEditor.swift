@@ -19,7 +19,7 @@ package struct ScheduleEditor {
     let timetable: Timetable
     let reconciler: StartReconciler
 
-    private var now: Int64 { context.now.wallMilliseconds }
+    private var now: WallTime { context.now.wall }
 
     // MARK: Queries
 
@@ -100,7 +100,7 @@ package struct ScheduleEditor {
         return []
     }
 
-    private func checkMove(of request: StartRequest, to time: Int64, movesTimeline: Bool) throws(Fault) {
+    private func checkMove(of request: StartRequest, to time: WallTime, movesTimeline: Bool) throws(Fault) {
         if let fault = EventTimes.fault(notBefore: time, expiresAt: nil, now: now) { throw fault }
         if let expiry = request.storedEvent.record.expiresAtMilliseconds, expiry <= time {
             let detail: String =
@@ -121,7 +121,7 @@ package struct ScheduleEditor {
         events.timelines.set(timeline, of: keyState)
     }
 
-    private func timelineFault(of keyState: KeyState, startingAt time: Int64) -> Fault? {
+    private func timelineFault(of keyState: KeyState, startingAt time: WallTime) -> Fault? {
         guard let end = keyState.timeline?.endMilliseconds, end <= time else { return nil }
         let detail: String =
             "`not_before_ms` is not before the end in the activity's timeline (\(end)); to postpone both, move "
@@ -129,7 +129,7 @@ package struct ScheduleEditor {
         return Fault(.badField, detail, at: "not_before_ms")
     }
 
-    private func endFault(of keyState: KeyState, startingAt time: Int64) -> Fault? {
+    private func endFault(of keyState: KeyState, startingAt time: WallTime) -> Fault? {
         guard keyState.hasEnded, let end = keyState.newest?.record.dueAtMilliseconds, end <= time else { return nil }
         let detail: String =
             "`not_before_ms` is not before the activity's scheduled end (\(end)); to postpone both, publish a start "
@@ -137,12 +137,12 @@ package struct ScheduleEditor {
         return Fault(.badField, detail, at: "not_before_ms")
     }
 
-    private func move(_ request: StartRequest, to time: Int64, movesTimeline: Bool) {
+    private func move(_ request: StartRequest, to time: WallTime, movesTimeline: Bool) {
         reschedule(request, to: time, movesTimeline: movesTimeline)
         records.store(request)
         reconciler.noteMove(of: request)
         guard request.keyState.newest === request.storedEvent else { return }
-        events.monitor.noteUnsent(request.keyState, since: context.now.bootMilliseconds)
+        events.monitor.noteUnsent(request.keyState, since: context.now.boot)
     }
 
     private func cancel(_ request: StartRequest) {
@@ -153,11 +153,11 @@ package struct ScheduleEditor {
         if request.keyState.newest === request.storedEvent { request.keyState.clearUnsent() }
     }
 
-    private func reschedule(_ request: StartRequest, to time: Int64, movesTimeline: Bool) {
+    private func reschedule(_ request: StartRequest, to time: WallTime, movesTimeline: Bool) {
         let event: StoredEvent = request.storedEvent
         // A stale date that counts from the next entry stays put with that entry if the start is moved earlier.
         let countsFromEntry: Bool = request.keyState.hasPendingEntry && !request.options.isStaleFromEvent
-        let since: Int64 = countsFromEntry && !movesTimeline ? max(time, request.dueAt) : time
+        let since: WallTime = countsFromEntry && !movesTimeline ? max(time, request.dueAt) : time
         event.reschedule(to: time, payload: StaleDate.payload(of: event.record, countingFrom: since))
         guard request.keyState.newest === event else { return }
         events.writer.touchRecord(request.keyState)
@@ -184,7 +184,7 @@ package struct ScheduleEditor {
         if let revision = start.revision, let stored = former.storedEvent.record.revision, revision < stored {
             return Fault(.superseded, "revision \(revision) is lower than the scheduled start's revision \(stored)")
         }
-        let (keyState, time): (KeyState, Int64) = (former.keyState, start.notBeforeMilliseconds ?? now)
+        let (keyState, time): (KeyState, WallTime) = (former.keyState, start.notBeforeMilliseconds ?? now)
         if let fault = timelineFault(of: keyState, startingAt: time), !replacesState(start, in: keyState) {
             return fault
         }

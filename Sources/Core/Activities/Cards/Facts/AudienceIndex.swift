@@ -53,7 +53,7 @@ final class AudienceIndex {
         var counts: [UInt16: Int] = [:]
         for (topic, requests) in byTopic.all where topic.app == only ?? topic.app {
             let app: UInt16 = topic.app
-            for request in requests where !request.outcome.isFinal && request.dueAt <= now.wallMilliseconds {
+            for request in requests where !request.outcome.isFinal && request.dueAt <= now.wall {
                 let left: ByProvider<Double> = ByProvider {
                     Double(request.walks[$0].remaining(of: topic.name, among: request.targets, app: app, in: table))
                 }

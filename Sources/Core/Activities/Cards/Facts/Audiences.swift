@@ -34,7 +34,7 @@ final class Audiences {
         index.add(request)
         // A new topic can change whether a device has muted the activity, and so which channel its card belongs on.
         if registry.table.hasMutes, !plan.topics.isSuperset(of: request.targets.topics) {
-            schedule.checkAll(of: plan, at: context.now.wallMilliseconds)
+            schedule.checkAll(of: plan, at: context.now.wall)
         }
         plan.topics.formUnion(request.targets.topics)
         events.mutes.setTopics(plan.topics, of: plan.keyState)
@@ -125,7 +125,7 @@ final class Audiences {
             : plan.topics.filter { table.follows(name, anyOf: [$0]) }.flatMap {
                 index.requests(topic: $0, app: name.app)
             }
-        func rank(_ request: StartRequest) -> (Int, Int64, UInt64) {
+        func rank(_ request: StartRequest) -> (Int, WallTime, UInt64) {
             (request.closure == nil ? 0 : 1, request.dueAt, request.storedEvent.originalSequence)
         }
         return (followed + index.requests(naming: name) + open.requests(naming: name)).filter { $0.plan === plan }.min {

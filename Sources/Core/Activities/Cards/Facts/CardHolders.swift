@@ -31,8 +31,8 @@ struct CardHolders {
     /// A record's move to the next name of its phone.
     struct Move {
         let heir: Int
-        /// When that name got the start token, in milliseconds since 1970; nil if that is not known.
-        var tokenMovedAt: Int64?
+        /// When that name got the start token; nil if that is not known.
+        var tokenMovedAt: WallTime?
     }
 
     let ledger: StartLedger
@@ -104,7 +104,7 @@ struct CardHolders {
 protocol Sessions {
     /// If it has, it is in use by another phone.
     func hasStartToken(_ name: DeviceName) -> Bool
-    func hasEndedCards(of name: DeviceName, since time: Int64) -> Bool
+    func hasEndedCards(of name: DeviceName, since time: WallTime) -> Bool
 }
 
 extension DeviceRegistry: Sessions {

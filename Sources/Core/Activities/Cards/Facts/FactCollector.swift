@@ -49,9 +49,11 @@ final class FactCollector {
         return rules.decide()
     }
 
-    private var now: Int64 { context.now.wallMilliseconds }
+    private var now: WallTime { context.now.wall }
 
-    private func isAhead(_ start: StartRequest) -> Bool { start.storedEvent.record.notBeforeMilliseconds ?? .min > now }
+    private func isAhead(_ start: StartRequest) -> Bool {
+        start.storedEvent.record.notBeforeMilliseconds ?? .distantPast > now
+    }
 
     /// The part of `Wanted` that is the same for all devices in a published start's audience. Pass nil for a device
     /// that no start includes.
@@ -61,7 +63,7 @@ final class FactCollector {
             lateStartMilliseconds: context.settings.lateStartMilliseconds, stage: .paused, isClosed: true)
         guard let request else { return wanted }
         (wanted.stage, wanted.dueAt) = (isAhead(request) ? .scheduled : .running, request.dueAt)
-        (wanted.isByTopic, wanted.loadedAt) = (request.hasTopics, request.loadedAt ?? 0)
+        (wanted.isByTopic, wanted.loadedAt) = (request.hasTopics, request.loadedAt ?? .zero)
         wanted.isClosed = request.closure != nil || request.storedEvent.isExpired(now: context.now)
         (wanted.hasFallback, wanted.choosesChannel) = (request.options.fallback, request.wantsChannel)
         return wanted
@@ -137,14 +139,16 @@ final class FactCollector {
         if sent.phase.mayHaveCard, !draft.seen.hasToken, registry.hasEndedCards(of: name, since: sent.lastSignAt) {
             return true
         }
-        guard draft.device == nil, let time = registry.signOuts.covering(name)?.endsUpTo, time > 0 else { return false }
+        guard draft.device == nil, let time = registry.signOuts.covering(name)?.endsUpTo, time > .zero else {
+            return false
+        }
         // A guest also leaves the registry by signing in.
         if let card = sent.card, card.notes.contains(.afterSignOut) { return time >= card.sentAt }
         return time >= (sent.card?.sentAt ?? draft.wanted.dueAt) - Tolerance.registryLag
     }
 
     func isReturningGuest(_ name: DeviceName) -> Bool {
-        name.user.isEmpty && registry.signOuts.covering(name)?.endsUpTo ?? .min >= now - Tolerance.registryLag
+        name.user.isEmpty && registry.signOuts.covering(name)?.endsUpTo ?? .distantPast >= now - Tolerance.registryLag
     }
 
     /// Adds the device's own facts to `common`, from the registry and the update tokens.
@@ -166,7 +170,7 @@ final class FactCollector {
             if wanted.mayTryToken, token.fault != nil { wanted.mayTryToken = registry.isWorthATrial(token) }
         }
         if wanted.stage == .running, !wanted.isOriginalMember, let time = wanted.startToken?.registeredAt,
-            isBeingMoved(name, sent, registeredAt: time, in: plan)
+            isBeingMoved(name, sent: sent, registeredAt: time, in: plan)
         {
             wanted.stage = .paused
         }
@@ -180,7 +184,7 @@ final class FactCollector {
             seen = read(profile, for: plan)
             if table.isFull(name), seen.listsCards, context.featureLevel.supports(.fullPhones) { seen.room = .full }
             seen.mayLackLaterList =
-                seen.reportedAt < plan.anchor?.loadedAt ?? 0 && seen.room != .full
+                seen.reportedAt < plan.anchor?.loadedAt ?? .zero && seen.room != .full
                 && profile.cards.allSatisfy(\.isCurrent)
             seen.hadFallbackBefore =
                 wanted.hasFallback && sent.phase.isVacant && hadFallback(as: profile.formerNames, in: plan)
@@ -204,7 +208,8 @@ final class FactCollector {
     }
 
     /// Whether a failover has just taken back the phone's move to another name, which may have had a start already.
-    private func isBeingMoved(_ name: DeviceName, _ sent: CardRecord, registeredAt: Int64, in plan: StartPlan) -> Bool {
+    private func isBeingMoved(_ name: DeviceName, sent: CardRecord, registeredAt: WallTime, in plan: StartPlan) -> Bool
+    {
         guard sent.phase == .withdrawn, now - sent.since < Tolerance.requestRetry else { return false }
         guard let movedAt = plan.ledger.ordinal(of: name).flatMap({ plan.moves[$0]?.tokenMovedAt }) else {
             return false
@@ -305,7 +310,7 @@ final class FactCollector {
             let isOnlyRestart: Bool = sent.phase == .withdrawn && sent.card?.generation == 0 && sent.card?.request == 0
             return isOnlyRestart && context.settings.cardPolicies[name.app] != nil ? .never : .member
         }
-        let since: Int64 = (sent.card?.sentAt ?? plan.anchor?.dueAt ?? 0) - Tolerance.registryLag
+        let since: WallTime = (sent.card?.sentAt ?? plan.anchor?.dueAt ?? .zero) - Tolerance.registryLag
         let ended: [DeviceProfile.EndedTopic] = registry.table.profileWithoutTopics(of: name)?.endedTopics ?? []
         return ended.contains { $0.atMilliseconds >= since && plan.topics.contains($0.name) } ? .dropped : .left
     }
@@ -313,7 +318,7 @@ final class FactCollector {
     private func read(_ profile: CardFields, for plan: StartPlan) -> Seen {
         // A list from before the first start may refer to an earlier activity of the same name.
         let isCurrent: Bool =
-            profile.cardsReportedAt >= (plan.anchor?.storedEvent.record.acceptedAtMilliseconds ?? 0)
+            profile.cardsReportedAt >= (plan.anchor?.storedEvent.record.acceptedAtMilliseconds ?? .zero)
             - Tolerance.registryLag
         let cards: [ReportedCard] = profile.cards.filter { card in
             // A card that the app has started itself need not know its instance.
@@ -322,7 +327,7 @@ final class FactCollector {
         }
         let identifies: Bool = context.settings.cardPolicies[plan.ledger.app] != nil
         return Seen(
-            reportedAt: identifies ? profile.cardsReportedAt : 0,
+            reportedAt: identifies ? profile.cardsReportedAt : .zero,
             cards: isCurrent ? cards : cards.filter { $0.generation == 0 },
             highestGeneration: cards.reduce(0) { max($0, $1.generation) },
             isComplete: profile.cards.count < ReportedCard.countMax,

@@ -13,9 +13,8 @@ final class ProjectRetests {
     /// Activities that are loaded within this many milliseconds share one allowance of `scoutsMax` trial starts.
     private static let loadMilliseconds: Int64 = 10_000
 
-    /// For each app, how many trial starts have been sent, and when their activities were loaded, in milliseconds since
-    /// 1970.
-    private var scouts: [UInt16: (loadedAt: Int64, count: Int)] = [:]
+    /// For each app, how many trial starts have been sent, and when their activities were loaded.
+    private var scouts: [UInt16: (loadedAt: WallTime, count: Int)] = [:]
     private let context: OwnerContext
 
     init(context: OwnerContext) { self.context = context }
@@ -25,26 +24,28 @@ final class ProjectRetests {
     func mayHaveGainedKey(since sent: CardRecord, for token: DeviceToken, _ request: StartRequest?) -> Bool {
         guard context.settings.androidApps.contains(token.destination.app) else { return false }
         // A node that stops may have stored the token's refusal, and not yet the start's.
-        if sent.phase == .sent(.unknown), let card = sent.card { return isDue(token, refusedAt: card.sentAt, request) }
+        if sent.phase == .sent(.unknown), let card = sent.card {
+            return isDue(token, refusedAt: card.sentAt, request: request)
+        }
         guard case .failed(.refused(let reason)) = sent.phase else { return false }
         if reason == FCMClassifier.notConfigured { return true }
         guard reason == FCMClassifier.otherProject || reason == TokenFault.wrongTopic.name else { return false }
         // A token without a fault has since been accepted for another activity, or registered again.
-        return token.fault == nil || isDue(token, refusedAt: sent.since, request)
+        return token.fault == nil || isDue(token, refusedAt: sent.since, request: request)
     }
 
-    private func isDue(_ token: DeviceToken, refusedAt: Int64, _ request: StartRequest?) -> Bool {
+    private func isDue(_ token: DeviceToken, refusedAt: WallTime, request: StartRequest?) -> Bool {
         let app: UInt16 = token.destination.app
         guard token.isOfOtherProject else { return false }
-        if precedes(refusedAt, context.projectChangedAt[app]?.wallMilliseconds) { return true }
-        guard let loadedAt = request?.loadedAt, precedes(refusedAt, loadedAt) else { return false }
+        if precedes(refusedAt, time: context.projectChangedAt[app]?.wall) { return true }
+        guard let loadedAt = request?.loadedAt, precedes(refusedAt, time: loadedAt) else { return false }
         return sentScouts(of: app, loadedAt: loadedAt).count < Self.scoutsMax
     }
 
     /// Counts a trial start. Call it when a start is sent to a token that FCM has refused as being of another project.
     func noteTrial(of request: StartRequest) {
         guard let loadedAt = request.loadedAt else { return }
-        var sent: (loadedAt: Int64, count: Int) = sentScouts(of: request.plan.ledger.app, loadedAt: loadedAt)
+        var sent: (loadedAt: WallTime, count: Int) = sentScouts(of: request.plan.ledger.app, loadedAt: loadedAt)
         sent.count += 1
         scouts[request.plan.ledger.app] = sent
     }
@@ -53,18 +54,18 @@ final class ProjectRetests {
     /// start `request`. Call it when FCM accepts a start for a token that it had refused as being of another project.
     static func noteAccepted(_ request: StartRequest, in context: OwnerContext) {
         let app: UInt16 = request.plan.ledger.app
-        if let known = context.projectChangedAt[app], known.wallMilliseconds >= request.loadedAt ?? .min { return }
+        if let known = context.projectChangedAt[app], known.wall >= request.loadedAt ?? .distantPast { return }
         context.projectChangedAt[app] = context.now
     }
 
-    private func sentScouts(of app: UInt16, loadedAt: Int64) -> (loadedAt: Int64, count: Int) {
+    private func sentScouts(of app: UInt16, loadedAt: WallTime) -> (loadedAt: WallTime, count: Int) {
         guard let known = scouts[app], loadedAt < known.loadedAt + Self.loadMilliseconds else { return (loadedAt, 0) }
         return known
     }
 
     /// Whether `refusedAt` is before `time`. False if `time` is nil or in the future, as after the clock was set back,
     /// or the start would be repeated until then.
-    private func precedes(_ refusedAt: Int64, _ time: Int64?) -> Bool {
-        time.map { refusedAt < $0 && $0 <= context.now.wallMilliseconds } ?? false
+    private func precedes(_ refusedAt: WallTime, time: WallTime?) -> Bool {
+        time.map { refusedAt < $0 && $0 <= context.now.wall } ?? false
     }
 }

@@ -1,3 +1,5 @@
+import CarillonPrimitives
+
 /// What each phone's latest unstored list of cards (see `CardLayer.isRoutine`) says about one activity, indexed by the
 /// position of its `CardRecord`. It is kept only in memory, in eight bytes for each record.
 struct RoutineLists {
@@ -5,8 +7,8 @@ struct RoutineLists {
     static let datingMilliseconds: Int64 = 2_000
 
     struct Entry: Equatable {
-        /// When the phone sent the list, in milliseconds since 1970.
-        let reportedAt: Int64
+        /// When the phone sent the list.
+        let reportedAt: WallTime
         /// The generation of the activity's card in the list; 0 if the list lacks the card.
         let generation: UInt16
         /// Whether the list says that the card is running. False if it lacks the card or gives no status.
@@ -26,7 +28,8 @@ struct RoutineLists {
     subscript(ordinal: Int) -> Entry? {
         guard ordinal < words.count, case let word = words[ordinal], word != 0 else { return nil }
         return Entry(
-            reportedAt: Int64(word >> 17), generation: UInt16(truncatingIfNeeded: word), isRunning: word >> 16 & 1 == 1)
+            reportedAt: WallTime(milliseconds: Int64(word >> 17)), generation: UInt16(truncatingIfNeeded: word),
+            isRunning: word >> 16 & 1 == 1)
     }
 
     mutating func remove(at ordinal: Int) { words[ordinal] = 0 }
@@ -34,6 +37,7 @@ struct RoutineLists {
     mutating func set(_ entry: Entry, at ordinal: Int) {
         if ordinal >= words.count { words += repeatElement(0, count: ordinal + 1 - words.count) }
         words[ordinal] =
-            UInt64(clamping: entry.reportedAt) << 17 | (entry.isRunning ? 1 << 16 : 0) | UInt64(entry.generation)
+            UInt64(clamping: entry.reportedAt.milliseconds) << 17 | (entry.isRunning ? 1 << 16 : 0)
+            | UInt64(entry.generation)
     }
 }

@@ -16,13 +16,12 @@ final class EventFallbacks {
         let event: FallbackEvent
         let plan: StartPlan
         let payload: FallbackPayload
-        /// In milliseconds since boot.
-        let beganAt: Int64
+        let beganAt: BootTime
         var walk: FallbackWalk
         /// The devices that lacked a card when the walk met them, and whose notifications are still to be requested.
         var found = FIFO<[DeviceName]>()
 
-        init(_ event: FallbackEvent, _ plan: StartPlan, _ payload: FallbackPayload, now: Int64) {
+        init(_ event: FallbackEvent, plan: StartPlan, payload: FallbackPayload, now: BootTime) {
             beganAt = now
             self.event = event
             self.plan = plan
@@ -41,8 +40,8 @@ final class EventFallbacks {
     /// How long the search waits at most for APNs to answer the event's broadcast.
     private static let broadcastMilliseconds: Int64 = 60_000
 
-    /// The searches for devices without a card, by when each continues, in milliseconds since boot.
-    private var waiting = TimeLine<Pass>()
+    /// The searches for devices without a card, by when each continues.
+    private var waiting = TimeLine<BootTime, Pass>()
     /// The devices whose notifications wait for the app's budget, by `Admission` key handle.
     private var chunks: [UInt64: (pass: Pass, devices: [DeviceName])] = [:]
     private var passCounts: [KeyState: Int] = [:]
@@ -69,8 +68,8 @@ final class EventFallbacks {
 
     private var now: Moment { context.now }
 
-    /// When `takeTurns` next has work, in milliseconds since boot; `.max` if it has none.
-    var deadline: Int64 { waiting.first.map { max($0.milliseconds, now.bootMilliseconds + 1) } ?? .max }
+    /// When `takeTurns` next has work; `.distantFuture` if it has none.
+    var deadline: BootTime { waiting.first.map { max($0.time, now.boot + 1) } ?? .distantFuture }
 
     /// Whether fallback notifications of this instance are still to be sent, and would be lost if the next instance
     /// began now.
@@ -96,7 +95,7 @@ final class EventFallbacks {
             events.writer.writeIntent(for: event, of: keyState)
             keyState.queueOffer(after: context.buffer.batchNumber)
         }
-        let pass = Pass(FallbackEvent(event, of: keyState), plan, payload, now: now.bootMilliseconds)
+        let pass = Pass(FallbackEvent(event, of: keyState), plan: plan, payload: payload, now: now.boot)
         // Count the search itself as an open notification, so that the event is not settled before it is over.
         pass.event.open()
         passCounts[keyState, default: 0] += 1
@@ -106,7 +105,7 @@ final class EventFallbacks {
 
     func takeTurns() {
         var left: Int = Self.recordsPerTurn
-        while left > 0, let pass = waiting.takeDue(now.bootMilliseconds) { left -= Self.stepCost + step(pass) }
+        while left > 0, let pass = waiting.takeDue(now.boot) { left -= Self.stepCost + step(pass) }
     }
 
     /// Sends the fallback notifications that waited for the app's budget under this key handle, if there are any.
@@ -122,7 +121,7 @@ final class EventFallbacks {
         (item.event, item.important, item.isBulk) = (
             .update, true, max(pass.plan.ledger.count, 8 * devices.count) > Self.recordsPerStep
         )
-        item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? now.wallMilliseconds + storedSeconds * 1000
+        item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? now.wall + storedSeconds * 1000
         var groups = LargeMap<UInt32, [Destination]>()
         let mayTry: Bool = registry.mayTryDevices(pass.plan.ledger.app)
         for token in devices.compactMap({ ordinaryToken(ifCardless: $0, pass) }) {
@@ -172,12 +171,12 @@ final class EventFallbacks {
     /// Whether the event has yet to reach its channel. A card that starts until then shows its alert.
     private func awaitsBroadcast(_ pass: Pass) -> Bool {
         let channel: ChannelSubscriber? = pass.event.keyState.channel(of: pass.plan.instance, isMuted: false)
-        guard let channel, now.bootMilliseconds < pass.beganAt + Self.broadcastMilliseconds else { return false }
+        guard let channel, now.boot < pass.beganAt + Self.broadcastMilliseconds else { return false }
         return channel.isBusy && channel.lacks(pass.event.storedEvent)
     }
 
     private func resume(_ pass: Pass, after milliseconds: Int64 = 0) {
-        waiting.append(TimeLine.Entry(item: pass, milliseconds: now.bootMilliseconds + milliseconds))
+        waiting.append(TimeLine.Entry(item: pass, time: now.boot + milliseconds))
     }
 
     private func isWanted(_ pass: Pass) -> Bool {

@@ -106,7 +106,7 @@ final class FallbackSender {
 
     /// Offers alerts again that their lanes had no room for.
     func retry() {
-        for fallback in inFlight.takeDue(now: context.now.bootMilliseconds, pauses: context.pauses) {
+        for fallback in inFlight.takeDue(now: context.now.boot, pauses: context.pauses) {
             guard !context.silencesAlert(of: fallback.event.storedEvent, fallback.keyState) else {
                 settle(LaneReport(fallback.item, to: fallback.destination, .expired))
                 continue

@@ -12,7 +12,7 @@ struct FallbackWalk {
     private var reached = LargeMap<DeviceName, Void>()
 
     init(_ plan: StartPlan, for event: StoredEvent) {
-        let time: Int64 = event.record.dueAtMilliseconds
+        let time: WallTime = event.record.dueAtMilliseconds
         ordinals = plan.ledger.indices
         func isUnstarted(_ request: StartRequest) -> Bool {
             if request.options.startsNoCards { return true }

@@ -1,6 +1,7 @@
 import CarillonActivityTypes
 import CarillonDelivery
 import CarillonKeys
+import CarillonPrimitives
 
 /// Fallback alerts in flight to ordinary tokens. A lane sends each at most once. If the lane had no room, the alert was
 /// not sent and is offered again.
@@ -23,7 +24,7 @@ struct Fallbacks {
     /// The notifications in flight to each token. The lists stay short, because a lane holds at most two.
     private var byToken: [Destination: [Fallback]] = [:]
     private var waiting: [LaneReport] = []
-    private var dueAt = Int64.min
+    private var dueAt = BootTime.distantPast
 
     var isEmpty: Bool { byToken.isEmpty }
 
@@ -50,7 +51,7 @@ struct Fallbacks {
         byToken.contains { !pauses.isPaused($0.key.app) && $0.value.contains { $0.keyState.shard == shard } }
     }
 
-    mutating func takeDue(now: Int64, pauses: PauseRules) -> [Fallback] {
+    mutating func takeDue(now: BootTime, pauses: PauseRules) -> [Fallback] {
         guard !waiting.isEmpty, now >= dueAt else { return [] }
         dueAt = now + Self.pauseMilliseconds
         defer { waiting.removeAll { !pauses.isPaused($0.destination.app) } }

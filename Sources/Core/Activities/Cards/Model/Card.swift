@@ -1,4 +1,6 @@
-/// The latest start of an activity on one device. Times are in milliseconds since 1970.
+import CarillonPrimitives
+
+/// The latest start of an activity on one device.
 ///
 /// A *generation* numbers the starts that one device has had for one instance, and the cards that they create.
 struct Card: Hashable, Sendable {
@@ -32,9 +34,9 @@ struct Card: Hashable, Sendable {
     /// The hash of the start's event ID (`EventID.mark`). It identifies the `StartRequest` that has the card's
     /// attributes.
     var request: UInt64 = 0
-    var sentAt: Int64 = 0
+    var sentAt: WallTime = .zero
     /// When APNs stops trying to deliver the start.
-    var expiresAt: Int64 = 0
+    var expiresAt: WallTime = .zero
     /// Numbers the starts that the device has had for this instance, from 1. It is 0 if the app started the card
     /// itself.
     var generation: UInt16 = 0
@@ -83,13 +85,13 @@ struct Card: Hashable, Sendable {
     /// card outside of a renewal.
     var wasSeen: Bool { isConfirmed || hasPredecessor && !isRetried }
 
-    var predecessor: (generation: Int, sentAt: Int64)? {
+    var predecessor: (generation: Int, sentAt: WallTime)? {
         guard predecessorDistance > 0 else { return nil }
         return (Int(generation) - Int(predecessorDistance), sentAt - Int64(predecessorAge) * Self.predecessorAgeUnit)
     }
 
     /// When iOS has surely ended the card of a start that found the phone online.
-    static func latestEnd(ifSentAt time: Int64) -> Int64 { time + Tolerance.lifetime + Tolerance.lateArrival }
+    static func latestEnd(ifSentAt time: WallTime) -> WallTime { time + Tolerance.lifetime + Tolerance.lateArrival }
 
     /// Whether generation `other` is below `floor`, and so no longer valid. Never true for 0, a card that the app
     /// started.
@@ -141,7 +143,7 @@ struct Card: Hashable, Sendable {
         return card
     }
 
-    func redated(to time: Int64) -> Card {
+    func redated(to time: WallTime) -> Card {
         var card: Card = self
         (card.sentAt, card.expiresAt) = (time, time + max(0, expiresAt - sentAt))
         return card

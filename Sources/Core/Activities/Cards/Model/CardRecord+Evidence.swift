@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 
 /// What a record alone tells about the card on the phone.
 extension CardRecord {
@@ -7,7 +8,7 @@ extension CardRecord {
     var generation: UInt16 { card?.generation ?? 0 }
 
     /// A sign-out after this time has taken the card away. A token that becomes overdue is no sign of the card.
-    var lastSignAt: Int64 {
+    var lastSignAt: WallTime {
         guard phase == .sent(.overdue), marks.contains(.sent), let card else { return since }
         return card.sentAt
     }

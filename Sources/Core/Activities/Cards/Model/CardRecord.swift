@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Wire
 
 /// What Carillon has done for one device and activity instance. Only `apply` changes it.
@@ -12,8 +13,8 @@ import Wire
 struct CardRecord: Hashable {
     private(set) var phase: CardPhase
     private(set) var marks: CardMarks
-    /// When the phase or the marks were last set, in milliseconds since 1970.
-    private(set) var since: Int64
+    /// When the phase or the marks were last set.
+    private(set) var since: WallTime
     /// The device's latest start and its generation. For an app that does not identify its cards, it is nil until a
     /// producer ends the card or it is withdrawn.
     private(set) var card: Card?
@@ -21,7 +22,7 @@ struct CardRecord: Hashable {
     private(set) var channel: ChannelLabel
 
     init(
-        _ phase: CardPhase = .waiting, marks: CardMarks = [], since: Int64 = 0, card: Card? = nil,
+        _ phase: CardPhase = .waiting, marks: CardMarks = [], since: WallTime = .zero, card: Card? = nil,
         channel: ChannelLabel = .first
     ) {
         (self.phase, self.marks, self.since, self.card, self.channel) = (phase, marks, since, card, channel)
@@ -29,7 +30,7 @@ struct CardRecord: Hashable {
     }
 
     /// Applies an event and returns the effects to carry out. An event that does not fit the phase changes nothing.
-    mutating func apply(_ event: CardEvent, now: Int64) -> CardEffects {
+    mutating func apply(_ event: CardEvent, now: WallTime) -> CardEffects {
         let wasRevoked: Bool = phase.isRevoked
         let effects: CardEffects = transition(on: event, now)
         withdrawIfRetired()
@@ -38,56 +39,55 @@ struct CardRecord: Hashable {
         return effects
     }
 
-    private mutating func transition(on event: CardEvent, _ now: Int64) -> CardEffects {
+    private mutating func transition(on event: CardEvent, _ now: WallTime) -> CardEffects {
         switch event {
-        case .chosen where phase.isVacant: return [begin(.sending, now), .endRetiredToken.when(isRetired)]
-        case .blocked(let failure) where phase.isVacant: return begin(.failed(failure), now)
+        case .chosen where phase.isVacant: return [begin(.sending, now: now), .endRetiredToken.when(isRetired)]
+        case .blocked(let failure) where phase.isVacant: return begin(.failed(failure), now: now)
         case .adopted(let own) where phase.isVacant:
-            return [begin(.showing(.token), adding: .tokenReported, now), own == nil ? [] : setCard(own)]
-        case .inherited(let former, let keepsCard) where phase.isVacant: return inherit(former, keepsCard, now)
+            return [begin(.showing(.token), adding: .tokenReported, now: now), own == nil ? [] : setCard(own)]
+        case .inherited(let former, let keepsCard) where phase.isVacant:
+            return inherit(former, keepsCard: keepsCard, now: now)
         case .inherited(let former, _) where phase.isRevoked: return retire(upTo: former, now)
 
         case .offered(let new, .first) where phase == .sending:
             let added: CardMarks = new.isOnChannel ? [.sent, .onChannel] : .sent
-            return [enter(.sending, adding: added, now), succeed(by: new, .first)]
+            return [enter(.sending, adding: added, now: now), succeed(by: new, .first)]
         case .offered(let new, let purpose) where purpose != .first && phase.mayHaveCard:
             return [keepChannel(beside: new, now), succeed(by: new, purpose)]
         case .labeled(let label) where phase == .sending || phase.mayHaveCard: return follow(label)
         case .answered(let answer, .first, let subscribes):
-            return [noteInCard(answer, now), settleFirstStart(answer, now), .awaitToken.when(!subscribes)]
+            return [noteInCard(answer, now: now), settleFirstStart(answer, now: now), .awaitToken.when(!subscribes)]
         case .answered(let answer, _, let subscribes):
-            return [noteInCard(answer, now), settleReplacement(answer, subscribes, now)]
-        case .answerLost where phase == .sending || phase.isSent: return enter(.sent(.unknown), now)
-        case .fallbackSent: return enter(phase, adding: .hadFallback, now)
+            return [noteInCard(answer, now: now), settleReplacement(answer, subscribes: subscribes, now: now)]
+        case .answerLost where phase == .sending || phase.isSent: return enter(.sent(.unknown), now: now)
+        case .fallbackSent: return enter(phase, adding: .hadFallback, now: now)
 
         case .tokenRegistered(let generation, let isCertain) where takesToken(of: generation, isCertain):
-            return enter(.showing(.token), adding: .tokenReported, now)
-        case .successorRegistered(let generation) where card != nil: return confirmSuccessor(generation, now)
+            return enter(.showing(.token), adding: .tokenReported, now: now)
+        case .successorRegistered(let generation) where card != nil: return confirmSuccessor(generation, now: now)
         case .subscribed where phase.mayHaveCard: return confirmSubscription(now)
-        case .listedRunning(let hasToken) where phase.mayHaveCard || phase.isClosed: return confirmListed(hasToken, now)
-        case .tokenOverdue where phase.isSent: return enter(.sent(.overdue), now)
+        case .listedRunning(let hasToken) where phase.mayHaveCard || phase.isClosed:
+            return confirmListed(hasToken, now: now)
+        case .tokenOverdue where phase.isSent: return enter(.sent(.overdue), now: now)
 
         // An app reports an unobserved swipe as an end, and does so again after a sign-in.
         case .reportedClosed(.ended) where phase == .closed(.dismissed): return []
-        case .reportedClosed(let end): return enter(phase.isRevoked ? phase : .closed(end), now)
+        case .reportedClosed(let end): return enter(phase.isRevoked ? phase : .closed(end), now: now)
         case .listedClosed(let end, let endsToken) where phase.mayHaveCard || phase.isClosed:
-            return close(end, endsToken: endsToken, now)
+            return close(end, endsToken: endsToken, now: now)
         case .withdrawn(let endsToken) where phase.mayHaveCard || phase.isClosed:
             return [takeAway(as: .withdrawn, endsToken: endsToken, now), retire(as: .withdrawn, now)]
-        case .misdirected where phase.mayHaveCard: return [.unsubscribe, begin(.failed(.noStartToken), now)]
+        case .misdirected where phase.mayHaveCard: return [.unsubscribe, begin(.failed(.noStartToken), now: now)]
         case .dropped where phase.mayHaveCard:
             return [takeAway(as: .failed(.phoneFull), endsToken: true, now), retire(as: .withdrawn, now)]
-        case .endedForSuccessor where phase.mayHaveCard:
-            let entered: CardEffects = enter(.sent(.accepted), adding: .tokenReported, now)
-            return [.endToken, entered, retire(as: .restarted, now), .flush]
+        case .endedForSuccessor where phase.mayHaveCard: return endForSuccessor(now)
         // No `.endToken` or `.unsubscribe` is needed, because the sign-out itself removes the token or subscriber.
         case .signedOut where phase.mayHaveCard:
-            return [.recallStart, enter(.signedOut, now), retire(as: .withdrawn, now)]
+            return [.recallStart, enter(.signedOut, now: now), retire(as: .withdrawn, now)]
         case .tokenSignedOut where phase == .showing(.token): return signOutToken(now)
-        case .revoked(let scope): return revoke(scope, now)
+        case .revoked(let scope): return revoke(scope, now: now)
         case .restarted: return restart(now)
-        // Keep a retired card, since the phone may return to this user and device ID, as when it signs out again.
-        case .movedAway: return [.unsubscribe, enter(.closed(.ended), now), setCard(card?.retired(as: .withdrawn))]
+        case .movedAway: return moveAway(now)
         case .heirStarted(let highest) where phase == .withdrawn: return skipGenerations(upTo: highest)
         case .erased: return erase(now)
         case .clockCorrected where card != nil: return setCard(card?.redated(to: now))
@@ -108,20 +108,20 @@ struct CardRecord: Hashable {
 
     // MARK: Steps
 
-    private mutating func enter(_ next: CardPhase, adding added: CardMarks = [], _ now: Int64) -> CardEffects {
+    private mutating func enter(_ next: CardPhase, adding added: CardMarks = [], now: WallTime) -> CardEffects {
         (phase, marks, since) = (next, marks.union(added), now)
         return .store
     }
 
     /// Enters a phase, and clears the `CardMarks` of earlier starts except `ofTopic` and `hadFallback`.
-    private mutating func begin(_ next: CardPhase, adding added: CardMarks = [], _ now: Int64) -> CardEffects {
+    private mutating func begin(_ next: CardPhase, adding added: CardMarks = [], now: WallTime) -> CardEffects {
         marks.formIntersection([.ofTopic, .hadFallback])
         channel = .first
-        return enter(next, adding: added, now)
+        return enter(next, adding: added, now: now)
     }
 
-    private mutating func takeAway(as next: CardPhase, endsToken: Bool, _ now: Int64) -> CardEffects {
-        [.recallStart, .endToken.when(endsToken), .unsubscribe, enter(next, now)]
+    private mutating func takeAway(as next: CardPhase, endsToken: Bool, _ now: WallTime) -> CardEffects {
+        [.recallStart, .endToken.when(endsToken), .unsubscribe, enter(next, now: now)]
     }
 
     private mutating func setCard(_ new: Card?) -> CardEffects {
@@ -129,31 +129,41 @@ struct CardRecord: Hashable {
         return .storeCard
     }
 
-    private mutating func retire(as fate: Card.Fate, _ now: Int64) -> CardEffects {
+    private mutating func retire(as fate: Card.Fate, _ now: WallTime) -> CardEffects {
         setCard((card ?? Card(sentAt: now)).retired(as: fate))
     }
 
-    private mutating func close(_ end: ActivityEnd, endsToken: Bool, _ now: Int64) -> CardEffects {
+    private mutating func close(_ end: ActivityEnd, endsToken: Bool, now: WallTime) -> CardEffects {
         let isNewDismissal: Bool = end == .dismissed && phase != .closed(.dismissed)
         return [takeAway(as: .closed(end), endsToken: endsToken, now), .reportDismissal.when(isNewDismissal)]
     }
 
-    private mutating func revoke(_ scope: CardPhase.Revocation, _ now: Int64) -> CardEffects {
+    private mutating func revoke(_ scope: CardPhase.Revocation, now: WallTime) -> CardEffects {
         let widest: CardPhase = phase == .revoked(.user) ? phase : .revoked(scope)
         return [takeAway(as: widest, endsToken: true, now), retire(as: .withdrawn, now)]
     }
 
-    private mutating func signOutToken(_ now: Int64) -> CardEffects {
+    private mutating func endForSuccessor(_ now: WallTime) -> CardEffects {
+        let entered: CardEffects = enter(.sent(.accepted), adding: .tokenReported, now: now)
+        return [.endToken, entered, retire(as: .restarted, now), .flush]
+    }
+
+    /// Keeps a retired card, since the phone may return to this user and device ID, as when it signs out again.
+    private mutating func moveAway(_ now: WallTime) -> CardEffects {
+        [.unsubscribe, enter(.closed(.ended), now: now), setCard(card?.retired(as: .withdrawn))]
+    }
+
+    private mutating func signOutToken(_ now: WallTime) -> CardEffects {
         card?.notes.insert(.tokenLeft)
-        return [enter(.signedOut, now), card == nil ? [] : [retire(as: .withdrawn, now), .review], .flush]
+        return [enter(.signedOut, now: now), card == nil ? [] : [retire(as: .withdrawn, now), .review], .flush]
     }
 
-    private mutating func erase(_ now: Int64) -> CardEffects {
+    private mutating func erase(_ now: WallTime) -> CardEffects {
         card = nil
-        return enter(.closed(.ended), now)
+        return enter(.closed(.ended), now: now)
     }
 
-    private mutating func restart(_ now: Int64) -> CardEffects {
+    private mutating func restart(_ now: WallTime) -> CardEffects {
         if phase == .closed(.dismissed) { since = now }
         if phase.isClosed || phase.isRevoked { phase = .withdrawn }
         return [retire(as: .restarted, now), .review]
@@ -175,11 +185,11 @@ struct CardRecord: Hashable {
 
     /// Moves a `sent` record to `showing(.channel)` when a card with an update token is about to replace one on a
     /// channel. From then on, only the phase records that broadcasts still reach the old card.
-    private mutating func keepChannel(beside new: Card, _ now: Int64) -> CardEffects {
-        card?.isOnChannel == true && !new.isOnChannel && phase.isSent ? enter(.showing(.channel), now) : []
+    private mutating func keepChannel(beside new: Card, _ now: WallTime) -> CardEffects {
+        card?.isOnChannel == true && !new.isOnChannel && phase.isSent ? enter(.showing(.channel), now: now) : []
     }
 
-    private mutating func noteInCard(_ answer: StartAnswer, _ now: Int64) -> CardEffects {
+    private mutating func noteInCard(_ answer: StartAnswer, now: WallTime) -> CardEffects {
         guard let sent = card else { return [] }
         var next: Card? = sent
         if answer == .accepted {
@@ -193,7 +203,7 @@ struct CardRecord: Hashable {
         return next == sent ? [] : setCard(next)
     }
 
-    private mutating func settleFirstStart(_ answer: StartAnswer, _ now: Int64) -> CardEffects {
+    private mutating func settleFirstStart(_ answer: StartAnswer, now: WallTime) -> CardEffects {
         let (next, effects): (CardPhase, CardEffects)
         switch answer {
         case .accepted:
@@ -210,20 +220,20 @@ struct CardRecord: Hashable {
             (next, effects) = (.waiting, [])
         }
         // The app may have reported a token or a dismissal before the provider responded.
-        return [enter(phase == .sending ? next : phase, now), effects, .flush.when(phase == .waiting)]
+        return [enter(phase == .sending ? next : phase, now: now), effects, .flush.when(phase == .waiting)]
     }
 
     /// Applies the lane's result for a start that repeats, replaces or renews a card. The phase stays as it is if the
     /// start failed, or if the old card is showing and the new one's update token has yet to arrive.
-    private mutating func settleReplacement(_ answer: StartAnswer, _ subscribes: Bool, _ now: Int64) -> CardEffects {
+    private mutating func settleReplacement(_ answer: StartAnswer, subscribes: Bool, now: WallTime) -> CardEffects {
         if case .givenBack = answer { return .flush }
         let isOnChannel: Bool = card?.isOnChannel == true
         guard answer == .accepted, phase.isSent || isOnChannel && phase == .showing(.channel) else { return [] }
         marks.remove(.onChannel)
         guard isOnChannel else {
-            return [enter(.sent(.accepted), adding: .accepted, now), .awaitToken.when(!subscribes)]
+            return [enter(.sent(.accepted), adding: .accepted, now: now), .awaitToken.when(!subscribes)]
         }
-        return enter(.showing(.channel), adding: [.accepted, .onChannel], now)
+        return enter(.showing(.channel), adding: [.accepted, .onChannel], now: now)
     }
 
     // MARK: Signs of the card
@@ -238,31 +248,31 @@ struct CardRecord: Hashable {
         }
     }
 
-    private mutating func confirmSuccessor(_ generation: UInt16?, _ now: Int64) -> CardEffects {
+    private mutating func confirmSuccessor(_ generation: UInt16?, now: WallTime) -> CardEffects {
         card?.confirm(generation ?? .max)
         guard phase == .showing(.channel) else { return [.storeCard, .flush] }
         marks.remove(.onChannel)
-        return [.storeCard, .flush, enter(.showing(.token), adding: .tokenReported, now)]
+        return [.storeCard, .flush, enter(.showing(.token), adding: .tokenReported, now: now)]
     }
 
-    private mutating func confirmSubscription(_ now: Int64) -> CardEffects {
+    private mutating func confirmSubscription(_ now: WallTime) -> CardEffects {
         let entered: CardEffects =
-            phase == .showing(.token) ? [] : enter(.showing(.token), adding: .subscribedByStart, now)
+            phase == .showing(.token) ? [] : enter(.showing(.token), adding: .subscribedByStart, now: now)
         guard var card, card.confirmed < card.generation else { return entered }
         card.confirm(card.generation)
         return [entered, setCard(card)]
     }
 
-    private mutating func confirmListed(_ hasToken: Bool, _ now: Int64) -> CardEffects {
+    private mutating func confirmListed(_ hasToken: Bool, now: WallTime) -> CardEffects {
         guard let listed = card?.listed() else { return [] }
         guard listed.isOnChannel || phase.isClosed else { return setCard(listed) }
         let next: CardPhase = listed.isOnChannel ? .showing(.channel) : hasToken ? .showing(.token) : .sent(.accepted)
-        return [setCard(listed), enter(next, adding: .accepted, now), .awaitToken]
+        return [setCard(listed), enter(next, adding: .accepted, now: now), .awaitToken]
     }
 
     // MARK: Another name
 
-    private mutating func retire(upTo former: CardRecord, _ now: Int64) -> CardEffects {
+    private mutating func retire(upTo former: CardRecord, _ now: WallTime) -> CardEffects {
         guard let highest = former.card?.generation, highest > generation else { return [] }
         card?.generation = highest
         return retire(as: .withdrawn, now)
@@ -274,12 +284,12 @@ struct CardRecord: Hashable {
         return setCard(retired.retired(as: retired.fate))
     }
 
-    private mutating func inherit(_ former: CardRecord, _ keepsCard: Bool, _ now: Int64) -> CardEffects {
+    private mutating func inherit(_ former: CardRecord, keepsCard: Bool, now: WallTime) -> CardEffects {
         var (next, inherited): (CardPhase, Card?) = inheritance(from: former, keepsCard)
         // Without its marks, a confirmed first card counts as having no token.
         if former.marks.contains(.tokenReported), inherited?.generation == 1 { inherited?.confirmed = 0 }
         (marks, channel) = (former.marks.intersection([.ofTopic, .onChannel]), former.channel)
-        return [enter(next, now), setCard(inherited), .awaitToken, .review.when(inherited != nil)]
+        return [enter(next, now: now), setCard(inherited), .awaitToken, .review.when(inherited != nil)]
     }
 
     private func inheritance(from former: CardRecord, _ keepsCard: Bool) -> (CardPhase, Card?) {

@@ -24,9 +24,9 @@ final class Timetable {
 
     /// Up to `count` of the activity's scheduled starts, the earliest first.
     func requests(of keyState: KeyState, atMost count: Int) -> [StartRequest] {
-        var earliest: [(rank: (Int64, UInt64), request: StartRequest)] = []
+        var earliest: [(rank: (WallTime, UInt64), request: StartRequest)] = []
         for request in (waiting[keyState] ?? [:]).values {
-            let rank: (Int64, UInt64) = (request.dueAt, request.storedEvent.originalSequence)
+            let rank: (WallTime, UInt64) = (request.dueAt, request.storedEvent.originalSequence)
             let index: Int = earliest.lastIndex { $0.rank < rank }.map { $0 + 1 } ?? 0
             guard index < count else { continue }
             earliest.insert((rank, request), at: index)
@@ -37,7 +37,7 @@ final class Timetable {
 
     /// Whether the start is scheduled and not due yet, so that it can still be moved or cancelled. A former owner may
     /// have sent one that is due.
-    func isAhead(_ request: StartRequest) -> Bool { contains(request) && request.dueAt > context.now.wallMilliseconds }
+    func isAhead(_ request: StartRequest) -> Bool { contains(request) && request.dueAt > context.now.wall }
 
     /// Adds a start if it is scheduled and has no outcome yet. Call it for every `StartRequest` that is opened.
     func add(_ request: StartRequest) {
@@ -60,7 +60,7 @@ final class Timetable {
     /// before the start gets a channel or sends anything. A later owner may safely do it again.
     func beginIfDue(_ request: StartRequest) {
         guard contains(request), !isAhead(request) else { return }
-        let (keyState, time): (KeyState, Int64) = (request.keyState, request.dueAt)
+        let (keyState, time): (KeyState, WallTime) = (request.keyState, request.dueAt)
         remove(request)
         request.plan.lastScheduledAt = max(request.plan.lastScheduledAt, time)
         restartTimers(for: request, at: time)
@@ -78,13 +78,13 @@ final class Timetable {
 
     /// Postpones the activity's automatic end so that its idle time counts from `time`, and marks the activity as used.
     /// The start's `end_after_idle_s` applies, or else the newest event's.
-    func restartTimers(for request: StartRequest, at time: Int64) {
+    func restartTimers(for request: StartRequest, at time: WallTime) {
         let keyState: KeyState = request.keyState
         keyState.noteUse(now: context.now, notBefore: nil)
         guard let former = keyState.idleEndMilliseconds,
             let idle = request.storedEvent.record.idleSeconds ?? keyState.newest?.record.idleSeconds
         else { return }
-        keyState.setIdleEnd(atSeconds: max(former / 1_000, (time + 999) / 1_000 + idle))
+        keyState.setIdleEnd(atSeconds: max(former.seconds, time.secondsRoundedUp + idle))
         events.writer.touchRecord(keyState)
         events.timers.watch(keyState)
     }

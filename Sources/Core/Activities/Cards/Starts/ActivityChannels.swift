@@ -17,8 +17,8 @@ final class ActivityChannels {
         let key: Key
         let shard: UInt16
         var row: ActivityChannelRow
-        /// When the coordinator was last asked, in milliseconds since boot.
-        var askedAt: Int64?
+        /// When the coordinator was last asked.
+        var askedAt: BootTime?
         var isRefused: Bool = false
         /// Whether it was made for a start that is not due yet. It gets no broadcasts until then.
         var isAhead: Bool = false
@@ -35,8 +35,8 @@ final class ActivityChannels {
     private var bindings: [Key: Binding] = [:]
     /// The channels of each activity's latest instance that had one.
     private var latest: [KeyState: [Binding]] = [:]
-    /// When each channel is due to be deleted, in milliseconds since 1970.
-    private var deletions = TimeLine<Binding>()
+    /// When each channel is due to be deleted.
+    private var deletions = TimeLine<WallTime, Binding>()
 
     private let context: OwnerContext
     private let keys: KeyStore
@@ -74,7 +74,8 @@ final class ActivityChannels {
         guard let binding = binding(for: request, need, isMuted: isMuted) else { return false }
         let state: ChannelState? = keys.channels[binding.key]?.state
         guard state != .live, state != .replacing else { return false }
-        let since: Int64 = max(binding.row.createdAt, request.storedEvent.record.notBeforeMilliseconds ?? .min)
+        let since: WallTime = max(
+            binding.row.createdAt, request.storedEvent.record.notBeforeMilliseconds ?? .distantPast)
         let mayCome: Bool = !binding.isRefused && state ?? .intended == .intended
         let isOver: Bool = !mayCome || !now.isWithin(Self.waitMilliseconds, ofStored: since)
         if let reason = (state == nil ? shortage(for: request, need) : nil) ?? (isOver ? .unavailable : nil) {
@@ -102,14 +103,14 @@ final class ActivityChannels {
         for binding in current(of: keyState) where binding.isAhead {
             binding.row.instance = 0
             // Its creation may still be on its way to the coordinator.
-            delete(binding, at: now.wallMilliseconds + Self.retryMilliseconds)
+            delete(binding, at: now.wall + Self.retryMilliseconds)
         }
     }
 
     private func beginUse(of keyState: KeyState) {
         for binding in current(of: keyState) where binding.isAhead {
             (binding.isAhead, binding.isRefused, binding.askedAt) = (false, false, nil)
-            binding.row.createdAt = now.wallMilliseconds
+            binding.row.createdAt = now.wall
             write(binding)
             subscribe(binding, repeats: false)
         }
@@ -141,8 +142,8 @@ final class ActivityChannels {
     }
 
     private func ask(for binding: Binding, _ request: StartRequest, _ need: ChannelNeed) {
-        guard binding.askedAt.map({ now.bootMilliseconds - $0 >= 1_000 }) ?? true else { return }
-        binding.askedAt = now.bootMilliseconds
+        guard binding.askedAt.map({ now.boot - $0 >= 1_000 }) ?? true else { return }
+        binding.askedAt = now.boot
         let producer = ChannelProducer(
             name: request.storedEvent.record.producer, channelsMax: share(of: request.channelsMax, request, need),
             rank: need.rank)
@@ -188,9 +189,11 @@ final class ActivityChannels {
     }
 
     /// Schedules the deletion of the latest instance's channels, or brings it forward.
-    func noteEnd(of keyState: KeyState, at endsAt: Int64) {
-        let time: Int64 = max(now.wallMilliseconds, endsAt) + keepMilliseconds
-        for binding in current(of: keyState) where time < binding.row.deleteAt ?? .max { delete(binding, at: time) }
+    func noteEnd(of keyState: KeyState, at endsAt: WallTime) {
+        let time: WallTime = max(now.wall, endsAt) + keepMilliseconds
+        for binding in current(of: keyState) where time < binding.row.deleteAt ?? .distantFuture {
+            delete(binding, at: time)
+        }
     }
 
     func forget(_ keyState: KeyState) {
@@ -201,13 +204,13 @@ final class ActivityChannels {
         for binding in subscribed + (latest.removeValue(forKey: keyState) ?? []) {
             // A later activity of the same name must not take the channel for its own.
             (binding.row.instance, binding.row.end) = (0, nil)
-            let time: Int64 = binding.row.deleteAt ?? now.wallMilliseconds + Self.retryMilliseconds
-            delete(binding, at: min(time, now.wallMilliseconds + keepMilliseconds))
+            let time: WallTime = binding.row.deleteAt ?? now.wall + Self.retryMilliseconds
+            delete(binding, at: min(time, now.wall + keepMilliseconds))
         }
     }
 
     func deleteDue() {
-        while let binding = deletions.takeDue(now.wallMilliseconds) {
+        while let binding = deletions.takeDue(now.wall) {
             guard bindings[binding.key] === binding else { continue }
             // A channel that was made permanent outlives its activity.
             guard keys.channels[binding.key]?.isPermanent == false else {
@@ -216,7 +219,7 @@ final class ActivityChannels {
                 continue
             }
             if !mayAwaitPausedEnd(binding) { context.buffer.afterWrites(binding.shard, .channelUnwanted(binding.key)) }
-            deletions.append(TimeLine.Entry(item: binding, milliseconds: now.wallMilliseconds + Self.retryMilliseconds))
+            deletions.append(TimeLine.Entry(item: binding, time: now.wall + Self.retryMilliseconds))
         }
     }
 
@@ -231,8 +234,8 @@ final class ActivityChannels {
             if row.instance == keyState.instance { latest[keyState] = current(of: keyState) + [binding] }
         }
         guard row.deleteAt != nil || row.instance != keyState?.instance else { return }
-        let time = row.deleteAt ?? now.wallMilliseconds + keepMilliseconds
-        deletions.append(TimeLine.Entry(item: binding, milliseconds: time))
+        let time = row.deleteAt ?? now.wall + keepMilliseconds
+        deletions.append(TimeLine.Entry(item: binding, time: time))
     }
 
     /// Drops the channels of shards that have moved away.
@@ -258,7 +261,7 @@ final class ActivityChannels {
             String(SipHash.hash(activity.nameBytes, seed: (plan.id, 0)), radix: 16) + (isMuted ? Key.mutedSuffix : "")
         guard let key = Key(app: activity.app, kind: .channel, name: "auto/\(label)/\(id)") else { return nil }
         let row = ActivityChannelRow(
-            activity: keyState.rowKey, instance: plan.instance, createdAt: now.wallMilliseconds)
+            activity: keyState.rowKey, instance: plan.instance, createdAt: now.wall)
         let binding = Binding(key: key, shard: keyState.shard, row: row)
         (bindings[key], latest[keyState]) = (binding, current(of: keyState) + [binding])
         write(binding)
@@ -266,9 +269,9 @@ final class ActivityChannels {
         return binding
     }
 
-    private func delete(_ binding: Binding, at time: Int64) {
+    private func delete(_ binding: Binding, at time: WallTime) {
         guard bindings[binding.key] === binding else { return }
-        if time < binding.row.deleteAt ?? .max { deletions.append(TimeLine.Entry(item: binding, milliseconds: time)) }
+        if time < binding.row.deleteAt ?? .distantFuture { deletions.append(TimeLine.Entry(item: binding, time: time)) }
         binding.row.deleteAt = time
         if deletions.hasDoubled { deletions.keep { bindings[$0.item.key] === $0.item } }
         write(binding)
@@ -298,8 +301,8 @@ final class ActivityChannels {
     /// Whether a pause has delayed the channel's end, which then gets its full time after the resume.
     private func mayAwaitPausedEnd(_ binding: Binding) -> Bool {
         guard let app = keyState(of: binding)?.account.app,
-            let time = context.pauses.excusesLatenessUntil(app, now: now.wallMilliseconds)
+            let time = context.pauses.excusesLatenessUntil(app, now: now.wall)
         else { return false }
-        return now.wallMilliseconds < time + keepMilliseconds
+        return now.wall < time + keepMilliseconds
     }
 }

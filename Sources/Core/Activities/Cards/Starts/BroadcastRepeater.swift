@@ -17,8 +17,8 @@ final class BroadcastRepeater {
         fileprivate let keyState: KeyState
         fileprivate let instance: UInt32
         fileprivate var schedule = BroadcastSchedule()
-        /// When the channels last got a broadcast, in milliseconds since boot.
-        fileprivate var broadcastAt: Int64 = .min
+        /// When the channels last got a broadcast.
+        fileprivate var broadcastAt: BootTime = .distantPast
         /// The instance's end, once the next instance has begun.
         fileprivate var end: EventRecord?
 
@@ -33,8 +33,8 @@ final class BroadcastRepeater {
     /// How long after a former owner sent a start it may still have been on its way to APNs.
     private static let inFlightMilliseconds: Int64 = 60_000
 
-    /// By `BroadcastSchedule.dueAt`, in milliseconds since boot. An entry whose time has changed is skipped.
-    private var timers = TimeLine<Repeats>()
+    /// By `BroadcastSchedule.dueAt`. An entry whose time has changed is skipped.
+    private var timers = TimeLine<BootTime, Repeats>()
     /// The channels whose lanes have the repeat of an end.
     private var inLanes: [Destination: Repeats] = [:]
     private let context: OwnerContext
@@ -47,21 +47,20 @@ final class BroadcastRepeater {
         self.scheduler = scheduler
     }
 
-    private var now: Int64 { context.now.bootMilliseconds }
-    /// The wall clock minus the boot clock.
-    private var wallOffset: Int64 { context.now.wallMilliseconds - now }
+    private var now: BootTime { context.now.boot }
 
-    /// When `repeatDue` next has work, in milliseconds since boot; `.max` if it has none.
-    var deadline: Int64 { timers.first.map { max($0.milliseconds, now + 1) } ?? .max }
+    /// When `repeatDue` next has work; `.distantFuture` if it has none.
+    var deadline: BootTime { timers.first.map { max($0.time, now + 1) } ?? .distantFuture }
 
     /// Notes a start on a channel that APNs has accepted, or may have. `state` is the `originalSequence` of the event
-    /// whose state it carries, and `expiresAt` is in milliseconds since 1970.
-    func noteStart(in plan: StartPlan, state: UInt64, expiresAt: Int64, isLate: Bool) {
+    /// whose state it carries.
+    func noteStart(in plan: StartPlan, state: UInt64, expiresAt: WallTime, isLate: Bool) {
         let current: StoredEvent? = plan.keyState.current
         let lacksBroadcast: Bool = current.map { $0.isReleased && !$0.isStart && $0.originalSequence != state } ?? false
         change(repeats(of: plan)) {
             $0.noteStart(
-                expiresAt: expiresAt - wallOffset, isOutdated: lacksBroadcast || !plan.isCurrent, isLate: isLate,
+                expiresAt: context.now.bootTime(of: expiresAt), isOutdated: lacksBroadcast || !plan.isCurrent,
+                isLate: isLate,
                 now: now)
         }
     }
@@ -81,39 +80,42 @@ final class BroadcastRepeater {
         repeats.end = end.record
         // APNs may yet accept the starts in flight, and the end is stored only now.
         if let time = plan.attempts.all.compactMap(\.value.channelStartExpiresAt).max() {
-            change(repeats) { $0.noteStart(expiresAt: time - wallOffset, isOutdated: true, now: now) }
+            change(repeats) { $0.noteStart(expiresAt: context.now.bootTime(of: time), isOutdated: true, now: now) }
         }
         if !end.isReleased { change(repeats) { $0.noteBroadcast(isEnd: true, now: now) } }
         guard repeats.schedule.dueAt != nil else { return }
-        let until: Int64 = max(repeats.schedule.startsExpireAt, now) + wallOffset
+        let until: WallTime = context.now.wallTime(of: max(repeats.schedule.startsExpireAt, now))
         channels.store(ActivityChannelRow.End(end.record, until: until), of: plan.keyState, instance: plan.instance)
     }
 
     /// Continues the repeats of a loaded instance. Nothing says which of them the former owner has made.
     func resume(_ plan: StartPlan) {
         guard plan.ledger.totals.contains(where: { $0.status.marks.contains(.onChannel) }) else { return }
-        let (sentAt, expiresAt): (Int64, Int64) = lastStart(in: plan)
+        let (sentAt, expiresAt): (WallTime, WallTime) = lastStart(in: plan)
         let wasBroadcast: (StoredEvent?) -> Bool = { [context] event in
             guard let event, !event.isStart else { return false }
-            let mayMeetStoredStart: Bool = event.isEnd && context.now.wallMilliseconds < expiresAt + 600_000
+            let mayMeetStoredStart: Bool = event.isEnd && context.now.wall < expiresAt + 600_000
             return mayMeetStoredStart || event.record.acceptedAtMilliseconds <= sentAt + Self.inFlightMilliseconds
         }
         let isOutdated: Bool = wasBroadcast(plan.keyState.protected) || wasBroadcast(plan.keyState.newest)
-        change(repeats(of: plan)) { $0.noteStart(expiresAt: expiresAt - wallOffset, isOutdated: isOutdated, now: now) }
+        change(repeats(of: plan)) {
+            $0.noteStart(expiresAt: context.now.bootTime(of: expiresAt), isOutdated: isOutdated, now: now)
+        }
     }
 
     /// Continues the repeats of an end that `keepEnd` has stored.
     func resume(_ end: ActivityChannelRow.End, of keyState: KeyState, instance: UInt32) {
         let repeats = Repeats(keyState, instance: instance)
         repeats.end = end.record
-        change(repeats) { $0.noteStart(expiresAt: end.until - wallOffset, isOutdated: true, now: now) }
+        change(repeats) { $0.noteStart(expiresAt: context.now.bootTime(of: end.until), isOutdated: true, now: now) }
     }
 
     func repeatDue() {
         for _ in 0..<Self.repeatsPerTurn {
-            guard let time = timers.first?.milliseconds, let repeats = timers.takeDue(now) else { return }
+            guard let time = timers.first?.time, let repeats = timers.takeDue(now) else { return }
             guard repeats.schedule.dueAt == time, repeats.keyState.isUsed else { continue }
-            let readyAt: Int64 = max(budgetAllows(repeats), mustWait(repeats) ? now + Self.retryMilliseconds : .min)
+            let readyAt: BootTime = max(
+                budgetAllows(repeats), mustWait(repeats) ? now + Self.retryMilliseconds : .distantPast)
             if readyAt > now {
                 change(repeats) { $0.postpone(to: readyAt) }
             } else {
@@ -137,11 +139,11 @@ final class BroadcastRepeater {
 
     func dropUnserved() { inLanes = inLanes.filter(\.value.keyState.isUsed) }
 
-    /// When the channels' budget has gained a broadcast since their last one, in milliseconds since boot.
-    private func budgetAllows(_ repeats: Repeats) -> Int64 {
+    /// When the channels' budget has gained a broadcast since their last one.
+    private func budgetAllows(_ repeats: Repeats) -> BootTime {
         guard let account = repeats.keyState.channels(of: repeats.instance).first?.account,
             let budget = scheduler.admission.allowance(of: 0, account, now: context.now)?.budget
-        else { return .min }
+        else { return .distantPast }
         return repeats.broadcastAt + 1_000_000 / Int64(budget.refillMillitokensPerSecond)
     }
 
@@ -160,7 +162,7 @@ final class BroadcastRepeater {
         let own: [ChannelSubscriber] = keyState.channels(of: repeats.instance)
         let current: StoredEvent? = keyState.current.flatMap { $0.isReleased && !$0.isRetired ? $0 : nil }
         guard let state = repeats.end ?? current?.record, state.instance == repeats.instance, state.event != .start,
-            state.expiresAtMilliseconds ?? .max > context.now.wallMilliseconds, !own.isEmpty
+            state.expiresAtMilliseconds ?? .distantFuture > context.now.wall, !own.isEmpty
         else { return finish(repeats) }
         if state.event == .end {
             for channel in own {
@@ -197,20 +199,22 @@ final class BroadcastRepeater {
     }
 
     private func change(_ repeats: Repeats, _ body: (inout BroadcastSchedule) -> Void) {
-        let before: Int64? = repeats.schedule.dueAt
+        let before: BootTime? = repeats.schedule.dueAt
         body(&repeats.schedule)
         guard let time = repeats.schedule.dueAt, time != before else { return }
-        timers.append(TimeLine.Entry(item: repeats, milliseconds: time))
+        timers.append(TimeLine.Entry(item: repeats, time: time))
     }
 
-    /// When the instance's last start on a channel was sent, and when the last expires, in milliseconds since 1970.
-    private func lastStart(in plan: StartPlan) -> (sentAt: Int64, expiresAt: Int64) {
+    /// When the instance's last start on a channel was sent, and when the last expires.
+    private func lastStart(in plan: StartPlan) -> (sentAt: WallTime, expiresAt: WallTime) {
         let own = Int64(plan.anchor?.storedEvent.record.lifecycle?.startExpirationSeconds ?? 0)
         let stored: Int64 = 1_000 * (own > 0 ? own : context.settings.storedSeconds)
-        var (sentAt, expiresAt): (Int64, Int64) = (0, 0)
+        var (sentAt, expiresAt): (WallTime, WallTime) = (.zero, .zero)
         for ordinal in plan.ledger.indices where plan.ledger.status(at: ordinal).marks.contains(.onChannel) {
-            let (since, card): (Int64, Card?) = (plan.ledger.status(at: ordinal).since, plan.ledger.card(at: ordinal))
-            sentAt = max(sentAt, since, card?.sentAt ?? 0)
+            let (since, card): (WallTime, Card?) = (
+                plan.ledger.status(at: ordinal).since, plan.ledger.card(at: ordinal)
+            )
+            sentAt = max(sentAt, since, card?.sentAt ?? .zero)
             expiresAt = max(expiresAt, card?.expiresAt ?? since + stored)
         }
         return (sentAt, expiresAt)

@@ -24,7 +24,7 @@ final class CardEditor {
     @discardableResult
     func apply(_ event: CardEvent, at ordinal: Int, in plan: StartPlan, attributesType: [UInt8] = []) -> CardEffects {
         var record: CardRecord = plan.ledger.record(at: ordinal)
-        let effects: CardEffects = record.apply(event, now: context.now.wallMilliseconds)
+        let effects: CardEffects = record.apply(event, now: context.now.wall)
         perform(effects, of: record, at: ordinal, in: plan, attributesType)
         return effects
     }
@@ -40,7 +40,7 @@ final class CardEditor {
             return known
         }
         var record = CardRecord(marks: marks)
-        let effects: CardEffects = record.apply(event, now: context.now.wallMilliseconds)
+        let effects: CardEffects = record.apply(event, now: context.now.wall)
         let ordinal: Int = records.add(record.storedStatus, of: device, in: plan)
         perform(effects.subtracting(.store), of: record, at: ordinal, in: plan, [])
         return ordinal
@@ -57,7 +57,7 @@ final class CardEditor {
         }
         if effects.contains(.endRetiredToken) { endToken(at: ordinal, in: plan) }
         if effects.contains(.awaitToken) { records.awaitToken(at: ordinal, in: plan, attributesType: attributesType) }
-        if effects.contains(.review) { records.schedule.check(ordinal, in: plan, at: context.now.wallMilliseconds) }
+        if effects.contains(.review) { records.schedule.check(ordinal, in: plan, at: context.now.wall) }
         if effects.contains(.flush) { records.flushSoon() }
         if effects.contains(.reportDismissal), context.settings.emitsFeedback {
             let (key, device) = (plan.keyState.key.with(instance: plan.instance), plan.ledger.device(at: ordinal))
@@ -121,9 +121,9 @@ final class CardEditor {
                 ?? tokens.suspendedToken(of: device, instance: plan.instance, plan.keyState),
             let row = tokens.active[token]?.row ?? tokens.quarantine[token]?.row
         else { return false }
-        let since: Int64 = tokens.active[token]?.followsSinceMilliseconds ?? row.registeredAtMilliseconds
+        let since: WallTime = tokens.active[token]?.followsSinceMilliseconds ?? row.registeredAtMilliseconds
         return registry.table.slot(of: row.deviceName(app: device.app)) != nil
-            && since > registry.signOuts.covering(device)?.stopsUpTo ?? 0
+            && since > registry.signOuts.covering(device)?.stopsUpTo ?? .zero
     }
 
     /// Removes the subscriber that a start has added for an Android device. An update token that an app has registered

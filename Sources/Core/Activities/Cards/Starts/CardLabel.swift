@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Codes
 import LiveActivity
 import Wire
@@ -22,8 +23,8 @@ struct CardLabel {
     /// The name of a string attribute to which the label is also appended (`card_attribute`), for attribute types that
     /// cannot have a `carillon` property.
     let attribute: String?
-    /// When the start was composed, in milliseconds since 1970. A phone that gets it promptly need not report the card.
-    var sentAt: Int64?
+    /// When the start was composed. A phone that gets it promptly need not report the card.
+    var sentAt: WallTime?
 
     /// Returns the start's payload with this label in its attributes. With `isQuiet`, its alert text and sound are
     /// removed.

@@ -30,9 +30,9 @@ final class CardReviewer {
     private var policies: [UInt16: CardPolicy]
     private var registryVersion: Int = 0
     private var projectChangedAt: [UInt16: Moment] = [:]
-    private var lastTurnAt: Int64 = 0
-    /// For each shard, when the last imminent repeat of a lost start is due, in milliseconds since 1970.
-    private var lastRepeatAt: [UInt16: Int64] = [:]
+    private var lastTurnAt: WallTime = .zero
+    /// For each shard, when the last imminent repeat of a lost start is due.
+    private var lastRepeatAt: [UInt16: WallTime] = [:]
     private let context: OwnerContext
     private let registry: DeviceRegistry
     private let records: StartRecords
@@ -55,23 +55,23 @@ final class CardReviewer {
         policies = context.settings.cardPolicies
     }
 
-    private var now: Int64 { context.now.wallMilliseconds }
+    private var now: WallTime { context.now.wall }
 
-    /// When `takeTurn` next has work, in milliseconds since boot; `.max` if it has none.
-    var deadline: Int64 {
-        let time: Int64? = changed.isEmpty && listed.isEmpty ? records.schedule.nextTime : now
-        return time.map { context.now.bootMilliseconds + max(1, $0 - now) } ?? .max
+    /// When `takeTurn` next has work; `.distantFuture` if it has none.
+    var deadline: BootTime {
+        let time: WallTime? = changed.isEmpty && listed.isEmpty ? records.schedule.nextTime : now
+        return time.map { context.now.boot + max(1, $0 - now) } ?? .distantFuture
     }
 
     /// Whether a card of the activity is still to be renewed.
     func isRenewing(_ keyState: KeyState) -> Bool {
         guard let plan = records[keyState], records.policy(of: plan)?.renews == true else { return false }
         return !plan.hasEnded(now: context.now) && !conditions.isAbandoned(plan)
-            && plan.cardChecks.contains { $0 < .max }
+            && plan.cardChecks.contains { $0 < .distantFuture }
     }
 
     /// Whether a lost start is about to be repeated. The next owner may lack the list that has shown the loss.
-    func awaitsRepeat(in shard: UInt16) -> Bool { now < (lastRepeatAt[shard] ?? 0) + 1_000 }
+    func awaitsRepeat(in shard: UInt16) -> Bool { now < (lastRepeatAt[shard] ?? .zero) + 1_000 }
 
     func recordChanges(_ devices: [DeviceName], _ departures: [TopicDeparture]) {
         guard !audiences.isEmpty else { return }
@@ -204,7 +204,7 @@ final class CardReviewer {
             case .wait(let time):
                 if let time { records.schedule.check(ordinal, in: plan, at: max(time, now + 1)) }
                 if decision.reason == .startLost, let time, time <= now + Tolerance.startArrival {
-                    lastRepeatAt[plan.keyState.shard] = max(time, lastRepeatAt[plan.keyState.shard] ?? 0)
+                    lastRepeatAt[plan.keyState.shard] = max(time, lastRepeatAt[plan.keyState.shard] ?? .zero)
                 }
                 return nil
             case .subscribe: subscriptions.resume(facts, at: ordinal, in: plan)

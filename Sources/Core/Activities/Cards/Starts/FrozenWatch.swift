@@ -7,8 +7,8 @@ import Wire
 /// Keeps the activities that have frozen cards, so that neither an ack nor a health check has to look at the others.
 final class FrozenWatch {
     private struct Entry {
-        /// When an ack last had the warning, in milliseconds since boot.
-        var warnedAt: Int64?
+        /// When an ack last had the warning.
+        var warnedAt: BootTime?
     }
 
     private static let checksPerSweep: Int = 128
@@ -19,12 +19,12 @@ final class FrozenWatch {
     let counter: FrozenCounter
     private var entries = LargeMap<KeyState, Entry>()
     private var cursor: Int = 0
-    private var sweepAt: Int64 = .min
+    private var sweepAt: BootTime = .distantPast
 
     init(_ counter: FrozenCounter) { self.counter = counter }
 
     var count: Int { entries.count }
-    private var now: Int64 { counter.context.now.bootMilliseconds }
+    private var now: BootTime { counter.context.now.boot }
 
     /// Call it when cards of the activity may have frozen. A partition leaves that to its activity.
     func review(_ keyState: KeyState) {

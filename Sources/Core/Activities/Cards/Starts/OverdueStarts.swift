@@ -18,7 +18,7 @@ struct OverdueStarts {
         var logged: StartPlan?
         for _ in 0..<Self.looksPerTurn {
             guard let first = records.tokenWaits.first else { return }
-            let waited = now.bootMilliseconds - first.milliseconds
+            let waited = now.boot - first.time
             guard waited >= context.settings.startTokenWaitMilliseconds else { return }
             records.tokenWaits.removeFirst()
             let (plan, ordinal, since, type) = first.item

@@ -28,8 +28,8 @@ final class RecentTopicStarts {
     /// The cached starts of each device with many topics, by the hash of its name. `count` confirms each in its
     /// activity's `StartLedger`, so a hash collision cannot add a start.
     private var entries = LargeMap<Int, Entry>()
-    /// When each entry is dropped, in milliseconds since boot.
-    private var expiries = FIFO<(key: Int, at: Int64)>()
+    /// When each entry is dropped.
+    private var expiries = FIFO<(key: Int, at: BootTime)>()
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -67,7 +67,7 @@ final class RecentTopicStarts {
 
     func dropOld() {
         for _ in 0..<Self.droppedPerTurn {
-            guard let (key, time) = expiries.first, time <= context.now.bootMilliseconds else { return }
+            guard let (key, time) = expiries.first, time <= context.now.boot else { return }
             expiries.removeFirst()
             entries.removeValue(forKey: key)
         }
@@ -83,7 +83,7 @@ final class RecentTopicStarts {
         let found: [StartRequest] = search(device)
         let entry = Entry(openCount: context.shards.openCount, requests: found.map(Reference.init))
         if entries.updateValue(entry, forKey: key) == nil {
-            expiries.append((key, context.now.bootMilliseconds + StartHistory.hour))
+            expiries.append((key, context.now.boot + StartHistory.hour))
         }
         return found
     }

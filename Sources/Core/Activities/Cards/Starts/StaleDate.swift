@@ -10,7 +10,7 @@ enum StaleDate {
     /// out.
     static func refreshed(in record: EventRecord, now: Moment) -> [UInt8]? {
         guard !hasDefault(record) else {
-            let time: Int64 = now.wallSeconds * 1_000
+            let time = WallTime(seconds: now.wallSeconds)
             return time > record.dueAtMilliseconds ? payload(of: record, countingFrom: time) : nil
         }
         guard var root = RawObject(Array(record.payload)), var aps = RawObject(root["aps"] ?? []),
@@ -23,13 +23,13 @@ enum StaleDate {
     }
 
     /// The payload with the date that `stale_after_s` gives an event that is due at `time`. Its layout stays valid.
-    static func payload(of record: EventRecord, countingFrom time: Int64) -> [UInt8] {
+    static func payload(of record: EventRecord, countingFrom time: WallTime) -> [UInt8] {
         var payload: [UInt8] = Array(record.payload)
         guard hasDefault(record), let aps = range(of: "aps", in: payload, within: payload.indices),
             let digits = range(of: "stale-date", in: payload, within: aps),
             let date = Int64(String(decoding: payload[digits], as: UTF8.self))
         else { return payload }
-        let delay: Int64 = (time + 999) / 1_000 - (record.dueAtMilliseconds + 999) / 1_000
+        let delay: Int64 = time.secondsRoundedUp - record.dueAtMilliseconds.secondsRoundedUp
         let moved: [UInt8] = Array(String(Moment.bounded(seconds: date) + delay).utf8)
         if moved.count == digits.count { payload.replaceSubrange(digits, with: moved) }
         return payload

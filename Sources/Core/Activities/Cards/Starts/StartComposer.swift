@@ -136,7 +136,7 @@ struct StartComposer {
         guard let payload = FallbackPayload(start: start) else { return nil }
         var item = item(payload.bytes, payload.layout, variant)
         // No newer event will replace a fallback, so it needs an expiry to end its lane's retries.
-        item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? (timestamp + storedSeconds) * 1000
+        item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? WallTime(seconds: timestamp + storedSeconds)
         return item
     }
 
@@ -160,7 +160,7 @@ struct StartComposer {
         let plain: CardLabel? = label(for: variant)
         guard var timed = plain, variant.provider == .apns, timed.generation == 1 else { return build(plain) }
         // A start that then waits or is retried keeps this time. That is safe, since it can only make a phone report.
-        timed.sentAt = now.wallMilliseconds
+        timed.sentAt = now.wall
         return build(timed) ?? build(plain)
     }
 

@@ -44,29 +44,28 @@ final class StartConditions {
 
     private var now: Moment { context.now }
 
-    /// When a settled start without topics stops waiting for devices that register a push-to-start token late, in
-    /// milliseconds since 1970.
-    func closingTime(of request: StartRequest) -> Int64 {
-        let extended: Int64? = context.pauses.awaitsLatecomersUntil(
-            request.keyState.account.app, now: now.wallMilliseconds)
-        return max(request.dueAt + context.settings.lateStartMilliseconds, extended ?? .min)
+    /// When a settled start without topics stops waiting for devices that register a push-to-start token late.
+    func closingTime(of request: StartRequest) -> WallTime {
+        let extended: WallTime? = context.pauses.awaitsLatecomersUntil(
+            request.keyState.account.app, now: now.wall)
+        return max(request.dueAt + context.settings.lateStartMilliseconds, extended ?? .distantPast)
     }
 
     func verdict(on request: StartRequest, for provider: PushProvider = .apns) -> Verdict {
         if request.plan.hasEnded(now: now) { return .close(.superseded) }
         if request.storedEvent.isExpired(now: now) { return .close(.expired) }
-        if request.outcome.isFinal, !request.hasTopics, closingTime(of: request) <= now.wallMilliseconds,
+        if request.outcome.isFinal, !request.hasTopics, closingTime(of: request) <= now.wall,
             !keeps(request)
         {
             return .close(.expired)
         }
-        if request.storedEvent.record.notBeforeMilliseconds ?? .min > now.wallMilliseconds {
+        if request.storedEvent.record.notBeforeMilliseconds ?? .distantPast > now.wall {
             return .wait(.budget(.notBefore))
         }
         if context.isAppPaused(request.keyState) { return .wait(.pause) }
         if awaitsPausedEntry(request.keyState) { return .wait(.turn) }
         if let since = hold(request) {
-            let isOver = now.bootMilliseconds - since >= KeyHolds.withheldMilliseconds
+            let isOver = now.boot - since >= KeyHolds.withheldMilliseconds
             return isOver ? .close(.failed(reason: Code.notAllowed.slug)) : .wait(.rights)
         }
         // While the start waited for the budget, trial starts may have begun to test whether APNs accepts refused
@@ -87,11 +86,11 @@ final class StartConditions {
     private func awaitsPausedEntry(_ keyState: KeyState) -> Bool {
         let isPartition: Bool = keyState.stem.isOfPartition
         let wait: Int64 = isPartition ? Self.pausedEntryMilliseconds.partition : Self.pausedEntryMilliseconds.activity
-        guard context.pauses.wasResumed(keyState.account.app, within: wait, now: now.wallMilliseconds) else {
+        guard context.pauses.wasResumed(keyState.account.app, within: wait, now: now.wall) else {
             return false
         }
         return isPartition
-            ? keyState.share?.hasPendingEntry != false : keyState.nextEntryMilliseconds ?? .max <= now.wallMilliseconds
+            ? keyState.share?.hasPendingEntry != false : keyState.nextEntryMilliseconds ?? .distantFuture <= now.wall
     }
 
     /// A new card would get that alert twice. If the broadcast is stuck, `StartComposer` keeps cards off the channel.
@@ -117,7 +116,7 @@ final class StartConditions {
     /// Whether a start should wait for this node's device registry to catch up, because it could otherwise miss a token
     /// that was just registered.
     private func awaitsDevices(_ request: StartRequest) -> Bool {
-        let waited = now.wallMilliseconds - request.dueAt
+        let waited = now.wall - request.dueAt
         guard waited >= 0, context.devicesKnownUntil <= request.dueAt, !request.outcome.isFinal else { return false }
         guard request.isSingle else { return waited < Self.catchUpMilliseconds }
         return !startTokens(of: request).contains { $0.fault == nil || registry.isWorthATrial($0) }
@@ -129,7 +128,7 @@ final class StartConditions {
         let app = request.keyState.account.app
         return registry.awaitsScouts(app) && request.isSingle && !request.outcome.isFinal
             && request.storedEvent.tally.offered == 0
-            && now.wallMilliseconds - request.dueAt < StartTrials.waitMilliseconds
+            && now.wall - request.dueAt < StartTrials.waitMilliseconds
             && startTokens(of: request).contains { $0.fault != nil && registry.isWorthATrial($0) }
     }
 
@@ -140,14 +139,14 @@ final class StartConditions {
         }
     }
 
-    /// Begins or continues the hold of a start whose producer may no longer start all of its audience. Returns when
-    /// the hold began, in milliseconds since boot; nil if the start may go.
-    private func hold(_ start: StartRequest) -> Int64? {
-        guard start.storedEvent.acceptedHereAt ?? .min <= context.rightsSince, !context.mayStart(start) else {
+    /// Begins or continues the hold of a start whose producer may no longer start all of its audience. Returns when the
+    /// hold began; nil if the start may go.
+    private func hold(_ start: StartRequest) -> BootTime? {
+        guard start.storedEvent.acceptedHereAt ?? .distantPast <= context.rightsSince, !context.mayStart(start) else {
             endHold(of: start)
             return nil
         }
-        let since = withheldStarts[ObjectIdentifier(start)]?.since ?? now.bootMilliseconds
+        let since = withheldStarts[ObjectIdentifier(start)]?.since ?? now.boot
         withheldStarts[ObjectIdentifier(start)] = (start.storedEvent.record.producer, since)
         return since
     }
@@ -175,8 +174,8 @@ final class StartConditions {
 
     func isAbandoned(_ plan: StartPlan) -> Bool {
         guard let newest = plan.keyState.newest?.record else { return true }
-        let last: Int64 = max(newest.dueAtMilliseconds, plan.lastScheduledAt)
-        return now.wallMilliseconds - last > Self.idleMillisecondsMax && timetable.count(of: plan.keyState) == 0
+        let last: WallTime = max(newest.dueAtMilliseconds, plan.lastScheduledAt)
+        return now.wall - last > Self.idleMillisecondsMax && timetable.count(of: plan.keyState) == 0
             && !plan.keyState.hasPendingEntry && plan.keyState.share?.hasPendingEntry != true
     }
 
@@ -191,10 +190,9 @@ final class StartConditions {
         channelNeed(of: request).map { channels.awaitsChannel(for: request, $0, isMuted: true) } ?? false
     }
 
-    /// Has a scheduled start's channels created if it is due soon. Returns when to look at the start again, in
-    /// milliseconds since 1970.
-    func prepare(_ request: StartRequest) -> Int64 {
-        let dueAt: Int64 = request.storedEvent.record.notBeforeMilliseconds ?? 0
+    /// Has a scheduled start's channels created if it is due soon. Returns when to look at the start again.
+    func prepare(_ request: StartRequest) -> WallTime {
+        let dueAt: WallTime = request.storedEvent.record.notBeforeMilliseconds ?? .zero
         guard let need = channelNeed(of: request), context.mayStart(request) else { return dueAt }
         guard isDueSoon(request) else { return request.dueAt - ChannelNeed.leadMilliseconds }
         let mayNeedMuted: Bool =
@@ -203,7 +201,7 @@ final class StartConditions {
         let exist: [Bool] = (mayNeedMuted ? [false, true] : [false]).map {
             channels.prepare(for: request, need, isMuted: $0)
         }
-        return exist.contains(false) ? min(dueAt, now.wallMilliseconds + Self.prepareAgainMilliseconds) : dueAt
+        return exist.contains(false) ? min(dueAt, now.wall + Self.prepareAgainMilliseconds) : dueAt
     }
 
     /// Call it when a scheduled start was closed or moved.
@@ -214,7 +212,7 @@ final class StartConditions {
     }
 
     private func isDueSoon(_ request: StartRequest) -> Bool {
-        request.dueAt - ChannelNeed.leadMilliseconds <= now.wallMilliseconds
+        request.dueAt - ChannelNeed.leadMilliseconds <= now.wall
     }
 
     private func channelNeed(of request: StartRequest) -> ChannelNeed? {
@@ -223,7 +221,7 @@ final class StartConditions {
         let followers: Int = request.targets.topics.reduce(0) {
             $0 + registry.table.slots(following: $1, app: app).count
         }
-        let isDue: Bool = request.storedEvent.record.notBeforeMilliseconds ?? .min <= now.wallMilliseconds
+        let isDue: Bool = request.storedEvent.record.notBeforeMilliseconds ?? .distantPast <= now.wall
         return ChannelNeed(followers: followers + request.targets.recipients.count, isDue: isDue)
     }
 

@@ -11,9 +11,8 @@ struct StartHistory {
     private(set) var counts: [UInt32: Int] = [:]
     /// The devices that have start times in each shard, so that a handoff need not scan all devices.
     private var devicesByShard: [UInt16: Set<DeviceName>] = [:]
-    /// All start times in order, in milliseconds since boot, for dropping each after an hour. `since` is the same time
-    /// as stored, in milliseconds since 1970.
-    private var line = TimeLine<(device: DeviceName, since: Int64)>()
+    /// All start times in order, for dropping each after an hour. `since` is the same time as stored.
+    private var line = TimeLine<BootTime, (device: DeviceName, since: WallTime)>()
 
     func count(of producer: UInt32) -> Int { counts[producer] ?? 0 }
 
@@ -38,7 +37,7 @@ struct StartHistory {
 
     /// Returns the next device with a start time that has become an hour old, for `dropOld`; nil if there is none.
     mutating func takeDue(now: Moment) -> DeviceName? {
-        guard let first = line.first, first.milliseconds + Self.hour <= now.bootMilliseconds else { return nil }
+        guard let first = line.first, first.time + Self.hour <= now.boot else { return nil }
         line.removeFirst()
         let (device, since) = first.item
         // The time still counts if the wall clock was set back, or is behind that of the former owner.
@@ -46,8 +45,8 @@ struct StartHistory {
         return device
     }
 
-    private mutating func watch(_ device: DeviceName, since: Int64, now: Moment) {
-        line.append(.init(item: (device, since), milliseconds: now.bootMilliseconds(ofStored: since)))
+    private mutating func watch(_ device: DeviceName, since: WallTime, now: Moment) {
+        line.append(.init(item: (device, since), time: now.bootTime(ofStored: since)))
     }
 
     // MARK: Removing times

@@ -83,8 +83,8 @@ final class StartLimits {
 
     /// The times that a start adds to `history`: its own unless it is for a topic, and that of the topic start of
     /// `former` if it was within the hour, because the new card is about to overwrite that time.
-    private func timesForHistory(_ request: StartRequest, after former: Card?) -> [Int64] {
-        let own: [Int64] = request.hasTopics ? [] : [now.wallMilliseconds]
+    private func timesForHistory(_ request: StartRequest, after former: Card?) -> [WallTime] {
+        let own: [WallTime] = request.hasTopics ? [] : [now.wall]
         guard let former, former.wasSent, (request.plan.requests[former.request] ?? request).hasTopics else {
             return own
         }

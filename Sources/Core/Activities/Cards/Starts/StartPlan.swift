@@ -17,8 +17,8 @@ final class StartPlan {
         let request: StartRequest
         let ordinal: Int
         let offer: UInt64
-        /// When it was offered, in milliseconds since boot.
-        let offeredAt: Int64
+        /// When it was offered.
+        let offeredAt: BootTime
         /// `StoredEvent.originalSequence` of the event whose state it carries.
         let state: UInt64
         /// Whether it is no longer wanted, because its token was removed or the device has the activity already.
@@ -33,8 +33,8 @@ final class StartPlan {
         var card: CardAddress?
         /// The subscriber that this card replaces.
         var formerSubscriber: Destination?
-        /// When APNs stops trying to deliver it, in milliseconds since 1970; nil unless its card follows a channel.
-        var channelStartExpiresAt: Int64?
+        /// When APNs stops trying to deliver it; nil unless its card follows a channel.
+        var channelStartExpiresAt: WallTime?
     }
 
     /// A push-to-start token with its hash, which is costly to compute and needed several times.
@@ -53,7 +53,7 @@ final class StartPlan {
     private final class Tables {
         var ledger: StartLedger
         var pages = StartPages()
-        var missingSince = LargeMap<Int, Int64>()
+        var missingSince = LargeMap<Int, WallTime>()
         var moves = LargeMap<Int, CardHolders.Move>()
         var requests = LargeMap<UInt64, StartRequest>()
         var attempts = LargeMap<Token, Attempt>()
@@ -75,9 +75,8 @@ final class StartPlan {
     var isCurrent: Bool = true
     /// It is not stored. The next owner finds it anew, unless the channel has come since.
     var noChannel: NoChannel?
-    /// When `CardSchedule` next checks each block of 256 records in `ledger`, in milliseconds since 1970; `.max` for
-    /// never.
-    var cardChecks: [Int64] = []
+    /// When `CardSchedule` next checks each block of 256 records in `ledger`; `.distantFuture` for never.
+    var cardChecks: [WallTime] = []
     var routineLists = RoutineLists()
     /// The instance's first published start. Its other starts and pages of start records are valid only while its row
     /// exists, so one deletion voids them all.
@@ -102,8 +101,8 @@ final class StartPlan {
     var notifiesUsers: Bool = false
     /// Whether an update has asked for fallback notifications. It is not stored.
     var hasSentFallbacks: Bool = false
-    /// When a scheduled start last became due, in milliseconds since 1970.
-    var lastScheduledAt: Int64 = 0
+    /// When a scheduled start last became due.
+    var lastScheduledAt: WallTime = .zero
     /// The sum of the starts' `StartRequest.unrecordedCount`.
     var unrecordedCount: Int = 0
     private var unpacked: Tables?
@@ -127,7 +126,7 @@ final class StartPlan {
     }
     /// Since when each phone's lists have lacked its card, by position in `ledger`, for the devices whose start is to
     /// be repeated.
-    var missingSince: LargeMap<Int, Int64> {
+    var missingSince: LargeMap<Int, WallTime> {
         @inline(__always) _read { yield tables.missingSince }
         @inline(__always) _modify { yield &tables.missingSince }
     }

@@ -15,9 +15,9 @@ final class StartQueue {
     }
 
     private var ready = FIFO<StartRequest>()
-    /// When waiting starts are woken: `pauses` in milliseconds since boot, and `alarms` in milliseconds since 1970.
-    private var pauses = TimeLine<StartRequest>()
-    private var alarms = TimeLine<StartRequest>()
+    /// When waiting starts are woken: after a pause, or at a date.
+    private var pauses = TimeLine<BootTime, StartRequest>()
+    private var alarms = TimeLine<WallTime, StartRequest>()
     private var chunks: [UInt64: Chunk] = [:]
     private var serial: UInt64 = 0
     private let context: OwnerContext
@@ -30,11 +30,11 @@ final class StartQueue {
 
     private var now: Moment { context.now }
 
-    /// When the next start is ready or due to be woken, in milliseconds since boot; `.max` if none is waiting.
-    var deadline: Int64 {
-        guard ready.isEmpty else { return now.bootMilliseconds + 1 }
-        let alarm = alarms.first.map { now.bootMilliseconds + max(1, $0.milliseconds - now.wallMilliseconds) }
-        return min(pauses.first?.milliseconds ?? .max, alarm ?? .max)
+    /// When the next start is ready or due to be woken; `.distantFuture` if none is waiting.
+    var deadline: BootTime {
+        guard ready.isEmpty else { return now.boot + 1 }
+        let alarm = alarms.first.map { now.boot + max(1, $0.time - now.wall) }
+        return min(pauses.first?.time ?? .distantFuture, alarm ?? .distantFuture)
     }
 
     /// Queues a published start for `next`, unless it takes no more devices, is already queued, or waits for a timer or
@@ -48,18 +48,18 @@ final class StartQueue {
     func pause(_ request: StartRequest, for milliseconds: Int64, because delay: Delay) {
         guard request.wait == .idle, request.closure == nil else { return }
         request.wait = .timer(delay)
-        pauses.append(TimeLine.Entry(item: request, milliseconds: now.bootMilliseconds + milliseconds))
+        pauses.append(TimeLine.Entry(item: request, time: now.boot + milliseconds))
     }
 
-    /// Wakes the published start at `time`, in milliseconds since 1970.
-    func setAlarm(for request: StartRequest, at time: Int64) {
+    /// Wakes the published start at `time`.
+    func setAlarm(for request: StartRequest, at time: WallTime) {
         if alarms.hasDoubled { alarms.keep { $0.item.closure == nil } }
-        alarms.append(TimeLine.Entry(item: request, milliseconds: time))
+        alarms.append(TimeLine.Entry(item: request, time: time))
     }
 
     /// Wakes the published starts whose time has come. Returns how many are then queued for `next`.
     func wakeDue() -> Int {
-        while let request = pauses.takeDue(now.bootMilliseconds) ?? alarms.takeDue(now.wallMilliseconds) {
+        while let request = pauses.takeDue(now.boot) ?? alarms.takeDue(now.wall) {
             if case .timer = request.wait { request.wait = .idle }
             wake(request)
         }

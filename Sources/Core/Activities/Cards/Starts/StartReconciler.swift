@@ -57,8 +57,8 @@ final class StartReconciler {
     /// Whether devices that have changed in the device registry still wait for `follow` to process them.
     var isBehindRegistry: Bool { !changed.isEmpty }
 
-    /// When `takeTurns` next has work, in milliseconds since boot; `.max` if it has none.
-    var deadline: Int64 { queue.deadline }
+    /// When `takeTurns` next has work; `.distantFuture` if it has none.
+    var deadline: BootTime { queue.deadline }
 
     func open(_ request: StartRequest) {
         let replaced = request.plan.requests.updateValue(request, forKey: request.storedEvent.record.eventMark)
@@ -270,7 +270,7 @@ final class StartReconciler {
                 guard let ordinal = plan.ledger.ordinal(of: device) else { return true }
                 let sent: CardRecord = plan.ledger.record(at: ordinal)
                 let isBack: Bool = !plan.leavers.isEmpty && plan.leavers.contains(device.hashValue)
-                if isBack { selector.records.schedule.check(ordinal, in: plan, at: context.now.wallMilliseconds) }
+                if isBack { selector.records.schedule.check(ordinal, in: plan, at: context.now.wall) }
                 if !sent.phase.mayInherit { request.skip(sent) }
                 return sent.phase.mayInherit
             }

@@ -52,8 +52,8 @@ final class StartRequest {
     /// `StartTime.number` of its producer, by which the hourly limit counts.
     let producer: UInt32
     var channelsMax: Int = .max
-    /// When this node loaded or imported the start, in milliseconds since 1970; nil if it was published here.
-    var loadedAt: Int64?
+    /// When this node loaded or imported the start; nil if it was published here.
+    var loadedAt: WallTime?
     /// Whether a former owner's broadcast of the start's alert may still have been on its way at `loadedAt`.
     var mayCrossBroadcast: Bool = false
     var storage: Storage = .newestRecord
@@ -136,16 +136,17 @@ final class StartRequest {
     var wantsChannel: Bool { hasTopics && !choosesSubscription }
     /// Into how many parts the activity is split, counting the activity itself; 1 if it is not split.
     var partCount: Int { 1 + (keyState.share?.split.shards.count ?? 0) }
-    /// When its partition was created, in milliseconds since 1970; nil unless that was well after the start was due.
-    var lateSplitAt: Int64? {
-        guard keyState.stem.isOfPartition, let time = keyState.share?.split.id else { return nil }
+    /// When its partition was created; nil unless that was well after the start was due.
+    var lateSplitAt: WallTime? {
+        guard keyState.stem.isOfPartition, let time = (keyState.share?.split.id).map(WallTime.init(milliseconds:))
+        else { return nil }
         return hasTopics && time > dueAt + Tolerance.lateSplit ? time : nil
     }
     /// Whether it names a single user or device. Its `EventRecord` then holds that name too.
     var isSingle: Bool { !options.user.isEmpty || !options.device.isEmpty }
 
-    /// When the start is due to be sent, in milliseconds since 1970.
-    var dueAt: Int64 { storedEvent.record.dueAtMilliseconds }
+    /// When the start is due to be sent.
+    var dueAt: WallTime { storedEvent.record.dueAtMilliseconds }
     var state: FutureState { storedEvent.record.state(isSettled: outcome.isFinal) }
     /// Whether it was cancelled or replaced before its time. It is kept only so that a retry does not bring it back.
     var isCancelled: Bool { outcome == .superseded && state == .cancelled }

@@ -186,7 +186,7 @@ struct StartSelector {
             if failure == .limited { context.outbox.counters.startsLimited += 1 }
             if facts.wanted.reachedLimit != nil { context.outbox.counters.startsAtTokenLimit += 1 }
             if failure == .limited, facts.seen.listsCards {
-                records.schedule.check(ordinal, in: plan, at: context.now.wallMilliseconds + 1_000)
+                records.schedule.check(ordinal, in: plan, at: context.now.wall + 1_000)
             }
             // A fallback alerts like a start, so the hourly limit applies to it.
             guard facts.rules.decideFallback(for: .blocked), !limits.isLimited(facts.name, request.producer),

@@ -120,7 +120,7 @@ final class StartSender {
         editor.apply(
             .answered(.givenBack(former: card, reason: nil), .first, subscribes: true), at: choice.ordinal, in: plan)
         limits.uncount(plan.ledger.device(at: choice.ordinal), for: request, after: card)
-        records.schedule.check(choice.ordinal, in: plan, at: now.wallMilliseconds + 1_000)
+        records.schedule.check(choice.ordinal, in: plan, at: now.wall + 1_000)
     }
 
     /// For how many seconds APNs is to store a renewal, or another push of a published start that has expired. Nil for
@@ -165,8 +165,8 @@ final class StartSender {
         isOnChannel: Bool
     ) {
         var new = Card(
-            request: request.storedEvent.record.eventMark, sentAt: now.wallMilliseconds,
-            expiresAt: max(now.wallMilliseconds, item.expirationSeconds * 1_000), generation: variant.generation,
+            request: request.storedEvent.record.eventMark, sentAt: now.wall,
+            expiresAt: max(now.wall, WallTime(seconds: item.expirationSeconds)), generation: variant.generation,
             isOnChannel: isOnChannel, isMuted: isOnChannel && variant.isMuted)
         for choice in group {
             new.notes = choice.notes
@@ -189,14 +189,14 @@ final class StartSender {
         }
         for choice in group {
             let attempt = StartPlan.Attempt(
-                request: request, ordinal: choice.ordinal, offer: item.offer.number, offeredAt: now.bootMilliseconds,
+                request: request, ordinal: choice.ordinal, offer: item.offer.number, offeredAt: now.boot,
                 state: state,
                 renewsToken: !request.hasTopics
                     || registry.needsRenewal(
                         registeredAt: choice.token.registeredAtMilliseconds, fault: choice.token.fault),
                 purpose: choice.purpose, formerCard: plan.ledger.card(at: choice.ordinal), card: card,
                 formerSubscriber: card == nil ? nil : editor.subscriber(at: choice.ordinal, in: plan)?.destination,
-                channelStartExpiresAt: isOnChannel ? item.expirationSeconds * 1_000 : nil)
+                channelStartExpiresAt: isOnChannel ? WallTime(seconds: item.expirationSeconds) : nil)
             assert(!plan.attempts.contains(choice.key), "a token has two starts in flight")
             plan.attempts.updateValue(attempt, forKey: choice.key)
             if card != nil { subscriptions.reserve(choice.token.destination, for: attempt) }
@@ -240,8 +240,8 @@ final class StartSender {
         let provider: PushProvider = report.destination.provider
         plan.attemptCounts[provider] -= 1
         attempt.request.windows[provider].giveBack(
-            after: now.bootMilliseconds - attempt.offeredAt,
-            percent: context.commitDelay.windowPercent(now: now.bootMilliseconds))
+            after: now.boot - attempt.offeredAt,
+            percent: context.commitDelay.windowPercent(now: now.boot))
         if report.offer.counts { tally(report, attempt) }
         let mayArrive: Bool = report.isAccepted || report.outcome == .unknown
         if mayArrive, let time = attempt.channelStartExpiresAt {
@@ -293,7 +293,7 @@ final class StartSender {
         if attempt.purpose == .repeated, !report.isGivenBack { plan.missingSince.removeValue(forKey: ordinal) }
         guard report.isGivenBack, attempt.purpose != .first else { return }
         limits.uncount(plan.ledger.device(at: ordinal), for: request, after: attempt.formerCard)
-        records.schedule.check(ordinal, in: plan, at: now.wallMilliseconds + 1_000)
+        records.schedule.check(ordinal, in: plan, at: now.wall + 1_000)
     }
 
     private func answer(to attempt: StartPlan.Attempt, _ report: LaneReport) -> StartAnswer {

@@ -35,7 +35,7 @@ struct StartSubscriptions {
             context.buffer.write(plan.keyState.shard, present.stored.tombstone)
         }
         let name: DeviceName = plan.ledger.device(at: attempt.ordinal)
-        let row: TokenRow = row(of: name, in: plan, at: context.now.wallMilliseconds, isRegistered: true)
+        let row: TokenRow = row(of: name, in: plan, at: context.now.wall, isRegistered: true)
         let stored: RowContent = row.stored(key: key)
         // The shard's table keeps a row that borrows already, so the subscriber can share it without another write.
         context.buffer.reserve(plan.keyState.shard, stored.borrowingFCMToken(from: device))
@@ -117,7 +117,7 @@ struct StartSubscriptions {
             generation: card.generation, floor: card.floor)
         guard
             let token = add(
-                address, of: device, at: ordinal, in: plan, start: start, decidedAt: context.now.wallMilliseconds)
+                address, of: device, at: ordinal, in: plan, start: start, decidedAt: context.now.wall)
         else { return }
         if plan.keyState.newest?.isStart == false { events.settler.welcome(token) }
     }
@@ -127,7 +127,7 @@ struct StartSubscriptions {
     /// flight can exceed them.
     private func add(
         _ address: CardAddress, of device: Destination, at ordinal: Int, in plan: StartPlan, start: StartRequest,
-        decidedAt time: Int64
+        decidedAt time: WallTime
     ) -> TokenEntry? {
         let (keyState, name): (KeyState, DeviceName) = (plan.keyState, plan.ledger.device(at: ordinal))
         guard name.isNamed else { return nil }
@@ -146,12 +146,12 @@ struct StartSubscriptions {
         token.move(intoEqual: context.buffer.confirm(keyState.shard, token.stored))
         guard !row.isReplaced else { return nil }
         editor.apply(.subscribed, at: ordinal, in: plan)
-        if !isCurrent { records.schedule.check(ordinal, in: plan, at: context.now.wallMilliseconds) }
+        if !isCurrent { records.schedule.check(ordinal, in: plan, at: context.now.wall) }
         return token
     }
 
     /// The subscriber of a registered device comes after all known sign-outs, whatever the clocks say.
-    private func row(of name: DeviceName, in plan: StartPlan, at time: Int64, isRegistered: Bool) -> TokenRow {
+    private func row(of name: DeviceName, in plan: StartPlan, at time: WallTime, isRegistered: Bool) -> TokenRow {
         let signOut: SignOut? = isRegistered ? registry.signOuts.covering(name) : nil
         return TokenRow(
             activity: plan.keyState.rowKey, instance: plan.instance,

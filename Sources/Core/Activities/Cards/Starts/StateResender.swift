@@ -13,9 +13,9 @@ import Wire
 final class StateResender {
     private static let cardsPerTurn: Int = 512
 
-    /// The phones' lists of cards, each with when it is examined, in milliseconds since boot. The delay lets a push
-    /// that APNs has stored arrive first.
-    private var waiting = FIFO<(at: Int64, list: CardList)>()
+    /// The phones' lists of cards, each with when it is examined. The delay lets a push that APNs has stored arrive
+    /// first.
+    private var waiting = FIFO<(at: BootTime, list: CardList)>()
     private let context: OwnerContext
     private let registry: DeviceRegistry
     private let events: EventLayer
@@ -24,7 +24,7 @@ final class StateResender {
         (self.context, self.registry, self.events) = (context, registry, events)
     }
 
-    var deadline: Int64 { waiting.first.map { max($0.at, context.now.bootMilliseconds + 1) } ?? .max }
+    var deadline: BootTime { waiting.first.map { max($0.at, context.now.boot + 1) } ?? .distantFuture }
 
     /// Queues the stored card lists of these devices, which have just changed, to be checked for missed states.
     func queueCheck(_ reporters: [DeviceName]) {
@@ -37,12 +37,12 @@ final class StateResender {
     func queueCheck(_ list: CardList) {
         guard events.tokens.tokenCount > 0, list.cards.contains(where: { token(of: $0, on: list.device) != nil })
         else { return }
-        waiting.append((context.now.bootMilliseconds + Tolerance.listGrace, list))
+        waiting.append((context.now.boot + Tolerance.listGrace, list))
     }
 
     func takeTurn() {
         var left: Int = Self.cardsPerTurn
-        while left > 0, let (time, list) = waiting.first, time <= context.now.bootMilliseconds {
+        while left > 0, let (time, list) = waiting.first, time <= context.now.boot {
             waiting.removeFirst()
             left -= 1 + list.cards.count
             for card in list.cards where card.isCurrent {

@@ -2,13 +2,14 @@ import CarillonActivityTypes
 import CarillonDelivery
 import CarillonEvents
 import CarillonKeys
+import CarillonPrimitives
 
 /// A start record together with its device's name, in the form that a row of kind `start` stores.
 struct DeviceStart: Hashable, Sendable {
     var name: DeviceName
     var instance: UInt32
     var state: StartState
-    var sinceMilliseconds: Int64
+    var sinceMilliseconds: WallTime
     var reason = ""
     var card: StoredCard?
     /// Nil if they are to be inferred from the state. Releases before 0.6 cannot read them.

@@ -1,6 +1,7 @@
 import CarillonActivityTypes
 import CarillonCoreTypes
 import CarillonDevices
+import CarillonPrimitives
 import CarillonRows
 import Wire
 
@@ -29,7 +30,7 @@ enum DeviceStartRows {
     static func decodeStart(key: [UInt8], value: [UInt8]) -> (activity: [UInt8], start: DeviceStart)? {
         var read = StartKey()
         guard Coder.decode(key, { read.code(&$0) }) else { return nil }
-        var start = DeviceStart(name: read.name, instance: 0, state: .sending, sinceMilliseconds: 0)
+        var start = DeviceStart(name: read.name, instance: 0, state: .sending, sinceMilliseconds: .zero)
         return Coder.decode(value) { code(&start, &$0) } ? (read.activity, start) : nil
     }
 
@@ -71,7 +72,7 @@ enum DeviceStartRows {
     /// Encodes or decodes a device's start times. Their shard is not stored, so decoded times get `shard`.
     private static func code(_ times: inout [StartTime], shard: UInt16, _ coder: inout Coder) {
         coder.version(timesLayoutVersion)
-        let blank = StartTime(shard: shard, milliseconds: 0, producer: 0)
+        let blank = StartTime(shard: shard, milliseconds: .zero, producer: 0)
         coder.list(&times, limit: timesMax, smallest: 12, prefix: .oneByte, blank: blank) { time, coder in
             coder.time(&time.milliseconds)
             coder.field(&time.producer)

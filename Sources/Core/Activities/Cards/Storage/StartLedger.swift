@@ -16,7 +16,7 @@ struct StartLedger: RandomAccessCollection {
     }
 
     fileprivate struct Entry {
-        var since: Int64
+        var since: WallTime
         var nameOffset: Int
         var userLength: UInt8
         var deviceLength: UInt8
@@ -187,7 +187,7 @@ struct StartLedger: RandomAccessCollection {
     }
 
     @inline(__always)
-    private func status(_ code: Code, since: Int64 = 0) -> StoredStatus {
+    private func status(_ code: Code, since: WallTime = .zero) -> StoredStatus {
         StoredStatus(state: code.state, marks: code.marks, reason: reasons[Int(code.reason)], since: since)
     }
 

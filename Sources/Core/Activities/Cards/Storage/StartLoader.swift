@@ -105,7 +105,7 @@ struct StartLoader {
         }
         records.count(plan, 1)
         summary.starts += plan.ledger.count
-        var lastSent: Int64 = 0
+        var lastSent: WallTime = .zero
         for ordinal in plan.ledger.indices {
             if plan.ledger.status(at: ordinal).phase == .sending {
                 let unsent: StartAnswer = .givenBack(former: plan.ledger.card(at: ordinal), reason: nil)
@@ -121,7 +121,7 @@ struct StartLoader {
             } else if plan.ledger.card(at: ordinal) != nil, let guest = plan.holders.guest(inheritedBy: ordinal) {
                 plan.moves.updateValue(CardHolders.Move(heir: ordinal), forKey: guest)
             }
-            lastSent = max(lastSent, plan.ledger.card(at: ordinal)?.sentAt ?? 0)
+            lastSent = max(lastSent, plan.ledger.card(at: ordinal)?.sentAt ?? .zero)
         }
         subscriptions.correctLoaded(in: plan)
         plan.keyState.resumeStarts(sentUpTo: lastSent)
@@ -130,11 +130,11 @@ struct StartLoader {
         }
         repeater.resume(plan)
         records.schedule.checkAll(
-            of: plan, at: context.now.wallMilliseconds, hasEndedTopics: registry.table.hasEndedTopics)
+            of: plan, at: context.now.wall, hasEndedTopics: registry.table.hasEndedTopics)
         guard !isWhole else { return }
         summary.rowsUnreadable += 1
         context.outbox.emit(.notice(.rowLeftOut(shard: rows.shard, Fault.unreadable(.startPlan, []))))
-        recover(plan, from: DataLoss(before: .max, now: .max))
+        recover(plan, from: DataLoss(before: .distantFuture, now: .distantFuture))
     }
 
     private func loadPage(_ number: UInt64, names: [UInt8], states: [UInt8], into plan: StartPlan) -> Bool {
@@ -184,7 +184,7 @@ struct StartLoader {
         guard let options = StartAudience(packed: event.record.audience) else { return nil }
         let (keyState, request) = (plan.keyState, StartRequest(event, options: options, targets: targets, in: plan))
         if isAnchor { plan.anchor = request }
-        request.loadedAt = context.now.wallMilliseconds
+        request.loadedAt = context.now.wall
         request.outcome = outcome
         request.mayCrossBroadcast = mayCrossBroadcast(request)
         let wasSent: Bool = plan.ledger.totals.contains { $0.status.marks.contains(.sent) }

@@ -25,13 +25,13 @@ final class StartRecords {
     private(set) var awaitedCount: Int = 0
     /// The apps that have registered an update token for any record that this node has held since it started.
     private(set) var reportingApps: Set<UInt16> = []
-    /// When the changed pages of start records are written, in milliseconds since boot.
-    private(set) var flushAt: Int64 = .max
+    /// When the changed pages of start records are written.
+    private(set) var flushAt: BootTime = .distantFuture
     let finished = FinishedPlans()
     let schedule = CardSchedule()
-    /// The devices that have yet to register an update token, by when their wait began, in milliseconds since boot. An
-    /// entry is obsolete if `since` no longer matches its `CardRecord.since`.
-    var tokenWaits = TimeLine<(plan: StartPlan, ordinal: Int, since: Int64, attributesType: [UInt8])>()
+    /// The devices that have yet to register an update token, by when their wait began. An entry is obsolete if `since`
+    /// no longer matches its `CardRecord.since`.
+    var tokenWaits = TimeLine<BootTime, (plan: StartPlan, ordinal: Int, since: WallTime, attributesType: [UInt8])>()
     private var dirty = LargeMap<KeyState, StartPlan>()
     private var serial: UInt64 = 0
 
@@ -57,7 +57,7 @@ final class StartRecords {
     func plan(of keyState: KeyState, id: UInt64? = nil) -> StartPlan {
         if let known = plans[keyState] { return known }
         serial += 1
-        let fresh = UInt64(truncatingIfNeeded: context.now.wallMilliseconds) << 20 &+ serial
+        let fresh = UInt64(truncatingIfNeeded: context.now.wall.milliseconds) << 20 &+ serial
         let plan = StartPlan(keyState: keyState, instance: keyState.instance, id: id ?? fresh, finished: finished)
         plans.updateValue(plan, forKey: keyState)
         return plan
@@ -133,8 +133,8 @@ final class StartRecords {
     func awaitToken(at ordinal: Int, in plan: StartPlan, attributesType: [UInt8] = []) {
         let status: StoredStatus = plan.ledger.status(at: ordinal)
         guard status.awaitsToken else { return }
-        let time: Int64 = context.now.bootMilliseconds(ofStored: status.since)
-        tokenWaits.append(TimeLine.Entry(item: (plan, ordinal, status.since, attributesType), milliseconds: time))
+        let time: BootTime = context.now.bootTime(ofStored: status.since)
+        tokenWaits.append(TimeLine.Entry(item: (plan, ordinal, status.since, attributesType), time: time))
     }
 
     /// Schedules the renewal check at least a second ahead, so that starts which the lanes give back cannot loop.
@@ -142,7 +142,7 @@ final class StartRecords {
         guard let card = plan.ledger.card(at: ordinal), let time = policy(of: plan)?.renewalTime(of: card) else {
             return
         }
-        let soon: Int64 = context.now.wallMilliseconds + 1_000
+        let soon: WallTime = context.now.wall + 1_000
         schedule.check(ordinal, in: plan, at: context.now.isFarBefore(stored: card.sentAt) ? soon : max(time, soon))
     }
 
@@ -204,7 +204,7 @@ final class StartRecords {
         // `dirty` is keyed by activity. A former instance, whose last start has only now been answered, must not take
         // the entry of the current one, whose pages would then never be written again.
         guard plan.isCurrent, dirty.removeValue(forKey: plan.keyState) != nil else { return }
-        if dirty.isEmpty { flushAt = .max }
+        if dirty.isEmpty { flushAt = .distantFuture }
         for page in plan.pages.takeDirty() {
             if page.hasNewNames {
                 let names = StartPageRows.encodeNames(page.ordinals, of: plan.ledger)
@@ -219,12 +219,12 @@ final class StartRecords {
         holdHandoff(plan.keyState.shard)
     }
 
-    func flushSoon() { if !dirty.isEmpty { flushAt = context.now.bootMilliseconds } }
+    func flushSoon() { if !dirty.isEmpty { flushAt = context.now.boot } }
 
     func flushIfDue() {
-        guard flushAt <= context.now.bootMilliseconds else { return }
+        guard flushAt <= context.now.boot else { return }
         for plan in dirty.all.map(\.value) { flush(plan) }
-        flushAt = .max
+        flushAt = .distantFuture
     }
 
     private func write(_ ordinal: Int, _ plan: StartPlan) {
@@ -233,7 +233,7 @@ final class StartRecords {
             if !plan.pages.isDirty { dirty.updateValue(plan, forKey: keyState) }
             plan.pages.touch(ordinal)
             let delay = context.shards[keyState.shard].isPaused ? 0 : Self.flushMilliseconds
-            return flushAt = min(flushAt, context.now.bootMilliseconds + delay)
+            return flushAt = min(flushAt, context.now.boot + delay)
         }
         var start = plan.ledger[ordinal]
         guard start.name.isNamed else { return }

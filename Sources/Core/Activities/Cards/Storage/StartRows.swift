@@ -1,6 +1,7 @@
 import CarillonActivityTypes
 import CarillonCoreTypes
 import CarillonKeys
+import CarillonPrimitives
 import Wire
 
 /// The key of a row of kind `startPlan`.
@@ -114,7 +115,7 @@ enum StartPageRows {
         withChannels: Bool = true
     ) -> [UInt8] {
         var states = ordinals.map(ledger.status)
-        let latest: Int64 = states.reduce(0) { max($0, $1.since) }
+        let latest: WallTime = states.reduce(.zero) { max($0, $1.since) }
         let hasChannels: Bool = withChannels && states.contains { !$0.reason.isEmpty && !$0.state.hasFailed }
         let hasStops: Bool = hasChannels || withStops && states.contains { $0.hasStopped && $0.since < latest }
         let hasWaits: Bool = hasStops || withWaits && states.contains { $0.awaitsToken && latest - $0.since >= 1_000 }
@@ -158,11 +159,11 @@ enum StartPageRows {
 
     /// Codes when each wait for a token began, in seconds before the page's latest time, so a new owner continues it.
     private static func codeWaits(_ states: inout [StoredStatus], _ coder: inout Coder) {
-        let latest: Int64 = states.reduce(0) { max($0, $1.since) }
+        let latest: WallTime = states.reduce(.zero) { max($0, $1.since) }
         for index in states.indices where states[index].awaitsToken {
             var seconds = UInt64(clamping: (latest &- states[index].since) / 1_000)
             coder.scaled(&seconds)
-            states[index].since = latest - 1_000 * Int64(min(seconds, UInt64(latest / 1_000)))
+            states[index].since = latest - 1_000 * Int64(min(seconds, UInt64(latest.seconds)))
         }
     }
 
@@ -186,7 +187,7 @@ enum StartPageRows {
     /// are retried. The others are decoded with the page's latest time.
     private static func code(_ states: inout [StoredStatus], _ coder: inout Coder) {
         coder.version(1)
-        var latest: Int64 = states.reduce(0) { max($0, $1.since) }
+        var latest: WallTime = states.reduce(.zero) { max($0, $1.since) }
         coder.time(&latest)
         let blank = StoredStatus(state: .unknown, since: latest)
         coder.list(&states, limit: StartPages.recordsMax, smallest: 2, blank: blank) { status, coder in

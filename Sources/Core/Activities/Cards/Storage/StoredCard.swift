@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Wire
 
 /// A `Card` as rows and exports hold it. They record a producer's end here, in `revocation`, because `StartState` has
@@ -112,7 +113,8 @@ extension StoredCard.Fate {
 extension StoredCard {
     init(_ line: TransferRecord.Card) {
         card = Card(
-            request: EventID.mark(of: line.startID), sentAt: line.sentAt, expiresAt: line.expiresAt,
+            request: EventID.mark(of: line.startID), sentAt: WallTime(milliseconds: line.sentAt),
+            expiresAt: WallTime(milliseconds: line.expiresAt),
             generation: line.generation, confirmed: line.confirmed, attempts: line.attempts,
             isOnChannel: line.isOnChannel)
         guard let more = line.control else { return }
@@ -126,7 +128,9 @@ extension StoredCard {
     func exported(startID: [UInt8]?) -> TransferRecord.Card? {
         guard startID != nil || card.isRetired else { return nil }
         var line = TransferRecord.Card()
-        (line.startID, line.sentAt, line.expiresAt) = (startID ?? [], card.sentAt, card.expiresAt)
+        (line.startID, line.sentAt, line.expiresAt) = (
+            startID ?? [], card.sentAt.milliseconds, card.expiresAt.milliseconds
+        )
         (line.generation, line.confirmed) = (card.generation, card.confirmed)
         (line.attempts, line.isOnChannel) = (card.attempts, card.isOnChannel)
         guard withoutPredecessor != basic else { return line }

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 
 /// A `CardRecord` without its `Card`, expressed in the `StartState` values that rows, exports and the API use.
 struct StoredStatus: Hashable {
@@ -6,8 +7,8 @@ struct StoredStatus: Hashable {
     var marks: CardMarks = []
     /// Why the start has failed. In the other states, it is the card's `ChannelLabel.text`.
     var reason: String = ""
-    /// When the state or the marks were last set, in milliseconds since 1970.
-    var since: Int64 = 0
+    /// When the state or the marks were last set.
+    var since: WallTime = .zero
 
     var failureReason: String { state.hasFailed ? reason : "" }
     var channel: ChannelLabel { state.hasFailed ? .first : ChannelLabel(text: reason) }

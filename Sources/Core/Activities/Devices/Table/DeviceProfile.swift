@@ -1,5 +1,6 @@
 package import CarillonActivityTypes
 import CarillonCoreTypes
+package import CarillonPrimitives
 import CarillonRows
 package import Wire
 
@@ -8,9 +9,9 @@ package struct DeviceProfile: Hashable, Sendable {
     /// A topic that the device has unfollowed with `end_topics`, which also ends its cards for that topic.
     package struct EndedTopic: Hashable, Sendable {
         package var name: [UInt8]
-        package var atMilliseconds: Int64
+        package var atMilliseconds: WallTime
 
-        package init(name: [UInt8] = [], atMilliseconds: Int64 = 0) {
+        package init(name: [UInt8] = [], atMilliseconds: WallTime = .zero) {
             (self.name, self.atMilliseconds) = (name, atMilliseconds)
         }
     }
@@ -27,10 +28,10 @@ package struct DeviceProfile: Hashable, Sendable {
     package var traits = DeviceTraits()
     /// The topics that the device follows, sorted by their bytes and without duplicates.
     package var topics: [[UInt8]] = []
-    package var updatedAtMilliseconds: Int64 = 0
+    package var updatedAtMilliseconds: WallTime = .zero
     package var cards: [ReportedCard] = []
-    /// When the device last reported `cards`, in milliseconds since 1970; 0 if it never has.
-    package var cardsReportedAt: Int64 = 0
+    /// When the device last reported `cards`; 0 if it never has.
+    package var cardsReportedAt: WallTime = .zero
     /// The topics whose alerts the device has muted, sorted by their bytes and without duplicates.
     package var mutedTopics: [[UInt8]] = []
     package var endedTopics: [EndedTopic] = []
@@ -40,7 +41,7 @@ package struct DeviceProfile: Hashable, Sendable {
     var laterFields: [UInt8] = []
 
     package init(
-        traits: DeviceTraits = DeviceTraits(), topics: [[UInt8]] = [], updatedAtMilliseconds: Int64 = 0,
+        traits: DeviceTraits = DeviceTraits(), topics: [[UInt8]] = [], updatedAtMilliseconds: WallTime = .zero,
         laterFields: [UInt8] = []
     ) {
         (self.traits, self.topics) = (traits, topics)
@@ -51,8 +52,8 @@ package struct DeviceProfile: Hashable, Sendable {
     var listedTopicCount: Int { topics.count + mutedTopics.count + endedTopics.count }
 
     /// Applies the update's traits, topics and mutes. `update.topics` replaces only topics that begin with a prefix in
-    /// `topicScope`. `now` is in milliseconds since 1970.
-    package mutating func apply(_ update: DeviceUpdate, topicScope: [[UInt8]], now: Int64 = 0) {
+    /// `topicScope`.
+    package mutating func apply(_ update: DeviceUpdate, topicScope: [[UInt8]], now: WallTime = .zero) {
         traits.apply(update.traits)
         if !update.mutedTopics.isEmpty || !update.unmutedTopics.isEmpty {
             mutedTopics = Set(mutedTopics + update.mutedTopics).subtracting(update.unmutedTopics).sorted {
@@ -156,7 +157,7 @@ package struct DeviceProfile: Hashable, Sendable {
     private mutating func codeAfterTopics(_ coder: inout Coder) {
         // Two optional flags and `cardsBit` share one byte, which is left out if it is zero and nothing follows it.
         var switches: UInt8 = Self.bits(of: traits.activitiesEnabled) | Self.bits(of: traits.frequentUpdates) << 2
-        if cardsReportedAt != 0 { switches |= Self.cardsBit }
+        if cardsReportedAt != .zero { switches |= Self.cardsBit }
         guard coder.isReading ? coder.remaining > 0 : switches != 0 || hasAppendix else { return }
         coder.field(&switches)
         (traits.activitiesEnabled, traits.frequentUpdates) = (Self.flag(in: switches), Self.flag(in: switches >> 2))

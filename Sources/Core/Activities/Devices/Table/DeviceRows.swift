@@ -1,6 +1,7 @@
 package import CarillonActivityTypes
 import CarillonCoreTypes
 import CarillonDelivery
+import CarillonPrimitives
 import CarillonRows
 package import Wire
 
@@ -48,7 +49,7 @@ package enum DeviceRows {
         guard let (name, kind, type) = decodeTokenKey(key, apps: apps) else { return nil }
         var token = DeviceToken(
             destination: Destination(kind: kind, app: name.app, address: []), attributesType: type,
-            registeredAtMilliseconds: 0)
+            registeredAtMilliseconds: .zero)
         return Coder.decode(value) { code(&token, &$0) } ? (name, token) : nil
     }
 

@@ -1,17 +1,17 @@
 package import CarillonActivityTypes
 package import CarillonDelivery
-import CarillonPrimitives
+package import CarillonPrimitives
 import CarillonRows
 
 /// A push-to-start or ordinary notification token. Unlike an update token, it belongs to a device and not to an
 /// activity.
 package struct DeviceToken: Hashable, Sendable {
-    /// The token's refusals since APNs last accepted a push for it. Times are in milliseconds since boot.
+    /// The token's refusals since APNs last accepted a push for it.
     struct Refusal: Hashable, Sendable {
         /// When the token was first refused.
-        var since: Int64
+        var since: BootTime
         /// When the token was last tried.
-        var triedAt: Int64
+        var triedAt: BootTime
         var count = 0
         /// Whether most other tokens were refused too, so that this one may still be valid.
         var isMassRefused = false
@@ -24,7 +24,7 @@ package struct DeviceToken: Hashable, Sendable {
     package internal(set) var destination: Destination
     /// The attributes type that a push-to-start token starts, or `anyType`. Empty for an ordinary token.
     package var attributesType: [UInt8]
-    package var registeredAtMilliseconds: Int64
+    package var registeredAtMilliseconds: WallTime
     package var fault: TokenFault?
     /// APNs' refusals of the token, as this node has seen them. Nil if there were none since the row was loaded, so
     /// even a token with a `fault` is then worth a try.
@@ -36,7 +36,7 @@ package struct DeviceToken: Hashable, Sendable {
     package var isDisputed = false
 
     package init(
-        destination: Destination, attributesType: [UInt8], registeredAtMilliseconds: Int64, fault: TokenFault? = nil,
+        destination: Destination, attributesType: [UInt8], registeredAtMilliseconds: WallTime, fault: TokenFault? = nil,
         registrant: UInt32 = StartTime.number(of: [])
     ) {
         self.destination = destination
@@ -51,13 +51,13 @@ package struct DeviceToken: Hashable, Sendable {
     package var isOfOtherProject: Bool { fault == .wrongTopic && destination.provider == .fcm }
 
     /// Records a trial send after APNs had refused the token.
-    mutating func noteTrial(now: Int64) {
+    mutating func noteTrial(now: BootTime) {
         refusal = refusal ?? Refusal(since: now, triedAt: now)
         refusal?.triedAt = now
     }
 
     /// Records that APNs refused a push from this node.
-    mutating func noteRefusal(now: Int64) {
+    mutating func noteRefusal(now: BootTime) {
         noteTrial(now: now)
         refusal?.count += 1
         refusal?.isMassRefused = false

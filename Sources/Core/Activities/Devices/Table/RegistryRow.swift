@@ -1,6 +1,7 @@
 import CarillonActivityTypes
 import CarillonCoreTypes
 import CarillonDelivery
+import CarillonPrimitives
 import CarillonRows
 import Wire
 
@@ -74,7 +75,7 @@ struct DeviceTokenRow {
     func token(app: UInt16, type: [UInt8]? = nil) -> DeviceToken {
         var token = DeviceToken(
             destination: destination(app: app), attributesType: type ?? Array(attributesType),
-            registeredAtMilliseconds: 0, registrant: 0)
+            registeredAtMilliseconds: .zero, registrant: 0)
         _ = Coder.decode(part: bytes[address.upperBound...]) { DeviceRows.codeState(&token, &$0) }
         return token
     }
@@ -91,7 +92,7 @@ struct DeviceTokenRow {
     static func hasValidValue(_ row: RowContent) -> Bool {
         var token = DeviceToken(
             destination: Destination(kind: .startToken, app: 0, address: []), attributesType: [],
-            registeredAtMilliseconds: 0, registrant: 0)
+            registeredAtMilliseconds: .zero, registrant: 0)
         return Coder.decode(part: row.bytes[row.keyCount...]) { coder in
             coder.version(DeviceRows.tokenLayoutVersion)
             coder.skipBytes(limit: TokenRow.addressBytesMax)

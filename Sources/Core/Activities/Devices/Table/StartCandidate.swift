@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+package import CarillonPrimitives
 package import Wire
 
 /// The facts about a device that decide how a start is sent to it. It is valid until the `DeviceTable` changes.
@@ -19,6 +20,6 @@ package final class StartCandidate {
 /// The fields of a `DeviceProfile` that say which cards the phone has.
 package struct CardFields {
     package let cards: [ReportedCard]
-    package let cardsReportedAt: Int64
+    package let cardsReportedAt: WallTime
     package let formerNames: [StartTargets.Recipient]
 }

@@ -1,7 +1,7 @@
 import CarillonDelivery
+import CarillonPrimitives
 
-/// Limits the starts that go to device tokens that APNs has refused, for one app on this node. Times are in
-/// milliseconds since boot.
+/// Limits the starts that go to device tokens that APNs has refused, for one app on this node.
 ///
 /// Such a token can be tested only with a real start, which cannot be deferred. So the first few starts go as *probes*,
 /// and each one that APNs accepts allows two more. If APNs refuses them, trials nearly stop until it accepts some push
@@ -19,27 +19,27 @@ package struct StartTrials: Sendable {
 
     /// How many more trials are allowed. It can be negative, because a start goes to all of its devices or to none.
     private var window = ProbeWindow(pauses: pauses)
-    private var leftAt: Int64 = 0
-    private var openAt = Int64.min
+    private var leftAt: BootTime = .zero
+    private var openAt = BootTime.distantPast
     /// How many trials await a response.
     private var awaited = 0
     /// The device tokens that APNs refused together with many others, and has not accepted since.
     private(set) var massRefused: Set<Destination> = []
 
-    private func hasOpenWindow(_ now: Int64) -> Bool { window.size > 0 && now - leftAt < Self.idleMilliseconds }
+    private func hasOpenWindow(_ now: BootTime) -> Bool { window.size > 0 && now - leftAt < Self.idleMilliseconds }
 
     /// Whether responses to trials are still expected. They count as lost `responseMilliseconds` after the last trial.
-    private func hasAwaited(_ now: Int64) -> Bool { awaited > 0 && now - leftAt < Self.responseMilliseconds }
+    private func hasAwaited(_ now: BootTime) -> Bool { awaited > 0 && now - leftAt < Self.responseMilliseconds }
 
     /// Whether the refused tokens of one more start may be tried.
-    func isOpen(now: Int64) -> Bool { hasOpenWindow(now) || !hasAwaited(now) && now >= openAt }
+    func isOpen(now: BootTime) -> Bool { hasOpenWindow(now) || !hasAwaited(now) && now >= openAt }
 
     /// Whether the next start for refused tokens should wait, because no more trials are allowed until APNs has
     /// responded to the earlier ones.
-    func isUndecided(now: Int64) -> Bool { !hasOpenWindow(now) && hasAwaited(now) }
+    func isUndecided(now: BootTime) -> Bool { !hasOpenWindow(now) && hasAwaited(now) }
 
     /// Records that a start is being sent to a refused token.
-    mutating func leave(now: Int64) {
+    mutating func leave(now: BootTime) {
         if !hasOpenWindow(now), !hasAwaited(now) {
             window.resetSize()
             awaited = 0
@@ -50,7 +50,7 @@ package struct StartTrials: Sendable {
     }
 
     /// Records APNs' response to a start for a refused token. `isTaken` says whether APNs accepted it.
-    mutating func answered(isTaken: Bool, now: Int64) {
+    mutating func answered(isTaken: Bool, now: BootTime) {
         awaited = max(0, awaited - 1)
         if isTaken {
             window.grow(successes: 1)
@@ -61,7 +61,7 @@ package struct StartTrials: Sendable {
     }
 
     /// Records that APNs accepted another token of the app, so that the next probes need not wait.
-    mutating func noteServed(now: Int64) { openAt = min(openAt, now) }
+    mutating func noteServed(now: BootTime) { openAt = min(openAt, now) }
 
     // MARK: Status
 

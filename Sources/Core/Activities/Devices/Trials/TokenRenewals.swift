@@ -10,13 +10,13 @@ struct TokenRenewals {
 
     private var waiting = FIFO<Destination>()
     private var left: Int = 0
-    private var nextStepAt: Int64 = .min
+    private var nextStepAt: BootTime = .distantPast
 
     mutating func add(_ token: Destination) { if waiting.count < Self.waitingMax { waiting.append(token) } }
 
     /// Removes and returns the next token to refresh. Nil if none is waiting, or if `perStep` were already taken in
-    /// this step. `now` is in milliseconds since boot.
-    mutating func takeDue(now: Int64) -> Destination? {
+    /// this step.
+    mutating func takeDue(now: BootTime) -> Destination? {
         guard !waiting.isEmpty else { return nil }
         if now >= nextStepAt { (left, nextStepAt) = (Self.perStep, now + Self.stepMilliseconds) }
         guard left > 0 else { return nil }

@@ -1,7 +1,7 @@
 package import CarillonDelivery
-import CarillonPrimitives
+package import CarillonPrimitives
 
-/// Schedules retries of one app's tokens that APNs has refused. Times are in milliseconds since boot.
+/// Schedules retries of one app's tokens that APNs has refused.
 ///
 /// A token waits in one of three kinds of queue:
 /// - `hopeful` holds tokens that may well be valid, because the app's settings have changed or APNs had accepted them
@@ -16,7 +16,7 @@ package struct TokenTrials: Sendable {
     private struct Entry {
         var destination: Destination
         /// In `waiting`, when the token is to be tried. In `hopeful` and `dying`, when it is to be given up as dead.
-        var dueAt: Int64
+        var dueAt: BootTime
     }
 
     /// How many refused tokens are tried in the first batch, as probes.
@@ -46,20 +46,20 @@ package struct TokenTrials: Sendable {
     private var massRefused: [Destination] = []
     /// The tokens that died since `deathsSince`.
     private var latest: [Destination] = []
-    private var nextAt = Int64.min
-    private var nextWaitingAt = Int64.min
+    private var nextAt = BootTime.distantPast
+    private var nextWaitingAt = BootTime.distantPast
     private var window = ProbeWindow(pauses: pauses)
     /// How many retried tokens APNs has accepted and refused since the last batch was sent.
     private var taken = 0
     private var refused = 0
     /// When the current count of dead tokens (`deaths`) and accepted pushes (`served`) began; nil while none is
     /// running.
-    private var deathsSince: Int64?
+    private var deathsSince: BootTime?
     private var deaths = 0
     private var served = 0
     /// How many tokens have died since APNs last accepted a push, over any length of time.
     private var deathsInARow = 0
-    private var manyDiedAt: Int64?
+    private var manyDiedAt: BootTime?
     /// How many retried tokens APNs has refused again since it last accepted a push.
     private var refusedInARow = 0
 
@@ -69,8 +69,9 @@ package struct TokenTrials: Sendable {
 
     /// Queues a refused token that may well be valid, to be retried until `end`. If the queue was empty, the first
     /// probes are sent after `wait` milliseconds.
-    package mutating func retrySoon(_ destination: Destination, after wait: Int64, now: Int64, until end: Int64 = .max)
-    {
+    package mutating func retrySoon(
+        _ destination: Destination, after wait: Int64, now: BootTime, until end: BootTime = .distantFuture
+    ) {
         if hopeful.isEmpty {
             // If probes have just been refused, keep the window, so that the pause goes on growing.
             if now >= nextAt { window = ProbeWindow(pauses: Self.pauses) }
@@ -81,7 +82,7 @@ package struct TokenTrials: Sendable {
 
     /// Queues a probably invalid token for an occasional retry, unless its `tries` are used up. It was refused `age`
     /// milliseconds ago.
-    package mutating func wait(for destination: Destination, tries: Int, age: Int64, now: Int64) {
+    package mutating func wait(for destination: Destination, tries: Int, age: Int64, now: BootTime) {
         guard tries < waiting.count else { return }
         waiting[tries].append(Entry(destination: destination, dueAt: now + max(0, Self.retryDelays[tries] - age)))
     }
@@ -106,7 +107,7 @@ package struct TokenTrials: Sendable {
 
     /// Records whether APNs accepted (`isTaken`) a retried token. Returns true for a success that ends a backoff, or
     /// that brings forward the retries of other recently refused tokens.
-    package mutating func tried(isTaken: Bool, now: Int64) -> Bool {
+    package mutating func tried(isTaken: Bool, now: BootTime) -> Bool {
         guard isTaken else {
             refused += 1
             refusedInARow += 1
@@ -119,14 +120,14 @@ package struct TokenTrials: Sendable {
         let isFirst = window.isBackingOff || !waiting[0].isEmpty || !waiting[1].isEmpty
         for level in 0..<2 {
             while let entry = waiting[level].removeFirst() {
-                hopeful.append(Entry(destination: entry.destination, dueAt: .max))
+                hopeful.append(Entry(destination: entry.destination, dueAt: .distantFuture))
             }
         }
         return isFirst
     }
 
     /// Whether `takeDue`, `judgeDeaths` or `takeDead` has work to do.
-    package func isDue(now: Int64) -> Bool {
+    package func isDue(now: BootTime) -> Bool {
         if let first = dying.first, first.dueAt <= now { return true }
         if let since = deathsSince, now - since >= Self.countMilliseconds { return true }
         if !dying.isEmpty, haveOnlyDied || areStillDying(now: now) { return true }
@@ -135,7 +136,7 @@ package struct TokenTrials: Sendable {
     }
 
     /// Removes and returns the refused tokens to retry now. Those for which `waits` is false are dropped instead.
-    package mutating func takeDue(now: Int64, where waits: (Destination) -> Bool) -> [Destination] {
+    package mutating func takeDue(now: BootTime, where waits: (Destination) -> Bool) -> [Destination] {
         var due = takeWaiting(now, where: waits)
         guard now >= nextAt, !hopeful.isEmpty else { return due }
         if taken > 0 {
@@ -157,7 +158,7 @@ package struct TokenTrials: Sendable {
 
     /// Removes and returns the due tokens in `waiting`, at most `scouts` a minute, because APNs treats a sender of many
     /// bad tokens as an attacker.
-    private mutating func takeWaiting(_ now: Int64, where waits: (Destination) -> Bool) -> [Destination] {
+    private mutating func takeWaiting(_ now: BootTime, where waits: (Destination) -> Bool) -> [Destination] {
         var due: [Destination] = []
         guard now >= nextWaitingAt else { return due }
         for level in waiting.indices {
@@ -173,14 +174,14 @@ package struct TokenTrials: Sendable {
     // MARK: Dead tokens
 
     /// Whether many tokens died at once (a mass refusal) within the last `deadMilliseconds`.
-    package func haveManyDied(now: Int64) -> Bool { manyDiedAt.map { now - $0 < Self.deadMilliseconds } ?? false }
+    package func haveManyDied(now: BootTime) -> Bool { manyDiedAt.map { now - $0 < Self.deadMilliseconds } ?? false }
 
     /// Whether APNs has refused at least `scouts` retried tokens since it last accepted any push. This tells a new
     /// owner that APNs is still refusing tokens en masse.
     package var areAllScoutsRefused: Bool { refusedInARow >= Self.scouts }
 
     /// Records that APNs reported an update token dead, or refused a device token.
-    package mutating func died(_ destination: Destination, now: Int64) {
+    package mutating func died(_ destination: Destination, now: BootTime) {
         if deathsSince == nil { (deathsSince, deaths, served, latest) = (now, 0, 0, []) }
         latest.append(destination)
         deaths += 1
@@ -189,7 +190,7 @@ package struct TokenTrials: Sendable {
     }
 
     /// Records that APNs accepted a push for any token.
-    package mutating func noteServed(now: Int64) {
+    package mutating func noteServed(now: BootTime) {
         (deathsInARow, refusedInARow) = (0, 0)
         if let since = deathsSince, now - since < Self.countMilliseconds { served += 1 }
     }
@@ -199,12 +200,12 @@ package struct TokenTrials: Sendable {
     private var haveOnlyDied: Bool { deathsInARow >= Self.deathsMin && dying.count >= Self.deathsMin }
 
     /// Whether there was a mass refusal within the last minute. Further deaths count as part of it.
-    private func areStillDying(now: Int64) -> Bool { manyDiedAt.map { now - $0 < Self.lookMilliseconds } ?? false }
+    private func areStillDying(now: BootTime) -> Bool { manyDiedAt.map { now - $0 < Self.lookMilliseconds } ?? false }
 
     /// Checks for a mass refusal: most responses within `countMilliseconds` reported dead tokens, or several in a row
     /// did. All tokens that died within the last minute are then kept for a retry. Returns true only when a new mass
     /// refusal begins.
-    package mutating func judgeDeaths(now: Int64) -> Bool {
+    package mutating func judgeDeaths(now: BootTime) -> Bool {
         var areMany = haveOnlyDied || deathsInARow > Self.deathsMin && areStillDying(now: now)
         if let since = deathsSince, now - since >= Self.countMilliseconds {
             deathsSince = nil
@@ -229,7 +230,7 @@ package struct TokenTrials: Sendable {
     ///
     /// Update tokens are retried until their minute in `dying` is over. A device token can be tried only with its next
     /// start.
-    private mutating func presumeMassRefusal(now: Int64) {
+    private mutating func presumeMassRefusal(now: BootTime) {
         for destination in latest {
             guard destination.kind == .token else {
                 massRefused.append(destination)
@@ -246,7 +247,7 @@ package struct TokenTrials: Sendable {
     }
 
     /// Removes and returns up to `batchMax` dead tokens whose grace period is over, for the caller to forget.
-    package mutating func takeDead(now: Int64) -> [Destination] {
+    package mutating func takeDead(now: BootTime) -> [Destination] {
         var dead: [Destination] = []
         while dead.count < Self.batchMax, let first = dying.first, first.dueAt <= now {
             dead.append(first.destination)

@@ -18,36 +18,36 @@ struct UnusedDeviceTokens {
     private var found: [Int] = []
     /// How many slots the search has left to check.
     private var left = 0
-    /// When `found` is checked again, and when the next search begins, in milliseconds since boot.
-    private var lookAt: Int64 = 0
-    private var searchAt: Int64 = 0
+    /// When `found` is checked again, and when the next search begins.
+    private var lookAt: BootTime = .zero
+    private var searchAt: BootTime = .zero
 
     init(keepMilliseconds: Int64) { self.keepMilliseconds = keepMilliseconds }
 
     mutating func beginSearch(of table: DeviceTable, now: Moment) {
-        (found, left, searchAt) = ([], table.slotCount, now.bootMilliseconds + Self.searchMilliseconds)
+        (found, left, searchAt) = ([], table.slotCount, now.boot + Self.searchMilliseconds)
     }
 
     /// Whether a search is under way or due, or has found something.
-    func hasWork(now: Moment) -> Bool { left > 0 || !found.isEmpty || searchAt <= now.bootMilliseconds }
+    func hasWork(now: Moment) -> Bool { left > 0 || !found.isEmpty || searchAt <= now.boot }
 
     /// Scans up to `count` more slots of the table, and adds devices with an unused token or profile to `found`. Begins
     /// a new scan if one is due.
     mutating func search(_ table: DeviceTable, atMost count: Int, now: Moment) {
-        if left == 0, searchAt <= now.bootMilliseconds, found.isEmpty { beginSearch(of: table, now: now) }
+        if left == 0, searchAt <= now.boot, found.isEmpty { beginSearch(of: table, now: now) }
         guard left > 0 else { return }
         let end = min(left, table.slotCount)
         left = max(0, end - count)
         let old = (left..<end).filter { unused(at: $0, of: table, now: now) != nil }
         guard !old.isEmpty else { return }
         found += old
-        lookAt = now.bootMilliseconds + Self.secondLookMilliseconds
+        lookAt = now.boot + Self.secondLookMilliseconds
     }
 
     /// Once `lookAt` has passed, checks up to `count` devices of `found` again, and returns their tokens and profiles
     /// that are still unused.
     mutating func takeDue(of table: DeviceTable, atMost count: Int, now: Moment) -> [Unused] {
-        guard !found.isEmpty, lookAt <= now.bootMilliseconds else { return [] }
+        guard !found.isEmpty, lookAt <= now.boot else { return [] }
         var (due, left): ([Unused], Int) = ([], count)
         while left > 0, let slot = found.popLast() {
             left -= 1
@@ -61,7 +61,7 @@ struct UnusedDeviceTokens {
     /// The device's tokens that are older than `keepMilliseconds`, and its name if its profile is that old too and no
     /// token remains. Nil if there is nothing to remove.
     private func unused(at slot: Int, of table: DeviceTable, now: Moment) -> Unused? {
-        func isOld(_ milliseconds: Int64) -> Bool { now.age(ofStored: milliseconds) >= keepMilliseconds }
+        func isOld(_ milliseconds: WallTime) -> Bool { now.age(ofStored: milliseconds) >= keepMilliseconds }
         let tokens = table.tokens(at: slot)
         let old = tokens.filter { isOld($0.registeredAtMilliseconds) }.map(\.destination)
         if old.count == tokens.count, let profile = table.profileWithoutTopics(at: slot),

@@ -1,7 +1,7 @@
 import CarillonActivityTypes
 import CarillonDelivery
 package import CarillonKeys
-import CarillonPrimitives
+package import CarillonPrimitives
 import CarillonRows
 import LiveActivity
 
@@ -10,13 +10,13 @@ import LiveActivity
 /// FCM stores 100 messages, and when that overflows the app loses its other messages too. So only one plain update in
 /// five minutes is stored for long. The others are *fleeting*: they have a short time to live. If the last update was
 /// fleeting, a *reminder* sends it again for long storage when it expires. `DevicePacer` limits the fleeting messages
-/// of a device. Times are in milliseconds since boot.
+/// of a device.
 package final class StateReminders {
     private struct Pace {
         /// When an event was last released for long storage.
-        var storedAt: Int64
+        var storedAt: BootTime
         /// When the newest event was released, if it was fleeting.
-        var fleetingAt: Int64?
+        var fleetingAt: BootTime?
     }
 
     private static let lifetime: Int64 = FCMMessage.fleetingSeconds * 1_000
@@ -27,16 +27,16 @@ package final class StateReminders {
 
     private var paces = LargeMap<KeyState, Pace>()
     /// When `sendDue` next examines each key in `paces`.
-    private var checks = TimeLine<KeyState>()
+    private var checks = TimeLine<BootTime, KeyState>()
 
     private let context: OwnerContext
     let envelopes: CardEnvelopes
 
     init(context: OwnerContext, envelopes: CardEnvelopes) { (self.context, self.envelopes) = (context, envelopes) }
 
-    private var now: Int64 { context.now.bootMilliseconds }
+    private var now: BootTime { context.now.boot }
 
-    package var deadline: Int64 { checks.first.map { max($0.milliseconds, now + 1) } ?? .max }
+    package var deadline: BootTime { checks.first.map { max($0.time, now + 1) } ?? .distantFuture }
 
     /// Notes that an event is being released to Android devices. Returns true if it is to be sent as *fleeting*, that
     /// is, with a short time to live at FCM.
@@ -75,8 +75,8 @@ package final class StateReminders {
 
     private func watch(_ keyState: KeyState, _ pace: Pace) {
         paces.updateValue(pace, forKey: keyState)
-        let time: Int64 = max(now + 5_000, (pace.fleetingAt ?? pace.storedAt) + Self.lifetime)
-        checks.append(TimeLine.Entry(item: keyState, milliseconds: time))
+        let time: BootTime = max(now + 5_000, (pace.fleetingAt ?? pace.storedAt) + Self.lifetime)
+        checks.append(TimeLine.Entry(item: keyState, time: time))
     }
 
     private func remind(of event: StoredEvent, _ keyState: KeyState) {

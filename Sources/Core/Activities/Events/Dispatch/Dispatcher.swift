@@ -39,7 +39,7 @@ package final class Dispatcher {
         guard context.rights != nil else { return false }
         // Usually the record was accepted on this node under the current rights, and needs no second look.
         guard let waiting = keyState.waiting, let newest = keyState.newest,
-            waiting.acceptedHereAt ?? .min <= context.rightsSince,
+            waiting.acceptedHereAt ?? .distantPast <= context.rightsSince,
             waiting !== newest || newest.isDue(now: now), !context.mayLeave(waiting.record, keyState)
         else {
             scheduler.holds.endHold(of: keyState)
@@ -49,7 +49,7 @@ package final class Dispatcher {
         // Give up after the time limit, or at once if a permitted newer state waits behind the withheld record.
         let newestIsDue = !newest.isReleased && newest.isDue(now: now)
         let newestMayLeave = newestIsDue && context.mayLeave(newest.record, keyState)
-        guard newestMayLeave || now.bootMilliseconds - since >= KeyHolds.withheldMilliseconds else { return true }
+        guard newestMayLeave || now.boot - since >= KeyHolds.withheldMilliseconds else { return true }
         scheduler.holds.endHold(of: keyState)
         let refusal = EventOutcome.failed(reason: Code.notAllowed.slug)
         if waiting !== newest { settler.dropProtected(keyState, as: refusal) }

@@ -147,7 +147,7 @@ final class OfferBuilder {
         var groups = Groups()
         var flight: Subscriber.Flight?
         let excess: PriorityAllowance.Spending? = scheduler.priorities.excess(
-            of: event, keyState, in: registry.table, now: now.bootMilliseconds)
+            of: event, keyState, in: registry.table, now: now.boot)
         let (alerts, isLow): (Bool, Bool) = (event.record.layout.hasAlert, event.record.priority != 10)
         let topics: Set<[UInt8]> = alerts ? mutes.topics(of: keyState) : []
         let isSilenced: Bool = alerts && (context.isAppPaused(keyState) || context.silencesAlert(of: event, keyState))

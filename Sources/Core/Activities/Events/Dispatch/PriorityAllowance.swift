@@ -2,7 +2,7 @@ package import CarillonActivityTypes
 import CarillonDelivery
 import CarillonDevices
 package import CarillonKeys
-import CarillonPrimitives
+package import CarillonPrimitives
 import LiveActivity
 import Wire
 
@@ -38,7 +38,7 @@ package struct PriorityAllowance {
     }
 
     private struct Hour {
-        var end: Int64 = .min
+        var end: BootTime = .distantPast
         var instance: UInt32 = 0
         var count: Int32 = 0
         var repeats: Int32 = 0
@@ -64,8 +64,8 @@ package struct PriorityAllowance {
     init(perHour: Int?) { self.perHour = perHour }
 
     /// Counts an event of priority 10 that is being released, or demotes it to priority 5 if it is a plain update and
-    /// the key's hourly allowance is used up. `now` is in milliseconds since boot.
-    mutating func charge(_ event: StoredEvent, of keyState: KeyState, now: Int64) {
+    /// the key's hourly allowance is used up.
+    mutating func charge(_ event: StoredEvent, of keyState: KeyState, now: BootTime) {
         guard event.record.priority == 10, keyState.subscribers.count(of: event.record.instance, at: .apns) > 0 else {
             return
         }
@@ -82,14 +82,14 @@ package struct PriorityAllowance {
     }
 
     /// Whether `charge` would demote the key's newest event now.
-    package func demotesNewest(of keyState: KeyState, now: Int64) -> Bool {
+    package func demotesNewest(of keyState: KeyState, now: BootTime) -> Bool {
         guard let perHour, let event = keyState.newest, event.record.priority == 10, Self.isPlain(event),
             keyState.subscribers.count(of: event.record.instance, at: .apns) > 0
         else { return false }
         return hour(of: keyState, instance: event.record.instance, now: now).count >= perHour
     }
 
-    private mutating func store(_ hour: Hour, of keyState: KeyState, now: Int64) {
+    private mutating func store(_ hour: Hour, of keyState: KeyState, now: BootTime) {
         let app = Int(keyState.account.app)
         while apps.count <= app { apps.append(App()) }
         hours.set(hour, for: keyState.keyHandles.first)
@@ -97,20 +97,20 @@ package struct PriorityAllowance {
         (apps[app].busiest, apps[app].use.busiestName) = (hour, keyState.key.name)
     }
 
-    mutating func countRepeat(of keyState: KeyState, isCharged: Bool, now: Int64) {
+    mutating func countRepeat(of keyState: KeyState, isCharged: Bool, now: BootTime) {
         var hour: Hour = hour(of: keyState, instance: keyState.instance, now: now)
         hour.repeats += 1
         if isCharged { hour.chargedRepeats += 1 }
         store(hour, of: keyState, now: now)
     }
 
-    mutating func countResend(of keyState: KeyState, now: Int64) {
+    mutating func countResend(of keyState: KeyState, now: BootTime) {
         var hour: Hour = hour(of: keyState, instance: keyState.instance, now: now)
         hour.resends += 1
         store(hour, of: keyState, now: now)
     }
 
-    func spending(of keyState: KeyState, now: Int64) -> Spending {
+    func spending(of keyState: KeyState, now: BootTime) -> Spending {
         let hour: Hour = hour(of: keyState, instance: keyState.instance, now: now)
         return Spending(
             events: Int(hour.count), repeats: Int(hour.repeats), chargedRepeats: Int(hour.chargedRepeats),
@@ -119,14 +119,14 @@ package struct PriorityAllowance {
 
     /// Returns the key's spending if this plain update of priority 10 may exceed some devices' allowance, so that the
     /// caller must check each device. Nil if no device needs demoting.
-    func excess(of event: StoredEvent, _ keyState: KeyState, in table: DeviceTable, now: Int64) -> Spending? {
+    func excess(of event: StoredEvent, _ keyState: KeyState, in table: DeviceTable, now: BootTime) -> Spending? {
         guard perHour != nil, event.record.priority == 10, Self.isPlain(event) else { return nil }
         let spending: Spending = spending(of: keyState, now: now)
         return spending.room(isInfrequent: table.hasInfrequentDevices, getsRepeats: true) < 0 ? spending : nil
     }
 
     /// The key's current hour, or one that begins now.
-    private func hour(of keyState: KeyState, instance: UInt32, now: Int64) -> Hour {
+    private func hour(of keyState: KeyState, instance: UInt32, now: BootTime) -> Hour {
         if let hour = hours[keyState.keyHandles.first], hour.end > now, hour.instance >= instance { return hour }
         return Hour(end: now + Self.hourMilliseconds, instance: instance)
     }
@@ -136,12 +136,12 @@ package struct PriorityAllowance {
     mutating func remove(_ keyState: KeyState) { hours.remove(keyState.keyHandles.first) }
 
     /// How many events of priority 10 the key has sent in its current hour, and the limit, if there is one.
-    package func use(of keyState: KeyState, now: Int64) -> (count: Int, limit: Int?) {
+    package func use(of keyState: KeyState, now: BootTime) -> (count: Int, limit: Int?) {
         let hour: Hour = hours[keyState.keyHandles.first] ?? Hour()
         return (hour.end > now && hour.instance == keyState.instance ? Int(hour.count) : 0, perHour)
     }
 
-    package func use(of app: UInt16, now: Int64) -> PriorityUse {
+    package func use(of app: UInt16, now: BootTime) -> PriorityUse {
         guard Int(app) < apps.count else { return PriorityUse() }
         var use = apps[Int(app)].use
         let busiest = apps[Int(app)].busiest

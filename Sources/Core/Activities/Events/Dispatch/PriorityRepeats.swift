@@ -2,7 +2,7 @@ import CarillonActivityTypes
 import CarillonDelivery
 import CarillonDevices
 package import CarillonKeys
-import CarillonPrimitives
+package import CarillonPrimitives
 import CarillonRows
 import Wire
 
@@ -12,7 +12,7 @@ import Wire
 ///
 /// The pause before a repeat grows with each one in the key's hour. A quiet activity is thus repaired within seconds,
 /// and a busy one needs at most 27 repeats an hour. With the setting, phones that are not known to have frequent
-/// updates get fewer (see `RepeatAllowance`). Times are in milliseconds since boot.
+/// updates get fewer (see `RepeatAllowance`).
 package final class PriorityRepeats {
     /// Why a subscriber gets a repeat.
     private enum Need {
@@ -35,7 +35,7 @@ package final class PriorityRepeats {
     /// The event that each key has last offered at priority 5, by `StoredEvent.originalSequence`.
     private var offered = LargeMap<KeyState, UInt64>()
     /// When `sendDue` next examines each key in `offered`.
-    private var checks = TimeLine<KeyState>()
+    private var checks = TimeLine<BootTime, KeyState>()
     /// Loaded keys that may need a repeat. They are examined once this node has received the device registry.
     private var adopted: [KeyState] = []
     private var allowance = RepeatAllowance()
@@ -48,13 +48,13 @@ package final class PriorityRepeats {
         (self.context, self.registry, self.scheduler) = (context, registry, scheduler)
     }
 
-    private var now: Int64 { context.now.bootMilliseconds }
+    private var now: BootTime { context.now.boot }
 
     private var isInUse: Bool { context.settings.repeatsPriority5 || registry.table.hasDevicesWithSeveralCards }
 
-    package var deadline: Int64 {
+    package var deadline: BootTime {
         if !adopted.isEmpty, context.knowsDevices { return now + 1 }
-        return checks.first.map { max($0.milliseconds, now + 1) } ?? .max
+        return checks.first.map { max($0.time, now + 1) } ?? .distantFuture
     }
 
     /// Schedules a repeat at priority 10, if one may be needed, for an event that some of `subscribers` get at priority
@@ -84,7 +84,7 @@ package final class PriorityRepeats {
 
     private func scheduleCheck(of keyState: KeyState) {
         let repeats: Int = scheduler.priorities.spending(of: keyState, now: now).repeats
-        checks.append(TimeLine.Entry(item: keyState, milliseconds: now + Self.pause * Int64(repeats + 1)))
+        checks.append(TimeLine.Entry(item: keyState, time: now + Self.pause * Int64(repeats + 1)))
     }
 
     /// Considers a loaded key for a repeat, because no row says whether its former owner has repeated a recent state.

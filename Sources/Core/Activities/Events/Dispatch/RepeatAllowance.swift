@@ -1,7 +1,7 @@
 import CarillonPrimitives
 
 /// Limits the repeats at priority 10 to phones that may have frequent updates off, so that their small budget has room
-/// for alerts. Times are in milliseconds since boot.
+/// for alerts.
 struct RepeatAllowance {
     /// Whose allowance a repeat uses.
     enum Payer: Hashable {
@@ -23,17 +23,17 @@ struct RepeatAllowance {
     private static let generationMilliseconds: Int64 = 3_600_000
 
     /// When each payer's allowance is full again. Two generations let old entries go without a sweep.
-    private var fullAt = LargeMap<Payer, Int64>()
-    private var formerFullAt = LargeMap<Payer, Int64>()
-    private var generationEnd: Int64 = .min
+    private var fullAt = LargeMap<Payer, BootTime>()
+    private var formerFullAt = LargeMap<Payer, BootTime>()
+    private var generationEnd: BootTime = .distantPast
 
     /// Takes one repeat from the allowance. Returns false if none is left.
-    mutating func charge(_ payer: Payer, now: Int64) -> Bool {
+    mutating func charge(_ payer: Payer, now: BootTime) -> Bool {
         if now >= generationEnd {
             (formerFullAt, fullAt, generationEnd) = (fullAt, LargeMap(), now + Self.generationMilliseconds)
         }
         let (burst, refill): (Int64, Int64) = payer.limit
-        let next: Int64 = max(fullAt[payer] ?? formerFullAt[payer] ?? now, now) + refill
+        let next: BootTime = max(fullAt[payer] ?? formerFullAt[payer] ?? now, now) + refill
         guard next - now <= burst * refill else { return false }
         fullAt.updateValue(next, forKey: payer)
         return true

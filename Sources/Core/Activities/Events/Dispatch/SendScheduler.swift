@@ -2,7 +2,7 @@ package import CarillonActivityTypes
 import CarillonCoreTypes
 package import CarillonDelivery
 package import CarillonKeys
-import CarillonPrimitives
+package import CarillonPrimitives
 import CarillonRows
 import LiveActivity
 
@@ -65,7 +65,7 @@ package final class SendScheduler {
             return
         }
         if holds.hasHold(on: keyState) {
-            turn.notBefore = now.wallMilliseconds + Self.withheldPauseMilliseconds
+            turn.notBefore = now.wall + Self.withheldPauseMilliseconds
         }
         if context.mutant == .audienceNotCounted { turn.cost = 1 }
         if !keyState.isChannel, !keyState.subscribers.channels.isEmpty {
@@ -78,13 +78,13 @@ package final class SendScheduler {
             urgent: turn.isUrgent, notBeforeMilliseconds: turn.notBefore, charge: turn.charge, now: now)
     }
 
-    /// When `takeDue` next has work, in milliseconds since boot; `.max` if it has none.
-    package var deadline: Int64 { min(admission.nextDeadline ?? .max, resends.deadline) }
+    /// When `takeDue` next has work; `.distantFuture` if it has none.
+    package var deadline: BootTime { min(admission.nextDeadline ?? .distantFuture, resends.deadline) }
 
     /// Makes a loaded key yield to other keys, because its former owner has probably sent `event`.
     func queueResend(of event: StoredEvent, _ keyState: KeyState) {
         guard !context.isAppPaused(keyState) else { return }
-        resends.add(keyState, acceptedAt: event.record.acceptedAtMilliseconds, now: now.bootMilliseconds)
+        resends.add(keyState, acceptedAt: event.record.acceptedAtMilliseconds, now: now.boot)
     }
 
     /// Whether the key's update stays unreleased because `lanesAreBehind`. It uses no budget meanwhile. A key that
@@ -103,7 +103,7 @@ package final class SendScheduler {
 
     /// Appends the handles of the keys whose turn has come, and charges their budgets.
     package func takeDue(into due: inout [UInt64]) {
-        for keyState in resends.takeDue(now: now.bootMilliseconds) { requestTurn(keyState) }
+        for keyState in resends.takeDue(now: now.boot) { requestTurn(keyState) }
         admission.release(
             now: now, atMost: context.settings.releasesPerTurn, destinations: context.settings.subscribersPerTurn,
             into: &due)
@@ -120,19 +120,19 @@ package final class SendScheduler {
 
     /// Counts an event that is being released against its key's hourly allowance of priority 10, which may demote it.
     func chargePriority(_ event: StoredEvent, of keyState: KeyState) {
-        priorities.charge(event, of: keyState, now: now.bootMilliseconds)
+        priorities.charge(event, of: keyState, now: now.boot)
     }
 
     /// Counts a repeat at priority 10, and asks `Admission` to let the key send it.
     func requestRepeat(_ keyState: KeyState, isCharged: Bool) {
-        priorities.countRepeat(of: keyState, isCharged: isCharged, now: now.bootMilliseconds)
+        priorities.countRepeat(of: keyState, isCharged: isCharged, now: now.boot)
         requestTurn(keyState)
     }
 
     /// Counts a state that is sent to its subscribers once more, if that is at priority 10. No event is demoted for it.
     package func countResend(of state: EventRecord, _ keyState: KeyState) {
         guard state.priority == 10, keyState.subscribers.count(of: state.instance, at: .apns) > 0 else { return }
-        priorities.countResend(of: keyState, now: now.bootMilliseconds)
+        priorities.countResend(of: keyState, now: now.boot)
     }
 
     func remove(_ keyState: KeyState) {

@@ -14,7 +14,7 @@ package final class DeliveryMonitor {
     private static let keysInFutureMax = 1_000
 
     /// The keys whose devices lack the newest state, by when that began.
-    private var unsent = TimeLine<KeyState>()
+    private var unsent = TimeLine<BootTime, KeyState>()
     package private(set) var misses = Misses()
     /// For each key, the destinations whose pushes are being retried.
     private var stragglers = LargeMap<KeyState, Stragglers>()
@@ -57,9 +57,9 @@ package final class DeliveryMonitor {
         }
     }
 
-    package func longestUnsent(atMost count: Int) -> [TimeLine<KeyState>.Entry] {
+    package func longestUnsent(atMost count: Int) -> [TimeLine<BootTime, KeyState>.Entry] {
         unsent.earliest(count, lookingAt: 2_000) { entry in
-            entry.item.unsentSinceMilliseconds == entry.milliseconds
+            entry.item.unsentSinceMilliseconds == entry.time
         }
     }
 
@@ -122,10 +122,10 @@ package final class DeliveryMonitor {
     // MARK: Late keys
 
     /// Notes that a key's devices lack its newest state.
-    package func noteUnsent(_ keyState: KeyState, since milliseconds: Int64) {
+    package func noteUnsent(_ keyState: KeyState, since milliseconds: BootTime) {
         guard keyState.markUnsent(since: milliseconds) else { return }
-        if unsent.hasDoubled { unsent.keep { $0.item.unsentSinceMilliseconds == $0.milliseconds } }
-        unsent.append(TimeLine.Entry(item: keyState, milliseconds: milliseconds))
+        if unsent.hasDoubled { unsent.keep { $0.item.unsentSinceMilliseconds == $0.time } }
+        unsent.append(TimeLine.Entry(item: keyState, time: milliseconds))
     }
 
     /// Counts a key as late from now on if its newest event is settled but new tokens still lack it. Each response from
@@ -134,7 +134,7 @@ package final class DeliveryMonitor {
         guard keyState.newest?.isSettled == true, keyState.subscribers.hasTokensBehind(keyState.instance) else {
             return
         }
-        noteUnsent(keyState, since: now.bootMilliseconds)
+        noteUnsent(keyState, since: now.boot)
     }
 
     /// Counts a newly loaded key as late if APNs did not know its channel. Its event is settled, but the devices lack
@@ -144,7 +144,7 @@ package final class DeliveryMonitor {
             keyState.recent.outcome(ofSequence: newest.sequence) == .failed(reason: "ChannelNotRegistered"),
             !keyState.lacksChannel || keys.channels.isAwaited(by: keyState)
         else { return }
-        noteUnsent(keyState, since: now.bootMilliseconds(ofStored: newest.record.acceptedAtMilliseconds))
+        noteUnsent(keyState, since: now.bootTime(ofStored: newest.record.acceptedAtMilliseconds))
     }
 
     /// How many destinations the key still waits for: those being retried if all others have moved on, or else those
@@ -161,16 +161,17 @@ package final class DeliveryMonitor {
 
     /// How long the devices of the worst key have lacked its newest state, in milliseconds; 0 when all have it.
     package func ageOfNewestUnsent(now: Moment) -> Int64 {
-        guard let first = lacking(before: now.bootMilliseconds, atMost: 1, now: now).first else { return 0 }
-        return now.bootMilliseconds - first.milliseconds
+        guard let first = lacking(before: now.boot, atMost: 1, now: now).first else { return 0 }
+        return now.boot - first.time
     }
 
     /// Up to `count` keys whose newest state has been unsent since before `limit`, oldest first. Obsolete entries are
     /// dropped on the way: under load nearly all are obsolete, and they must not hide the rest.
-    package func lacking(before limit: Int64, atMost count: Int, now: Moment) -> [TimeLine<KeyState>.Entry] {
-        var found: [TimeLine<KeyState>.Entry] = []
+    package func lacking(before limit: BootTime, atMost count: Int, now: Moment) -> [TimeLine<BootTime, KeyState>.Entry]
+    {
+        var found: [TimeLine<BootTime, KeyState>.Entry] = []
         var known: Set<KeyState> = []
-        while found.count < count, let first = unsent.first, first.milliseconds < limit {
+        while found.count < count, let first = unsent.first, first.time < limit {
             unsent.removeFirst()
             if confirmUnsent(first, now), known.insert(first.item).inserted { found.append(first) }
         }
@@ -178,9 +179,9 @@ package final class DeliveryMonitor {
         return found
     }
 
-    private func confirmUnsent(_ entry: TimeLine<KeyState>.Entry, _ now: Moment) -> Bool {
+    private func confirmUnsent(_ entry: TimeLine<BootTime, KeyState>.Entry, _ now: Moment) -> Bool {
         let keyState = entry.item
-        guard keyState.unsentSinceMilliseconds == entry.milliseconds else { return false }
+        guard keyState.unsentSinceMilliseconds == entry.time else { return false }
         guard keyState.newest?.isExpired(now: now) != true else {
             context.now = now
             if let sequence = keyState.newest?.record.version.sequence { noteOutcome(keyState, sequence, .expired) }
@@ -188,13 +189,14 @@ package final class DeliveryMonitor {
             return false
         }
         // An event with `not_before_ms` is late only from that time on, and one of a paused app from its resume.
-        let excused: Int64? = context.pauses.excusesLatenessUntil(keyState.account.app, now: now.wallMilliseconds)
-        let wanted: Int64 = max(keyState.newest?.record.notBeforeMilliseconds ?? .min, excused ?? .min)
-        guard wanted > .min else { return true }
-        let due = now.bootMilliseconds - (now.wallMilliseconds - Moment.bounded(milliseconds: wanted))
-        guard due > entry.milliseconds else { return true }
+        let excused: WallTime? = context.pauses.excusesLatenessUntil(keyState.account.app, now: now.wall)
+        let wanted: WallTime = max(
+            keyState.newest?.record.notBeforeMilliseconds ?? .distantPast, excused ?? .distantPast)
+        guard wanted > .distantPast else { return true }
+        let due = now.boot - (now.wall - wanted.bounded)
+        guard due > entry.time else { return true }
         keyState.postponeUnsent(to: due)
-        unsent.append(TimeLine.Entry(item: keyState, milliseconds: due))
+        unsent.append(TimeLine.Entry(item: keyState, time: due))
         return false
     }
 
@@ -217,7 +219,7 @@ package final class DeliveryMonitor {
         else {
             return noteTokenless(keyState)
         }
-        misses.add(Miss(sequence: sequence, outcome: outcome, at: now.wallMilliseconds), of: keyState)
+        misses.add(Miss(sequence: sequence, outcome: outcome, at: now.wall), of: keyState)
     }
 
     /// Records a miss for an accepted event that failed or expired for some devices. One success is enough for the
@@ -227,7 +229,7 @@ package final class DeliveryMonitor {
         if keyState.recent.hasAccepted(where: { $0 > event.sequence }) { return }
         let outcome: EventOutcome = event.tally.failed > 0 ? .failed(reason: event.refusal) : .expired
         misses.add(
-            Miss(sequence: event.sequence, outcome: outcome, at: now.wallMilliseconds, isPartial: true), of: keyState)
+            Miss(sequence: event.sequence, outcome: outcome, at: now.wall, isPartial: true), of: keyState)
     }
 
     func noteTokenless(_ keyState: KeyState) {
@@ -263,7 +265,7 @@ package final class DeliveryMonitor {
     func watchStragglers(_ report: LaneReport, _ keyState: KeyState) {
         switch report.outcome {
         case .deferred(let reason):
-            let time = now.bootMilliseconds
+            let time = now.boot
             stragglers.change(keyState, from: Stragglers()) { $0.add(report.destination, reason: reason, now: time) }
         case .accepted, .failed, .gone, .environmentUnavailable:
             stragglers.change(keyState) { $0.since[report.destination] = nil }

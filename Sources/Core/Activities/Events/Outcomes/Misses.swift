@@ -6,8 +6,7 @@ package import CarillonPrimitives
 package struct Miss: Sendable {
     var sequence: UInt64
     package var outcome: EventOutcome
-    /// In milliseconds since 1970.
-    var at: Int64
+    var at: WallTime
     /// Whether APNs accepted the state for other devices. This is not stored, so a new owner does not know it.
     package var isPartial = false
 }
@@ -31,7 +30,7 @@ package struct Misses {
 
     /// The keys with a miss in the last 15 minutes, in no order. At most `lookMax` misses are examined.
     package func recent(now: Moment) -> [KeyState] {
-        let since = now.wallMilliseconds - Self.recentMilliseconds
+        let since = now.wall - Self.recentMilliseconds
         let found = byKey.sample(Self.lookMax).filter { $0.value.at > since }.map(\.key)
         // The sample may hold only old misses, so fall back to the latest one.
         guard found.isEmpty, let latest, let miss = byKey[latest], miss.at > since else { return found }
@@ -43,7 +42,7 @@ package struct Misses {
         latest = keyState
     }
 
-    mutating func backdate(_ keyState: KeyState, to milliseconds: Int64) {
+    mutating func backdate(_ keyState: KeyState, to milliseconds: WallTime) {
         byKey.change(keyState) { $0.at = milliseconds }
     }
 

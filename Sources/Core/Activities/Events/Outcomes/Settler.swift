@@ -51,7 +51,7 @@ package final class Settler {
             keyState.setBehind(token, true)
             context.buffer.write(keyState, .behind, token.stored.key, [1])
             if state === keyState.newest, token.rejection == nil {
-                monitor.noteUnsent(keyState, since: now.bootMilliseconds)
+                monitor.noteUnsent(keyState, since: now.boot)
             }
         }
         keyState.markPending(token, now: now)

@@ -43,7 +43,7 @@ package final class EventRecorder {
             settler.conclude(oldest, of: keyState, .unknown)
         }
         keys.writer.touchRecord(keyState)
-        monitor.noteUnsent(keyState, since: now.bootMilliseconds)
+        monitor.noteUnsent(keyState, since: now.boot)
         scheduler.requestTurn(keyState)
         return stored
     }

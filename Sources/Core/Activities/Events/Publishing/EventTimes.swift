@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+package import CarillonPrimitives
 package import Codes
 
 /// Checks that an event's times are plausible. A wrong one would be accepted silently, and phones would wait for ever.
@@ -10,16 +11,15 @@ package enum EventTimes {
     /// in that unit by mistake.
     private static let nearMilliseconds = 3_652 * day
 
-    /// Why the event's `not_before_ms` or `expires_at_ms` is refused; nil if both are plausible. `now` is in
-    /// milliseconds since 1970.
-    package static func fault(_ event: PublishInput, now: Int64) -> Fault? {
+    /// Why the event's `not_before_ms` or `expires_at_ms` is refused; nil if both are plausible.
+    package static func fault(_ event: PublishInput, now: WallTime) -> Fault? {
         fault(notBefore: event.notBeforeMilliseconds, expiresAt: event.expiresAtMilliseconds, now: now)
     }
 
-    package static func fault(notBefore start: Int64?, expiresAt end: Int64?, now: Int64) -> Fault? {
+    package static func fault(notBefore start: WallTime?, expiresAt end: WallTime?, now: WallTime) -> Fault? {
         guard start != nil || end != nil else { return nil }
         for (time, place) in [(start, "not_before_ms"), (end, "expires_at_ms")] {
-            guard let unit = time.flatMap({ otherUnit($0, now: now) }) else { continue }
+            guard let unit = time.flatMap({ otherUnit($0.milliseconds, now: now) }) else { continue }
             return Fault(.badField, "`\(place)` looks like \(unit); expected milliseconds since 1970", at: place)
         }
         if let end, end <= now { return Fault(.badField, "`expires_at_ms` is in the past", at: "expires_at_ms") }
@@ -34,11 +34,12 @@ package enum EventTimes {
     }
 
     /// The unit other than milliseconds in which the number would be a time near now, if any.
-    private static func otherUnit(_ time: Int64, now: Int64) -> String? {
+    private static func otherUnit(_ time: Int64, now: WallTime) -> String? {
         func isNear(_ milliseconds: Int64) -> Bool {
-            now - nearMilliseconds < milliseconds && milliseconds < now + nearMilliseconds
+            let time = WallTime(milliseconds: milliseconds)
+            return now - nearMilliseconds < time && time < now + nearMilliseconds
         }
-        if time > 0, time < now / 100, isNear(time * 1_000) { return "seconds" }
+        if time > 0, time < now.milliseconds / 100, isNear(time * 1_000) { return "seconds" }
         if isNear(time / 1_000) { return "microseconds" }
         return isNear(time / 1_000_000) ? "nanoseconds" : nil
     }

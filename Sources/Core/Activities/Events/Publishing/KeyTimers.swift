@@ -12,23 +12,24 @@ package final class KeyTimers {
     /// then publish the events that they could not while the key had no owner.
     private static let graceMilliseconds: Int64 = 60_000
 
-    /// When each key is checked next, in milliseconds since 1970. An event that postpones the automatic end leaves this
-    /// alone, and `takeDue` then sets a new timer.
-    private var times = LargeMap<KeyState, Int64>()
-    private var line = TimeLine<KeyState>()
+    /// When each key is checked next. An event that postpones the automatic end leaves this alone, and `takeDue` then
+    /// sets a new timer.
+    private var times = LargeMap<KeyState, WallTime>()
+    private var line = TimeLine<WallTime, KeyState>()
 
-    /// When the earliest timer fires, in milliseconds since boot; `.max` if there is none.
-    package func deadline(now: Moment) -> Int64 {
-        line.first.map { now.bootMilliseconds + max(1, $0.milliseconds - now.wallMilliseconds) } ?? .max
+    /// When the earliest timer fires; `.distantFuture` if there is none.
+    package func deadline(now: Moment) -> BootTime {
+        line.first.map { now.boot + max(1, $0.time - now.wall) } ?? .distantFuture
     }
 
-    package func watch(_ keyState: KeyState, notBefore earliest: Int64 = .min) {
-        guard let time = keyState.timerMilliseconds.map({ max($0, earliest) }), time < times[keyState] ?? .max else {
+    package func watch(_ keyState: KeyState, notBefore earliest: WallTime = .distantPast) {
+        guard let time = keyState.timerMilliseconds.map({ max($0, earliest) }), time < times[keyState] ?? .distantFuture
+        else {
             return
         }
         times.updateValue(time, forKey: keyState)
-        line.append(TimeLine.Entry(item: keyState, milliseconds: time))
-        if line.hasDoubled { line.keep { times[$0.item] == $0.milliseconds } }
+        line.append(TimeLine.Entry(item: keyState, time: time))
+        if line.hasDoubled { line.keep { times[$0.item] == $0.time } }
     }
 
     package func watch(loaded keyState: KeyState, now: Moment) {
@@ -36,7 +37,7 @@ package final class KeyTimers {
         guard let end = keyState.idleEndMilliseconds, let since = keyState.newest?.record.acceptedAtMilliseconds else {
             return
         }
-        watch(keyState, notBefore: now.wallMilliseconds + min(Self.graceMilliseconds, end - since))
+        watch(keyState, notBefore: now.wall + min(Self.graceMilliseconds, end - since))
     }
 
     func remove(_ keyState: KeyState) { times.removeValue(forKey: keyState) }
@@ -45,9 +46,9 @@ package final class KeyTimers {
     package func takeDue(now: Moment, atMost count: Int) -> [KeyState] {
         var due: [KeyState] = []
         for _ in 0..<count {
-            guard let time = line.first?.milliseconds, let keyState = line.takeDue(now.wallMilliseconds) else { break }
+            guard let time = line.first?.time, let keyState = line.takeDue(now.wall) else { break }
             guard times.removeValue(forKey: keyState, if: { $0 == time }) != nil else { continue }
-            if keyState.timerMilliseconds ?? .max <= now.wallMilliseconds {
+            if keyState.timerMilliseconds ?? .distantFuture <= now.wall {
                 due.append(keyState)
             } else {
                 watch(keyState)

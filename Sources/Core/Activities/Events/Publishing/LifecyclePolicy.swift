@@ -1,5 +1,6 @@
 package import CarillonActivityTypes
 import CarillonKeys
+package import CarillonPrimitives
 package import Codes
 import LiveActivity
 package import Wire
@@ -10,12 +11,12 @@ package struct LifecyclePolicy {
     private static let sampleChannelID = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
 
     let defaults: LifecycleOptions
-    /// When the event is accepted, in milliseconds since 1970.
-    let now: Int64
+    /// When the event is accepted.
+    let now: WallTime
     /// When the next timeline entry is due. No update is expected before then, so the stale date counts from there.
-    let nextEntry: Int64?
+    let nextEntry: WallTime?
 
-    package init(defaults: LifecycleOptions, now: Int64, nextEntry: Int64? = nil) {
+    package init(defaults: LifecycleOptions, now: WallTime, nextEntry: WallTime? = nil) {
         self.defaults = defaults
         self.now = now
         self.nextEntry = nextEntry
@@ -25,7 +26,7 @@ package struct LifecyclePolicy {
     /// Fails if that date makes the payload too large.
     package func apply(to event: PublishInput) -> Result<PublishInput, Fault> {
         let own: LifecycleOptions = event.lifecycle
-        let dueSeconds: Int64 = (max(now, event.notBeforeMilliseconds ?? now) + 999) / 1000
+        let dueSeconds: Int64 = max(now, event.notBeforeMilliseconds ?? now).secondsRoundedUp
         func time(after seconds: Int32?) -> Int64? { seconds.flatMap { $0 > 0 ? dueSeconds + Int64($0) : nil } }
         var stored = StoredLifecycle()
         stored.payloadHash = RecentEvents.content(of: event.payload, event.layout)
@@ -40,8 +41,8 @@ package struct LifecyclePolicy {
         var result: PublishInput = event
         result.storedLifecycle = stored
         let field: StaticString = event.event == .end ? "dismissal-date" : "stale-date"
-        let quietUntil: Int64 = own.isStaleFromEvent ? 0 : nextEntry ?? 0
-        let quietSeconds: Int64 = max(0, (quietUntil + 999) / 1000 - dueSeconds)
+        let quietUntil: WallTime = own.isStaleFromEvent ? .zero : nextEntry ?? .zero
+        let quietSeconds: Int64 = max(0, quietUntil.secondsRoundedUp - dueSeconds)
         let date: Int64? =
             event.event == .end
             ? DismissalPayload.date(after: stored.dismissAfterSeconds, nowSeconds: dueSeconds)
@@ -55,7 +56,8 @@ package struct LifecyclePolicy {
 
     private func sizeFault(of dated: [UInt8], _ event: PublishInput) -> Fault? {
         let kind: RequestKind = event.key.kind == .channel ? .broadcast : event.event == .start ? .start : .device
-        let size: Int = event.layout.renderedBytes(payloadBytes: dated.count, stampSeconds: now / 1000, quiet: false)
+        let size: Int = event.layout.renderedBytes(
+            payloadBytes: dated.count, stampSeconds: now.seconds, quiet: false)
         guard size > kind.payloadBytesMax || kind == .start && breaksVariant(dated, of: event) else { return nil }
         let (setting, off): (String, Int) = event.event == .end ? ("dismiss_after_s", -1) : ("stale_after_s", 0)
         let detail: String =

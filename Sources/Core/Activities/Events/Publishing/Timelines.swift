@@ -1,7 +1,7 @@
 package import CarillonActivityTypes
 import CarillonDelivery
 package import CarillonKeys
-import CarillonPrimitives
+package import CarillonPrimitives
 import CarillonRows
 import LiveActivity
 package import Wire
@@ -23,7 +23,7 @@ package final class Timelines {
         (self.context, self.timers, self.writer) = (context, timers, writer)
     }
 
-    private var now: Int64 { context.now.wallMilliseconds }
+    private var now: WallTime { context.now.wall }
 
     package func set(_ timeline: StoredTimeline?, of keyState: KeyState) {
         guard let row = keyState.setTimeline(timeline) else { return }
@@ -40,12 +40,12 @@ package final class Timelines {
 
     /// Replaces, clears or keeps the timeline for an event that has become the newest record. Entries up to
     /// `historyEnd` are skipped.
-    package func follow(_ event: PublishInput, in keyState: KeyState, beginsInstance: Bool, historyEnd: Int64) {
+    package func follow(_ event: PublishInput, in keyState: KeyState, beginsInstance: Bool, historyEnd: WallTime) {
         guard !event.isEntry, event.timeline != nil || event.event != .update || beginsInstance else { return }
         guard let entries = event.timeline, !entries.isEmpty, event.event != .end else { return clear(keyState) }
         var timeline = StoredTimeline()
         (timeline.eventID, timeline.producer) = (event.eventID, event.producer)
-        (timeline.acceptedAt, timeline.pending) = (now, entries)
+        (timeline.acceptedAt, timeline.pending) = (now.milliseconds, entries)
         var hasMovedAlert: Bool = false
         if !beginsInstance, entries.contains(where: { !$0.alertID.isEmpty }), let former = keyState.timeline {
             let sent: [UInt64] = keyState.runMemory.alertIDs
@@ -86,7 +86,7 @@ package final class Timelines {
         guard var timeline = keyState.timeline else { return nil }
         defer { set(timeline, of: keyState) }
         guard !keyState.hasEnded else {
-            timeline.passAll(dueBy: .max, .overtaken, now: now)
+            timeline.passAll(dueBy: .distantFuture, .overtaken, now: now)
             return nil
         }
         guard context.mayPublish(keyState, timeline.producer) else {
@@ -94,7 +94,7 @@ package final class Timelines {
             return nil
         }
         // After a recovery, devices may show a newer state. An end can leave that alone, but an update needs a state.
-        let isEnding: Bool = timeline.endMilliseconds ?? .max <= now
+        let isEnding: Bool = timeline.endMilliseconds ?? .distantFuture <= now
         let newest: EventRecord? = state.flatMap { $0.isCancelled || $0.isRetired && isEnding ? nil : $0.record }
         let yieldsToAlert: Bool = isDueWithCarrier(timeline, keyState) && newest?.flags.contains(.keepsAlert) == true
         if keyState.hasRunMemory { timeline.silenceDueEntries(sent: keyState.runMemory.alertIDs, now: now) }
@@ -108,12 +108,12 @@ package final class Timelines {
             due, producer: timeline.producer, app: keyState.account.app, key: keyState.key)
         // A protected alert would take the place of the carrying event's, if that is still unsent.
         event.conflates = yieldsToAlert
-        return applyingLifecycle(to: event, nextEntry: timeline.pending.first?.atMilliseconds)
+        return applyingLifecycle(to: event, nextEntry: timeline.pending.first?.dueAt)
     }
 
     /// Applies the lifecycle settings to an entry's event. No producer is waiting for a refusal, so a default date that
     /// does not fit is left out.
-    private func applyingLifecycle(to event: PublishInput, nextEntry: Int64?) -> PublishInput {
+    private func applyingLifecycle(to event: PublishInput, nextEntry: WallTime?) -> PublishInput {
         let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
         guard defaults != nil || !event.lifecycle.isEmpty else { return event }
         let policy = LifecyclePolicy(defaults: defaults ?? LifecycleOptions(), now: now, nextEntry: nextEntry)

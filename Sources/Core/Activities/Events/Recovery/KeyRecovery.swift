@@ -64,7 +64,9 @@ package final class KeyRecovery {
         for (shard, row) in rows.timelines { keys.keyState(stored: row.key, in: shard)?.restore(timeline: row) }
         for (shard, row) in rows.openings { keys.keyState(stored: row.key, in: shard)?.restore(openings: row) }
         for (shard, row) in rows.runs { keys.keyState(stored: row.key, in: shard)?.restore(runs: row) }
-        for (shard, key, time) in rows.origins { keys.keyState(stored: key, in: shard)?.channelOrigin = time }
+        for (shard, key, time) in rows.origins {
+            keys.keyState(stored: key, in: shard)?.channelOrigin = WallTime(milliseconds: time)
+        }
     }
 
     /// Works out which events a loaded key's subscribers lack, sets the key's timers, and asks `Admission` to let it
@@ -102,7 +104,7 @@ package final class KeyRecovery {
         if let older, !repeated.isEmpty { keyState.repeatLoaded(older, to: repeated, now: now) }
         summary.count(keyState, isSentAgain: reasserts, alerts: alerts, now: now)
         if !newest.isSettled {
-            monitor.noteUnsent(keyState, since: now.bootMilliseconds(ofStored: newest.record.acceptedAtMilliseconds))
+            monitor.noteUnsent(keyState, since: now.bootTime(ofStored: newest.record.acceptedAtMilliseconds))
         }
         monitor.noteTokensBehind(keyState)
         monitor.noteChannelBehind(keyState)
@@ -123,9 +125,9 @@ package final class KeyRecovery {
         guard let current = keyState.current, current.isSettled, !current.isStart, !current.isExpired(now: now)
         else { return false }
         let wasResent: Bool = current.sequence != current.originalSequence && !sentLate.contains(keyState)
-        let sentAt: Int64 = max(
-            current.record.dueAtMilliseconds, wasResent ? 0 : current.record.timestampSeconds * 1000)
-        return current.stands || sentAt + context.settings.reassertMilliseconds >= now.wallMilliseconds
+        let sentAt: WallTime = max(
+            current.record.dueAtMilliseconds, wasResent ? .zero : WallTime(seconds: current.record.timestampSeconds))
+        return current.stands || sentAt + context.settings.reassertMilliseconds >= now.wall
     }
 
     /// Whether the settled state must be sent again because APNs had lost the key's channel. No row says which channels
@@ -138,8 +140,8 @@ package final class KeyRecovery {
         // With one channel the outcome tells whether an `end` has arrived.
         let outcome = keyState.recent.outcome(ofSequence: current.sequence)
         guard !current.isEnd || !entry.alsoServed.isEmpty || outcome != .apnsAccepted else { return false }
-        let dueAt = max(current.record.acceptedAtMilliseconds, current.record.notBeforeMilliseconds ?? .min)
-        return current.stands || dueAt >= now.wallMilliseconds - Self.missedMilliseconds
+        let dueAt = max(current.record.acceptedAtMilliseconds, current.record.notBeforeMilliseconds ?? .distantPast)
+        return current.stands || dueAt >= now.wall - Self.missedMilliseconds
     }
 
     /// After data loss or a restore, closes the key's newest record and its due timeline entries, because
@@ -168,7 +170,7 @@ package final class KeyRecovery {
             .filter { keyState.recent.isPending($0.sequence) }.map(\.record.eventID)
         timeline.recover(
             from: loss, unsettled: unsettled, newest: newest.record.eventID, recent: keyState.recent,
-            now: now.wallMilliseconds)
+            now: now.wall)
         timelines.set(timeline, of: keyState)
     }
 

@@ -3,8 +3,7 @@ import CarillonKeys
 import CarillonPrimitives
 
 /// Lets only some keys at a time resend their states after a failover, so that new events never wait behind thousands.
-/// The newest states go first, since they are the likeliest not to have been sent. Times are in milliseconds since
-/// boot.
+/// The newest states go first, since they are the likeliest not to have been sent.
 struct ResendQueue {
     /// What a key had when it was loaded. Once that changes, the key has more to do than resending.
     private struct Loaded {
@@ -32,26 +31,26 @@ struct ResendQueue {
 
     private let sendingMax: Int
     private var waiting = LargeMap<KeyState, Loaded>()
-    private var newestFirst = TimeLine<KeyState>()
-    private var sending: [(keyState: KeyState, since: Int64)] = []
-    private var checkAt: Int64 = 0
-    private var lastAdded: (at: Int64, count: Int) = (0, 0)
+    private var newestFirst = TimeLine<Int64, KeyState>()
+    private var sending: [(keyState: KeyState, since: BootTime)] = []
+    private var checkAt: BootTime = .zero
+    private var lastAdded: (at: BootTime, count: Int) = (.zero, 0)
 
     init(sendingMax: Int) { self.sendingMax = sendingMax }
 
-    var deadline: Int64 { waiting.isEmpty ? .max : checkAt }
+    var deadline: BootTime { waiting.isEmpty ? .distantFuture : checkAt }
 
-    mutating func add(_ keyState: KeyState, acceptedAt: Int64, now: Int64) {
+    mutating func add(_ keyState: KeyState, acceptedAt: WallTime, now: BootTime) {
         guard sending.count >= sendingMax else { return sending.append((keyState, now)) }
         waiting.updateValue(Loaded(keyState), forKey: keyState)
-        newestFirst.append(TimeLine.Entry(item: keyState, milliseconds: 0 &- acceptedAt))
+        newestFirst.append(TimeLine.Entry(item: keyState, time: .zero &- acceptedAt))
         lastAdded = (now, waiting.count)
     }
 
     func holdsBack(_ keyState: KeyState) -> Bool { waiting[keyState]?.describes(keyState) ?? false }
 
     /// The keys that may resend now.
-    mutating func takeDue(now: Int64) -> [KeyState] {
+    mutating func takeDue(now: BootTime) -> [KeyState] {
         guard !sending.isEmpty, now >= checkAt else { return [] }
         checkAt = now + Self.checkMilliseconds
         sending.removeAll { !$0.keyState.isResending || now - $0.since >= Self.patienceMilliseconds }

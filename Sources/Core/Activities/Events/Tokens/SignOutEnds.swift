@@ -1,7 +1,7 @@
 import CarillonActivityTypes
 package import CarillonDelivery
 package import CarillonKeys
-import CarillonPrimitives
+package import CarillonPrimitives
 import CarillonRows
 import LiveActivity
 import Wire
@@ -16,8 +16,8 @@ package final class SignOutEnds {
         let adoption: UInt64
         var item: PushItem
         var isInLane: Bool = false
-        /// The earliest time for the next attempt, in milliseconds since boot.
-        var notBefore: Int64 = .min
+        /// The earliest time for the next attempt.
+        var notBefore: BootTime = .distantPast
 
         init(token: TokenEntry, adoption: UInt64, item: PushItem) {
             (self.token, self.adoption, self.item) = (token, adoption, item)
@@ -27,8 +27,8 @@ package final class SignOutEnds {
     private static let checkMilliseconds: Int64 = 1_000
 
     private var pending = LargeMap<Destination, End>()
-    /// When `offerDue` next examines each pending end, in milliseconds since boot, earliest first.
-    private var checks = FIFO<(at: Int64, end: End)>()
+    /// When `offerDue` next examines each pending end earliest first.
+    private var checks = FIFO<(at: BootTime, end: End)>()
 
     private let context: OwnerContext
     private let envelopes: CardEnvelopes
@@ -39,8 +39,8 @@ package final class SignOutEnds {
 
     private var now: Moment { context.now }
 
-    /// When `offerDue` next has work, in milliseconds since boot; `.max` if it has none.
-    package var deadline: Int64 { checks.first?.at ?? .max }
+    /// When `offerDue` next has work; `.distantFuture` if it has none.
+    package var deadline: BootTime { checks.first?.at ?? .distantFuture }
 
     package var count: Int { pending.count }
 
@@ -65,7 +65,7 @@ package final class SignOutEnds {
             keyHandle: keyState.keyHandles.current, sequence: keyState.lastSequence,
             timestampSeconds: keyState.dismissalTimestamp(now: now), event: .end,
             important: true, quiet: false, priority: 10, expirationSeconds: expiry,
-            expiresAtMilliseconds: expiry * 1_000, payload: payload.bytes, layout: payload.layout)
+            expiresAtMilliseconds: WallTime(seconds: expiry), payload: payload.bytes, layout: payload.layout)
         (item.registrant, item.passesPause) = (token.registrant, isSignOut)
         item.envelope = CardAddress(token.destination).map {
             CardEnvelope(envelopes.content(of: $0, instance: token.row.instance, in: keyState))
@@ -80,7 +80,7 @@ package final class SignOutEnds {
     /// Offers the ends that lanes have given back or that waited for a lease.
     package func offerDue() {
         for _ in 0..<context.settings.releasesPerTurn {
-            guard deadline <= now.bootMilliseconds, let end = checks.removeFirst()?.end else { return }
+            guard deadline <= now.boot, let end = checks.removeFirst()?.end else { return }
             if pending[end.token.destination] === end { check(end) }
         }
     }
@@ -90,7 +90,7 @@ package final class SignOutEnds {
             end.item.offer == report.offer
         else { return }
         let isSuspended: Bool = report.outcome == .environmentUnavailable
-        if isSuspended { end.notBefore = now.bootMilliseconds + SuspendedTokens.pauseMilliseconds }
+        if isSuspended { end.notBefore = now.boot + SuspendedTokens.pauseMilliseconds }
         if report.isGivenBack || isSuspended { end.isInLane = false } else { finish(end) }
     }
 
@@ -107,9 +107,9 @@ package final class SignOutEnds {
     private func check(_ end: End) {
         let keyState = end.token.keyState
         guard keyState.isUsed else { return finish(end) }
-        checks.append((now.bootMilliseconds + Self.checkMilliseconds, end))
+        checks.append((now.boot + Self.checkMilliseconds, end))
         if keyState.passesPause { end.item.passesPause = true }
-        guard !end.isInLane, end.notBefore <= now.bootMilliseconds, context.maySend,
+        guard !end.isInLane, end.notBefore <= now.boot, context.maySend,
             context.shards.releases(keyState.shard), end.item.passesPause || !context.isAppPaused(keyState)
         else {
             return

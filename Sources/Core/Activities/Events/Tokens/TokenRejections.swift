@@ -56,12 +56,12 @@ package final class TokenRejections {
     private func refused(_ destination: Destination, _ fault: TokenFault) {
         guard let token = registry.table.token(destination) else { return }
         registry.noteRefusal(of: token, fault)
-        trials[destination.scope, default: TokenTrials()].died(destination, now: now.bootMilliseconds)
+        trials[destination.scope, default: TokenTrials()].died(destination, now: now.boot)
     }
 
     /// How many device tokens were part of a recent mass refusal and have not been accepted since.
     package func startTokensMassRefused(app: UInt16, now: Moment) -> Int {
-        guard trials[Scope(app: app, provider: .apns)]?.haveManyDied(now: now.bootMilliseconds) == true else {
+        guard trials[Scope(app: app, provider: .apns)]?.haveManyDied(now: now.boot) == true else {
             return 0
         }
         return registry.massRefusedCount(app: app)
@@ -97,10 +97,10 @@ package final class TokenRejections {
             return nil
         }
         var rejection = RejectionRecord(
-            fault: fault, appChecksum: appChecksum(destination), sinceMilliseconds: now.wallMilliseconds)
+            fault: fault, appChecksum: appChecksum(destination), sinceMilliseconds: now.wall)
         rejection.wasServed = entry.wasServed
         if let former = entry.rejection, former.fault != .environmentUnavailable {
-            _ = trials[destination.scope]?.tried(isTaken: false, now: now.bootMilliseconds)
+            _ = trials[destination.scope]?.tried(isTaken: false, now: now.boot)
             rejection.tries = min(former.tries, .max - 1) + 1
             if fault == .dead, former.fault == .dead { rejection.sinceMilliseconds = former.sinceMilliseconds }
         }
@@ -123,7 +123,7 @@ package final class TokenRejections {
 
     /// Schedules the next try of a quarantined token, according to why and how often it was refused.
     private func wait(for destination: Destination, _ rejection: RejectionRecord) {
-        let (boot, age) = (now.bootMilliseconds, now.age(ofStored: rejection.sinceMilliseconds))
+        let (boot, age) = (now.boot, now.age(ofStored: rejection.sinceMilliseconds))
         guard rejection.fault != .environmentUnavailable else { return suspended.add(destination, now: boot) }
         let pause = TokenTrials.pauses.lowerBound
         // A producer that keeps registering one bad token must not fill the five retry queues.
@@ -159,7 +159,7 @@ package final class TokenRejections {
 
     /// Ends the backoff between retries of an app's quarantined tokens, after its settings were corrected.
     package func endBackoff(app: UInt16, provider: PushProvider) {
-        _ = trials[Scope(app: app, provider: provider)]?.tried(isTaken: true, now: now.bootMilliseconds)
+        _ = trials[Scope(app: app, provider: provider)]?.tried(isTaken: true, now: now.boot)
     }
 
     /// Loads a token whose row says that it is in quarantine. If its `RejectionRecord` is lost (`known` is nil), the
@@ -182,22 +182,22 @@ package final class TokenRejections {
     /// dead.
     package func tryTokens() {
         guard context.maySend, !context.buffer.storeIsFailing else { return }
-        for destination in suspended.takeDue(now: now.bootMilliseconds) {
+        for destination in suspended.takeDue(now: now.boot) {
             if tokens.quarantine[destination]?.rejection.fault == .environmentUnavailable { putOnTrial(destination) }
         }
         guard !trials.isEmpty else { return }
-        for scope in trials.keys.sorted() where trials[scope]!.isDue(now: now.bootMilliseconds) {
-            if trials[scope]!.judgeDeaths(now: now.bootMilliseconds), scope.provider == .apns {
+        for scope in trials.keys.sorted() where trials[scope]!.isDue(now: now.boot) {
+            if trials[scope]!.judgeDeaths(now: now.boot), scope.provider == .apns {
                 registry.forgetMassRefusals(app: scope.app)
                 context.outbox.emit(.notice(.tokensDied(app: scope.app)))
             }
             for destination in trials[scope]!.takeMassRefused() { registry.markMassRefused(ofDevice: destination) }
-            for destination in trials[scope]!.takeDead(now: now.bootMilliseconds) {
+            for destination in trials[scope]!.takeDead(now: now.boot) {
                 if tokens.quarantine[destination]?.rejection.fault == .dead { tokens.removeQuarantined(destination) }
                 registry.removeIfStillDead(deviceToken: destination)
             }
             var due = trials[scope]!
-            let chosen = due.takeDue(now: now.bootMilliseconds) { tokens.quarantine[$0] != nil }
+            let chosen = due.takeDue(now: now.boot) { tokens.quarantine[$0] != nil }
             trials[scope] = due
             for destination in chosen { putOnTrial(destination) }
         }
@@ -225,7 +225,7 @@ package final class TokenRejections {
     func noteServed(_ destination: Destination, _ entry: TokenEntry?) {
         guard destination.kind != .channel else { return }
         if !trials.isEmpty, !context.settings.isInOtherEnvironment(destination) {
-            trials[destination.scope]?.noteServed(now: now.bootMilliseconds)
+            trials[destination.scope]?.noteServed(now: now.boot)
             registry.noteServed(app: destination.app)
         }
         // `StartSender` notes the use of start tokens itself, because it can skip the lookup for most of them.
@@ -237,7 +237,7 @@ package final class TokenRejections {
         entry.rejection = nil
         guard rejection.fault != .environmentUnavailable else { return }
         context.outbox.counters.tokensRevived += 1
-        if trials[destination.scope]?.tried(isTaken: true, now: now.bootMilliseconds) == true,
+        if trials[destination.scope]?.tried(isTaken: true, now: now.boot) == true,
             destination.provider == .apns
         {
             context.outbox.emit(.notice(.tokensRevived(app: destination.app)))
@@ -255,7 +255,7 @@ package final class TokenRejections {
             let rejection = takeOut(destination, .dead)
         else { return settler.removeToken(destination) }
         guard rejection.tries == 0 else { return wait(for: destination, rejection) }
-        trials[destination.scope, default: TokenTrials()].died(destination, now: now.bootMilliseconds)
+        trials[destination.scope, default: TokenTrials()].died(destination, now: now.boot)
     }
 
     /// How many update tokens of an app are kept although APNs calls them dead, because most of its tokens died at
@@ -265,7 +265,7 @@ package final class TokenRejections {
             return 0
         }
         let goesOn = trials.areAllScoutsRefused && kept >= TokenTrials.deathsMin
-        return goesOn || trials.haveManyDied(now: now.bootMilliseconds) ? kept : 0
+        return goesOn || trials.haveManyDied(now: now.boot) ? kept : 0
     }
 
     /// Returns true if the push is to be sent again, because APNs reports the token dead as of a time before its
@@ -290,7 +290,7 @@ package final class TokenRejections {
 
     /// Emits `tokenDead` or `tokenQuarantined` feedback for a refused token, unless it was already refused with the
     /// same fault.
-    private func emitFeedback(on destination: Destination, _ status: UInt16, _ reason: String, since: Int64?) {
+    private func emitFeedback(on destination: Destination, status: UInt16, reason: String, since: WallTime?) {
         let fault = TokenFault(status: status, reason: reason) ?? .dead
         let entry: TokenEntry? = destination.kind == .token ? tokens.active[destination] : nil
         let earlier: TokenFault? = entry == nil ? registry.table.token(destination)?.fault : entry?.rejection?.fault
@@ -327,7 +327,9 @@ package final class TokenRejections {
         // response. It is not rewritten, because the present clock may be the wrong one, and because the time also
         // decides between rows in two shards.
         if let since, registeredAt > since, !now.isFarBefore(stored: registeredAt) { return }
-        if context.settings.emitsFeedback { emitFeedback(on: report.destination, status, reason, since: since) }
+        if context.settings.emitsFeedback {
+            emitFeedback(on: report.destination, status: status, reason: reason, since: since)
+        }
         // An Android card's address contains its device's FCM token, so mark that token as refused too.
         if report.destination.kind == .token, let own = report.destination.deviceToken,
             registry.table.token(own)?.fault == nil

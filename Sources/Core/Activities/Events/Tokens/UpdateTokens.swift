@@ -174,10 +174,10 @@ package final class UpdateTokens {
         return min(row.registeredAtMilliseconds, signOut.stopsUpTo) <= signOut.endsUpTo ? .withEnd : .silent
     }
 
-    /// From when on a sign-out or erasure applies to a token, in milliseconds since 1970. An app's registration shows
-    /// that its user was signed in. An Android subscriber shows only that this node had not heard otherwise, so a
-    /// slightly earlier sign-out counts too, unless the device has returned.
-    package func earliestSignOut(covering destination: Destination, _ row: TokenRow) -> Int64 {
+    /// From when on a sign-out or erasure applies to a token. An app's registration shows that its user was signed in.
+    /// An Android subscriber shows only that this node had not heard otherwise, so a slightly earlier sign-out counts
+    /// too, unless the device has returned.
+    package func earliestSignOut(covering destination: Destination, _ row: TokenRow) -> WallTime {
         guard destination.provider.subscribesAtStart,
             registry.table.slot(of: row.deviceName(app: destination.app)) == nil
         else { return row.registeredAtMilliseconds }

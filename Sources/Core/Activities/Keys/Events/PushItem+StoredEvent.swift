@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonDelivery
+import CarillonPrimitives
 package import LiveActivity
 import Wire
 
@@ -25,7 +26,7 @@ extension PushItem {
     ) -> Int64 {
         if keyState.account.scope == .channelUnstored || event.record.flags.contains(.unstored) { return 0 }
         guard let expiry = event.record.expiresAtMilliseconds else { return timestamp + storedSeconds }
-        return min(max(1, (expiry + 999) / 1000), timestamp + Self.storedSecondsMax)
+        return min(max(1, expiry.secondsRoundedUp), timestamp + Self.storedSecondsMax)
     }
 
     /// APNs stores nothing for longer than 30 days (Docs/APNs.md 5.5). Capping the expiry there avoids sending a

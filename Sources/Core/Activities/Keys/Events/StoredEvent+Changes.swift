@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+package import CarillonPrimitives
 package import LiveActivity
 import Wire
 
@@ -77,24 +78,24 @@ extension StoredEvent {
     // MARK: Schedules
 
     /// Replaces the not-before time, and the payload whose dates are relative to it. The payload must keep its layout.
-    package func redate(to time: Int64, payload: [UInt8]) {
+    package func redate(to time: WallTime, payload: [UInt8]) {
         var fields: EventRecordFields = record.fields
         (fields.notBeforeMilliseconds, fields.payload) = (time, payload)
         record.fields = fields
     }
 
-    /// Reschedules an unsent start to `time`, in milliseconds since 1970, and shifts its automatic end with it.
-    package func reschedule(to time: Int64, payload: [UInt8]) {
-        if let idle = record.idleSeconds { record.fields.lifecycle?.idleEndSeconds = (time + 999) / 1_000 + idle }
+    /// Reschedules an unsent start to `time`, and shifts its automatic end with it.
+    package func reschedule(to time: WallTime, payload: [UInt8]) {
+        if let idle = record.idleSeconds { record.fields.lifecycle?.idleEndSeconds = time.secondsRoundedUp + idle }
         redate(to: time, payload: payload)
         dueAtMilliseconds = time
     }
 
-    /// Cancels an unsent start. `time`, in milliseconds since 1970, is stored as the time of its acceptance.
-    package func cancel(at time: Int64) {
+    /// Cancels an unsent start. `time` is stored as the time of its acceptance.
+    package func cancel(at time: WallTime) {
         record.fields.acceptedAtMilliseconds = max(time, record.acceptedAtMilliseconds)
         apply(.cancelled)
-        (dueAtMilliseconds, mayHaveArrived) = (.min, false)
+        (dueAtMilliseconds, mayHaveArrived) = (.distantPast, false)
     }
 
     // MARK: States

@@ -20,7 +20,7 @@ package final class StoredEvent {
     /// Fields that only starts, scheduled events and events with delivery problems use, allocated on demand.
     private final class Rare {
         var startsMax: Int?
-        var dueAtMilliseconds = Int64.min
+        var dueAtMilliseconds = WallTime.distantPast
         var deferral = ""
         var refusal = ""
         var tally = Tally()
@@ -53,8 +53,8 @@ package final class StoredEvent {
     /// (`needsIntent`).
     var mayHaveLeftUnnoted = false
     private var offered: UInt32 = 0
-    /// When this node accepted the event, in milliseconds since boot; nil if the event was loaded from a row.
-    package let acceptedHereAt: Int64?
+    /// When this node accepted the event; nil if the event was loaded from a row.
+    package let acceptedHereAt: BootTime?
     /// Whether the record needs a fresh timestamp before its next offer, even if `TimestampRules.isStale` does not yet
     /// say so.
     package internal(set) var isTooOld = false
@@ -81,10 +81,10 @@ package final class StoredEvent {
         self.record = record
         self.keyHandle = keyHandle
         mayHaveLeft = false
-        acceptedHereAt = now.bootMilliseconds
+        acceptedHereAt = now.boot
         origin = event.origin
         wantsReceipts = event.wantsReceipts
-        dueAtMilliseconds = self.record.notBeforeMilliseconds ?? .min
+        dueAtMilliseconds = self.record.notBeforeMilliseconds ?? .distantPast
         if event.event == .start { madeRare().startsMax = event.limits.starts }
         if isPushToStart { markReleased(as: 0, to: 0) }
     }
@@ -133,9 +133,9 @@ package final class StoredEvent {
     /// The record's timestamp, which another record may reuse; nil if the record may have been sent.
     package var unusedTimestamp: Int64? { mayHaveLeft ? nil : record.timestampSeconds }
 
-    package func isDue(now: Moment) -> Bool { dueAtMilliseconds <= now.wallMilliseconds }
+    package func isDue(now: Moment) -> Bool { dueAtMilliseconds <= now.wall }
     package func isExpired(now: Moment) -> Bool {
-        isSettledExpired || isRetired || record.expiresAtMilliseconds ?? .max <= now.wallMilliseconds
+        isSettledExpired || isRetired || record.expiresAtMilliseconds ?? .distantFuture <= now.wall
     }
 
     /// Whether the subscriber counts for the receipt, because it joined before the record was released.
@@ -148,11 +148,10 @@ package final class StoredEvent {
 
     // MARK: What few events have
 
-    /// The earliest time at which the event may be released, in milliseconds since 1970; `Int64.min` if it is not
-    /// scheduled.
-    package internal(set) var dueAtMilliseconds: Int64 {
-        get { rare?.dueAtMilliseconds ?? .min }
-        set { (newValue == .min ? rare : madeRare())?.dueAtMilliseconds = newValue }
+    /// The earliest time at which the event may be released; `.distantPast` if it is not scheduled.
+    package internal(set) var dueAtMilliseconds: WallTime {
+        get { rare?.dueAtMilliseconds ?? .distantPast }
+        set { (newValue == .distantPast ? rare : madeRare())?.dueAtMilliseconds = newValue }
     }
 
     /// For a start, its producer's limit on start records (`PublishInput.startsMax`). Nil if the event was loaded from

@@ -29,7 +29,7 @@ extension KeyState {
         let count: Int = 1 + (dispute.flatMap { $0.cause == cause ? $0.count : nil } ?? 0)
         // A backend may never repeat a refused end, so one is enough.
         let isLate: Bool = hasEnded && hasBackendsEnd || event.event != .end && count < Dispute.lastingRefusalsMin
-        changeCalls { $0.record(Dispute(cause, repair, isLate: isLate), now: now.wallMilliseconds) }
+        changeCalls { $0.record(Dispute(cause, repair, isLate: isLate), now: now.wall) }
     }
 
     private func cause(of fault: Fault, _ event: PublishInput, now: Moment) -> Dispute.Cause? {

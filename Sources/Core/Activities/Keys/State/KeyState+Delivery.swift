@@ -48,7 +48,7 @@ extension KeyState {
     /// joined now would get that alert.
     package func hasUnreleasedAlert(before event: StoredEvent) -> Bool {
         [protected, newest].contains {
-            guard let update = $0, !update.isReleased, update.dueAtMilliseconds == .min else { return false }
+            guard let update = $0, !update.isReleased, update.dueAtMilliseconds == .distantPast else { return false }
             return update.record.layout.hasAlert && update.precedes(start: event)
         }
     }
@@ -72,8 +72,8 @@ extension KeyState {
 
     /// A key's request to `Admission` for permission to send.
     package struct Turn: Hashable {
-        /// The earliest time for the turn, in milliseconds since 1970; nil if it may come at once.
-        package var notBefore: Int64?
+        /// The earliest time for the turn; nil if it may come at once.
+        package var notBefore: WallTime?
         /// Whether the turn releases a record to its whole audience, instead of only serving `pendingSubscribers`.
         package var releases: Bool
         /// Whether the turn may use the part of the budgets that is reserved for important events.
@@ -112,7 +112,7 @@ extension KeyState {
         let takers = takerCount(of: waiting)
         let isNewest = waiting === newest
         return Turn(
-            notBefore: isNewest && waiting.dueAtMilliseconds > .min ? waiting.dueAtMilliseconds : nil,
+            notBefore: isNewest && waiting.dueAtMilliseconds > .distantPast ? waiting.dueAtMilliseconds : nil,
             releases: true,
             isUrgent: !isNewest && waiting.isImportant || newestIsUrgent,
             cost: Int32(clamping: isNewest && !isChannel ? takers + pendingSubscriberCount : takers))
@@ -144,7 +144,7 @@ extension KeyState {
         if !lacking.allSatisfy({ $0.lacks(event) }) { lacking.removeAll { !$0.lacks(event) } }
         offerCount += 1
         event.markReleased(as: offerCount, to: lacking.count)
-        if event === newest { releasedAtMilliseconds = now.wallMilliseconds }
+        if event === newest { releasedAtMilliseconds = now.wall }
         return protected == nil ? lacking : lacking.filter { next(for: $0, now: now) === event }
     }
 

@@ -9,11 +9,11 @@ extension KeyState {
     /// Whether the newest event is an end, even one that is scheduled for later.
     package var hasEnded: Bool { newest?.isEnd == true }
 
-    /// When the newest record is due, if it is an end that is still to come; in milliseconds since 1970.
-    package func scheduledEnd(now: Moment) -> Int64? { hasEnded ? scheduledTime(now: now) : nil }
+    /// When the newest record is due, if it is an end that is still to come;.
+    package func scheduledEnd(now: Moment) -> WallTime? { hasEnded ? scheduledTime(now: now) : nil }
 
-    /// When the newest record is due, if it is an update or end that is still to come; in milliseconds since 1970.
-    package func scheduledTime(now: Moment) -> Int64? {
+    /// When the newest record is due, if it is an update or end that is still to come;.
+    package func scheduledTime(now: Moment) -> WallTime? {
         guard let newest, !newest.isReleased, !newest.isStart, !newest.isDue(now: now) else { return nil }
         return newest.dueAtMilliseconds
     }
@@ -125,8 +125,8 @@ extension KeyState {
     /// Records for `why` that a new token has joined an instance, if that is over.
     package func recordIfLate(tokenOf joined: UInt32, now: Moment) {
         guard isOver(joined, now: now), joined >= lateTokens?.instance ?? 0 else { return }
-        let first: Int64? = lateTokens?.instance == joined ? lateTokens?.firstAt : nil
-        let time: Int64 = now.wallMilliseconds
+        let first: WallTime? = lateTokens?.instance == joined ? lateTokens?.firstAt : nil
+        let time: WallTime = now.wall
         lateTokens = LateTokens(instance: joined, firstAt: first ?? time, latestAt: time)
     }
 

@@ -11,11 +11,11 @@ extension KeyState {
 
     /// Records that the key is used now, which postpones forgetting it. If `notBefore` (by default that of the newest
     /// record) is in the future, the idle time counts from then.
-    package func noteUse(now: Moment, notBefore: Int64?) {
+    package func noteUse(now: Moment, notBefore: WallTime?) {
         lifetime.noteUse(now: now, notBefore: notBefore ?? newest?.record.notBeforeMilliseconds)
     }
 
-    package func noteUse(stored milliseconds: Int64) { lifetime.noteUse(stored: milliseconds) }
+    package func noteUse(stored milliseconds: WallTime) { lifetime.noteUse(stored: milliseconds) }
 
     package func markAgeWatched() { lifetime.isWatched = true }
 
@@ -27,10 +27,10 @@ extension KeyState {
         newest?.record.fields.lifecycle?.idleEndSeconds = seconds ?? 0
     }
 
-    /// When the instance ends unless another event arrives, in milliseconds since 1970.
-    package var idleEndMilliseconds: Int64? {
+    /// When the instance ends unless another event arrives.
+    package var idleEndMilliseconds: WallTime? {
         guard let seconds = newest?.record.lifecycle?.idleEndSeconds, seconds > 0, !hasEnded else { return nil }
-        return seconds * 1000
+        return WallTime(seconds: seconds)
     }
 
     /// Builds the end that the owner publishes when the instance has been idle for too long; nil if the key has no

@@ -1,6 +1,6 @@
 package import CarillonActivityTypes
 import CarillonDelivery
-import CarillonPrimitives
+package import CarillonPrimitives
 import LiveActivity
 import Wire
 
@@ -103,14 +103,14 @@ extension KeyState {
 
     /// Sets `unsentSinceMilliseconds` (the *unsent mark*), the time since which devices have lacked the newest state.
     /// Returns false, and changes nothing, if it is already that early or earlier.
-    package func markUnsent(since milliseconds: Int64) -> Bool {
+    package func markUnsent(since milliseconds: BootTime) -> Bool {
         if let known = unsentSinceMilliseconds, known <= milliseconds { return false }
         unsentSinceMilliseconds = milliseconds
         return true
     }
 
     /// Moves `unsentSinceMilliseconds` to the time when a scheduled event became due.
-    package func postponeUnsent(to milliseconds: Int64) { unsentSinceMilliseconds = milliseconds }
+    package func postponeUnsent(to milliseconds: BootTime) { unsentSinceMilliseconds = milliseconds }
 
     package func clearUnsent() { unsentSinceMilliseconds = nil }
 
@@ -128,7 +128,7 @@ extension KeyState {
         case unchanged
         case cleared
         /// It was cleared for an older event, and the caller must set it to `since` for the newest, which is unsettled.
-        case newestIsPending(since: Int64)
+        case newestIsPending(since: BootTime)
     }
 
     /// Clears `unsentSinceMilliseconds` if devices no longer wait for a state now that `event` is settled, and returns

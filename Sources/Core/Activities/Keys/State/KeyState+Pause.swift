@@ -68,6 +68,6 @@ extension OwnerContext {
     package func silencesAlert(of event: StoredEvent, _ keyState: KeyState) -> Bool {
         pauses.silencesAlert(
             of: keyState.account.app, dueAt: event.record.dueAtMilliseconds, isSettled: event.isSettled,
-            now: now.wallMilliseconds)
+            now: now.wall)
     }
 }

@@ -150,5 +150,5 @@ extension PublishInput {
     }
 
     /// Whether the event is scheduled for a time after `now`.
-    package func waits(_ now: Moment) -> Bool { (notBeforeMilliseconds ?? .min) > now.wallMilliseconds }
+    package func waits(_ now: Moment) -> Bool { (notBeforeMilliseconds ?? .distantPast) > now.wall }
 }

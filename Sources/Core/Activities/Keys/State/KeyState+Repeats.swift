@@ -38,7 +38,7 @@ extension KeyState {
         let known: RecentEvents.Entry? = recent.find(id: event.eventID, instance: event.instance)
         guard known != nil || event.event == .start, !mayReuseIDs(event, now: now) else { return nil }
         let namesItsRun: Bool = event.replaces || event.instance != nil
-        if let known, namesItsRun || known.instance == instance || now.bootMilliseconds < formerRepeatsUntil {
+        if let known, namesItsRun || known.instance == instance || now.boot < formerRepeatsUntil {
             return known
         }
         guard !reusesIDs else { return nil }
@@ -61,7 +61,7 @@ extension KeyState {
     /// How many milliseconds of `repetitionMilliseconds` are left. `newest` must be an end.
     private func repetitionLeft(now: Moment) -> Int64 {
         guard let newest else { return 0 }
-        if let at = newest.acceptedHereAt { return max(0, Self.repetitionMilliseconds - (now.bootMilliseconds - at)) }
+        if let at = newest.acceptedHereAt { return max(0, Self.repetitionMilliseconds - (now.boot - at)) }
         let stored = newest.record.acceptedAtMilliseconds
         return now.isFarBefore(stored: stored) ? 0 : max(0, Self.repetitionMilliseconds - now.age(ofStored: stored))
     }
@@ -69,6 +69,6 @@ extension KeyState {
     /// Prepares a key that has ended for the first event of its next instance.
     package func closeInstance(nextKeyHandle: UInt64, now: Moment) {
         keyHandles.renew(nextKeyHandle)
-        formerRepeatsUntil = now.bootMilliseconds + repetitionLeft(now: now)
+        formerRepeatsUntil = now.boot + repetitionLeft(now: now)
     }
 }

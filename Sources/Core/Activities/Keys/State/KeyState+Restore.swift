@@ -26,7 +26,7 @@ extension KeyState {
         instance = record.instance
         lastSequence = record.version.sequence
         timestamps.resume(after: record.timestampSeconds)
-        lifetime.noteUse(stored: max(record.acceptedAtMilliseconds, record.notBeforeMilliseconds ?? .min))
+        lifetime.noteUse(stored: max(record.acceptedAtMilliseconds, record.notBeforeMilliseconds ?? .distantPast))
     }
 
     /// Loads the record of the protected slot. The key's later versions and timestamps will be higher than this
@@ -60,7 +60,7 @@ extension KeyState {
     {
         start.isSettled = outcome.isFinal
         if newest === known { newest = start }
-        if !outcome.isFinal { start.dueAtMilliseconds = start.record.notBeforeMilliseconds ?? .min }
+        if !outcome.isFinal { start.dueAtMilliseconds = start.record.notBeforeMilliseconds ?? .distantPast }
         guard recent.settle(start.sequence, outcome) else { return false }
         if !outcome.isFinal { unsettled.append(start) }
         return true
@@ -69,7 +69,7 @@ extension KeyState {
     /// Schedules the loaded newest record again, if it is not due yet and was never sent. A loaded protected update
     /// then remains the current state until that time.
     package func resumeSchedule(now: Moment) {
-        guard let newest, let due = newest.record.notBeforeMilliseconds, due > now.wallMilliseconds,
+        guard let newest, let due = newest.record.notBeforeMilliseconds, due > now.wall,
             recent.isPending(newest.sequence), !hasIntent(for: newest)
         else { return }
         newest.dueAtMilliseconds = due
@@ -86,7 +86,7 @@ extension KeyState {
     /// Restarts the period in which event IDs of the previous instance count as repeats. The time of that instance's
     /// end is unknown, and producers resend events that got no response.
     package func resumeRepetitions(now: Moment) {
-        if instance > 1 { formerRepeatsUntil = now.bootMilliseconds + Self.repetitionMilliseconds }
+        if instance > 1 { formerRepeatsUntil = now.boot + Self.repetitionMilliseconds }
     }
 
     /// Removes and returns the loaded protected record. Call it only before any subscriber waits for that record.
@@ -134,7 +134,7 @@ extension KeyState {
             } else {
                 // If the intent row covers the record, a former owner may have sent it.
                 event.mayHaveArrived = hasIntent(for: event)
-                let isStillToCome = event.dueAtMilliseconds > .min
+                let isStillToCome = event.dueAtMilliseconds > .distantPast
                 event.mayHaveLeftUnnoted =
                     event === newest && !event.needsIntent && !isStillToCome && mutant != .formerSendsDenied
                 unsettled.append(event)

@@ -11,10 +11,10 @@ final class RunState {
     let row: [UInt8]
     /// The highest clock revision of the calls that have changed nothing since the row was written.
     var clockRevision: Int64?
-    /// When failed starts were last looked for, in milliseconds since boot.
-    var startsCheckedAt: Int64?
+    /// When failed starts were last looked for.
+    var startsCheckedAt: BootTime?
 
-    init(row: [UInt8], startsCheckedAt: Int64? = nil) { (self.row, self.startsCheckedAt) = (row, startsCheckedAt) }
+    init(row: [UInt8], startsCheckedAt: BootTime? = nil) { (self.row, self.startsCheckedAt) = (row, startsCheckedAt) }
 }
 
 /// The run before the latest, and its last payload. It is not stored.
@@ -50,8 +50,8 @@ extension KeyState {
         return memory
     }
 
-    /// When the newest event was due, in milliseconds since 1970; 0 before the first.
-    var newestDueAt: Int64 { newest?.record.dueAtMilliseconds ?? 0 }
+    /// When the newest event was due; 0 before the first.
+    var newestDueAt: WallTime { newest?.record.dueAtMilliseconds ?? .zero }
 
     package var hasRunMemory: Bool { runs != nil }
 
@@ -112,7 +112,9 @@ extension KeyState {
         recent.forgetIDs()
         let unappliedEnd: Dispute? = calls?.unappliedEnd
         (calls, silencedEventID) = (nil, nil)
-        if let unappliedEnd { changeCalls { $0.record(unappliedEnd, now: unappliedEnd.lastAt) } }
+        if let unappliedEnd {
+            changeCalls { $0.record(unappliedEnd, now: WallTime(milliseconds: unappliedEnd.lastAt)) }
+        }
     }
 
     package func raiseClockRevision(to revision: Int64) { runs?.clockRevision = revision }
@@ -122,14 +124,14 @@ extension KeyState {
 
     /// Whether it is time to look for failed starts again. If so, the next time counts from now.
     package func beginsCheckOfStarts(now: Moment) -> Bool {
-        if let last = runs?.startsCheckedAt, now.bootMilliseconds - last < Self.failedStartsMilliseconds {
+        if let last = runs?.startsCheckedAt, now.boot - last < Self.failedStartsMilliseconds {
             return false
         }
         postponeCheckOfStarts(now: now)
         return true
     }
 
-    package func postponeCheckOfStarts(now: Moment) { runs?.startsCheckedAt = now.bootMilliseconds }
+    package func postponeCheckOfStarts(now: Moment) { runs?.startsCheckedAt = now.boot }
 
     /// Gives an admitted end without a state the latest one, because it may replace that update before it is sent.
     package func addShownState(to end: inout PublishInput, now: Moment) {
@@ -196,8 +198,8 @@ extension KeyState {
         ).merged(with: others)
     }
 
-    /// When this key ends the waiting cards, in milliseconds since 1970. A partition gets that end from its activity.
-    var waitingCardsEndMilliseconds: Int64? { stem.isOfPartition ? nil : waitingCards?.endMilliseconds }
+    /// When this key ends the waiting cards. A partition gets that end from its activity.
+    var waitingCardsEndMilliseconds: WallTime? { stem.isOfPartition ? nil : waitingCards?.endMilliseconds }
 
     /// Builds the end for cards that no run has claimed: the last run's, without its alert, in the next instance.
     package func makeEndForWaitingCards(now: Moment) -> PublishInput? {

@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCoreTypes
+package import CarillonPrimitives
 package import Wire
 
 /// A key's timeline. The key keeps only the row, and decodes it when an entry is due.
@@ -11,8 +12,8 @@ extension KeyState {
     /// The stored size of the timeline; 0 without one.
     package var timelineBytes: Int { timelineValue?.count ?? 0 }
 
-    /// When the next entry is due, in milliseconds since 1970.
-    package var nextEntryMilliseconds: Int64? {
+    /// When the next entry is due.
+    package var nextEntryMilliseconds: WallTime? {
         timelineValue.flatMap { StoredTimeline.nextEntryMilliseconds(inStored: $0) }
     }
 
@@ -20,13 +21,13 @@ extension KeyState {
 
     var hasPublishedEntry: Bool { newest?.record.flags.contains(.followsEntry) == true }
 
-    /// Up to when the entries of a timeline that an update brings `now` are history, in milliseconds since 1970.
+    /// Up to when the entries of a timeline that an update brings `now` are history.
     ///
     /// That is the time of the previous event. A plan that returns after it was cleared, as when a paused timer goes
     /// on, has moved its old entries past that event, so then all past entries are history.
-    package func historyEnd(now: Int64) -> Int64 {
+    package func historyEnd(now: WallTime) -> WallTime {
         let isResumed: Bool = hasPublishedEntry && timeline.map(Self.isOnlyAnEnd) != false
-        return isResumed ? now : min(now, newest?.record.acceptedAtMilliseconds ?? .min)
+        return isResumed ? now : min(now, newest?.record.acceptedAtMilliseconds ?? .distantPast)
     }
 
     /// A paused timer may keep a plan that only ends it.
@@ -40,7 +41,7 @@ extension KeyState {
     }
 
     /// When the owner publishes an event of its own. An instance is not idle while it has a pending entry.
-    package var timerMilliseconds: Int64? {
+    package var timerMilliseconds: WallTime? {
         nextEntryMilliseconds ?? idleEndMilliseconds ?? waitingCardsEndMilliseconds
     }
 

@@ -49,7 +49,7 @@ extension KeyState {
             important: event.important, flags: flags, priority: priority,
             revision: event.revision ?? lastRevision, notBeforeMilliseconds: event.notBeforeMilliseconds,
             expiresAtMilliseconds: event.expiresAtMilliseconds,
-            acceptedAtMilliseconds: event.acceptedAtMilliseconds ?? now.wallMilliseconds,
+            acceptedAtMilliseconds: event.acceptedAtMilliseconds ?? now.wall,
             eventID: event.eventID, producer: event.producer, audience: event.audience?.packed ?? [],
             layout: event.layout,
             payload: event.payload, lifecycle: event.storedLifecycle)
@@ -108,10 +108,10 @@ extension KeyState {
         }
     }
 
-    /// Accounts for the starts that a former owner sent up to `milliseconds` (since 1970). Later timestamps will exceed
+    /// Accounts for the starts that a former owner sent up to `time`. Later timestamps will exceed
     /// theirs, and unsettled events whose timestamps do not are marked to get a fresh one.
-    package func resumeStarts(sentUpTo milliseconds: Int64) {
-        let timestamp: Int64 = milliseconds / 1000 - 1
+    package func resumeStarts(sentUpTo time: WallTime) {
+        let timestamp: Int64 = time.seconds - 1
         timestamps.resume(after: timestamp)
         for case let event? in [protected, newest] where event.record.timestampSeconds <= timestamp && !event.isStart {
             if recent.isPending(event.sequence) { event.isTooOld = true }

@@ -1,6 +1,7 @@
 package import CarillonActivityTypes
 import CarillonCoreTypes
 package import CarillonDelivery
+package import CarillonPrimitives
 import CarillonRows
 import LiveActivity
 package import Wire
@@ -24,7 +25,7 @@ package import Wire
 package final class KeyState {
     /// Rarely used fields, allocated on demand to keep a key small.
     private final class Rare {
-        var formerRepeatsUntil = Int64.min
+        var formerRepeatsUntil = BootTime.distantPast
         var deletion = ChannelDeletion()
         var dismissedCount: Int32 = 0
         var share: AudienceShare?
@@ -33,11 +34,11 @@ package final class KeyState {
         var runs: RunState?
         /// Empty or one. An array keeps it out of the many keys that have none.
         var calls: [CallHistory] = []
-        var channelOrigin: Int64?
+        var channelOrigin: WallTime?
         var silencedEventID: [UInt8]?
         var lateTokens: LateTokens?
         var formerRun: FormerRun?
-        var lastCallAt: Int64?
+        var lastCallAt: WallTime?
         var closedCards: ClosedCards?
     }
 
@@ -69,8 +70,8 @@ package final class KeyState {
     package internal(set) var pendingSubscribers: [Subscriber] = []
     /// The number of the key's latest offer or release. Both draw from this counter.
     package internal(set) var offerCount: UInt64 = 0
-    /// When the newest record was last released, in milliseconds since 1970.
-    package internal(set) var releasedAtMilliseconds = Int64.min
+    /// When the newest record was last released.
+    package internal(set) var releasedAtMilliseconds = WallTime.distantPast
     /// The number of the write batch whose commit the key's latest offer had to wait for.
     package private(set) var offeredBatch: UInt64 = 0
 
@@ -86,8 +87,8 @@ package final class KeyState {
     /// The turn that was requested from `Admission`, so that a fast producer does not cause a request per event.
     var asked: Turn?
 
-    /// The time since which devices have lacked the newest state, in milliseconds since boot; nil while they do not.
-    package internal(set) var unsentSinceMilliseconds: Int64?
+    /// The time since which devices have lacked the newest state; nil while they do not.
+    package internal(set) var unsentSinceMilliseconds: BootTime?
     /// False once the key is forgotten or its shard has moved away.
     package private(set) var isUsed = true
     var writeState: KeyWriteState = []
@@ -180,9 +181,9 @@ package final class KeyState {
 
     // MARK: What few keys have
 
-    /// Until when event IDs of ended instances count as repeats whatever their payload, in milliseconds since boot.
-    var formerRepeatsUntil: Int64 {
-        get { rare?.formerRepeatsUntil ?? .min }
+    /// Until when event IDs of ended instances count as repeats whatever their payload.
+    var formerRepeatsUntil: BootTime {
+        get { rare?.formerRepeatsUntil ?? .distantPast }
         set { madeRare().formerRepeatsUntil = newValue }
     }
 
@@ -220,8 +221,8 @@ package final class KeyState {
         set { (newValue == nil ? rare : madeRare())?.calls = newValue.map { [$0] } ?? [] }
     }
 
-    /// When this owner last accepted a `put` or `end`, even one that changed nothing, in milliseconds since 1970.
-    package var lastCallAt: Int64? {
+    /// When this owner last accepted a `put` or `end`, even one that changed nothing.
+    package var lastCallAt: WallTime? {
         get { rare?.lastCallAt }
         set { (newValue == nil ? rare : madeRare())?.lastCallAt = newValue }
     }
@@ -233,7 +234,7 @@ package final class KeyState {
     }
 
     /// The `ChannelEntry.createdAt` of the channel that the key's events were published to; nil if it is not stored.
-    package var channelOrigin: Int64? {
+    package var channelOrigin: WallTime? {
         get { rare?.channelOrigin }
         set { (newValue == nil ? rare : madeRare())?.channelOrigin = newValue }
     }

@@ -3,28 +3,36 @@ package import CarillonPrimitives
 
 /// When a key was last used, which decides when it is forgotten.
 package struct Lifetime: Sendable {
-    /// The time of the last event or registration, in milliseconds. It counts from boot if `wasUsedHere`, and otherwise
-    /// from 1970, as loaded from a row.
-    private var usedAt = Int64.min
-    package private(set) var wasUsedHere = false
+    /// The time of the last event or registration.
+    private enum Use {
+        case here(BootTime)
+        /// As loaded from a row.
+        case stored(WallTime)
+    }
+
+    private var lastUse = Use.stored(.distantPast)
     /// Whether an age check is scheduled in `Retention.aging`.
     package var isWatched = false
 
+    package var wasUsedHere: Bool { if case .here = lastUse { true } else { false } }
+
     /// How long ago the key had its last event or registration, here or elsewhere.
     package func idleMilliseconds(now: Moment) -> Int64 {
-        wasUsedHere ? max(0, now.bootMilliseconds - usedAt) : now.age(ofStored: usedAt)
+        switch lastUse {
+        case .here(let time): max(0, now.boot - time)
+        case .stored(let time): now.age(ofStored: time)
+        }
     }
 
     /// Records an event or a registration as the key's last use. For a scheduled event, the time of use is `notBefore`.
-    mutating func noteUse(now: Moment, notBefore: Int64?) {
-        let wait = max(0, Moment.bounded(milliseconds: notBefore ?? 0) - now.wallMilliseconds)
-        usedAt = now.bootMilliseconds + wait
-        wasUsedHere = true
+    mutating func noteUse(now: Moment, notBefore: WallTime?) {
+        let wait = max(0, (notBefore ?? .zero).bounded - now.wall)
+        lastUse = .here(now.boot + wait)
     }
 
     /// Records a time of use that was loaded from a row.
-    mutating func noteUse(stored milliseconds: Int64) {
-        if !wasUsedHere { usedAt = max(usedAt, milliseconds) }
+    mutating func noteUse(stored time: WallTime) {
+        if case .stored(let known) = lastUse { lastUse = .stored(max(known, time)) }
     }
 }
 
@@ -36,19 +44,19 @@ package struct ChannelDeletion: Sendable {
     /// For how long after a request the coordinator is assumed to be deleting the channel.
     private static let underWayMilliseconds: Int64 = 10_000
 
-    /// When the coordinator was last asked, in milliseconds since boot.
-    private var requestedAt: Int64?
+    /// When the coordinator was last asked.
+    private var requestedAt: BootTime?
 
     /// Records that the coordinator is asked to delete the channel. Returns false, and records nothing, if the last
     /// request was within `intervalMilliseconds`.
     mutating func request(now: Moment) -> Bool {
-        if let last = requestedAt, now.bootMilliseconds - last < Self.intervalMilliseconds { return false }
-        requestedAt = now.bootMilliseconds
+        if let last = requestedAt, now.boot - last < Self.intervalMilliseconds { return false }
+        requestedAt = now.boot
         return true
     }
 
     /// Whether the coordinator may be about to delete the key's channel. A new instance would be deleted with it.
     package func isUnderWay(now: Moment) -> Bool {
-        requestedAt.map { now.bootMilliseconds - $0 < Self.underWayMilliseconds } ?? false
+        requestedAt.map { now.boot - $0 < Self.underWayMilliseconds } ?? false
     }
 }

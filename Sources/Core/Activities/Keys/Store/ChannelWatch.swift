@@ -1,5 +1,6 @@
 package import CarillonActivityTypes
 package import CarillonDelivery
+package import CarillonPrimitives
 package import Wire
 
 /// Tracks which channels APNs has lost and which were replaced recently. Every node sees all channels.
@@ -15,17 +16,17 @@ package struct ChannelWatch: Sendable {
 
     private struct Note: Sendable {
         var app: UInt16
-        /// When the channel was seen to be lost or replaced, in milliseconds since boot.
-        var at: Int64
+        /// When the channel was seen to be lost or replaced.
+        var at: BootTime
     }
 
     private var missing: [Key: Note] = [:]
     private var replaced: [Key: Note] = [:]
     /// Channels that APNs did not know when this node sent to them, until the coordinator has checked them.
     private var suspected: [Key: Set<Destination>] = [:]
-    private var remindAt = Int64.max
+    private var remindAt = BootTime.distantFuture
 
-    mutating func noteSuspected(_ channel: Destination, of key: Key, now: Int64) {
+    mutating func noteSuspected(_ channel: Destination, of key: Key, now: BootTime) {
         if suspected.isEmpty { remindAt = now + Self.reminderMilliseconds }
         suspected[key, default: []].insert(channel)
     }
@@ -34,13 +35,13 @@ package struct ChannelWatch: Sendable {
 
     /// The suspected channels that are due to be reported to the coordinator again. A report can be lost, or forgotten
     /// when the coordinator changes, and after an `end` no later event would trigger another.
-    mutating func takeReminders(now: Int64) -> [Key] {
+    mutating func takeReminders(now: BootTime) -> [Key] {
         guard now >= remindAt else { return [] }
-        remindAt = suspected.isEmpty ? .max : now + Self.reminderMilliseconds
+        remindAt = suspected.isEmpty ? .distantFuture : now + Self.reminderMilliseconds
         return suspected.keys.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
     }
 
-    mutating func record(_ key: Key, from former: ChannelEntry?, to entry: ChannelEntry?, now: Int64) {
+    mutating func record(_ key: Key, from former: ChannelEntry?, to entry: ChannelEntry?, now: BootTime) {
         // Only a new revision, state or ID shows that the coordinator has checked the channel. A repeated `create` does
         // not.
         let isSame = entry?.revision == former?.revision && entry?.state == former?.state
@@ -64,12 +65,12 @@ package struct ChannelWatch: Sendable {
         if let oldest = replaced.min(by: { $0.value.at < $1.value.at }) { replaced[oldest.key] = nil }
     }
 
-    package func wasReplaced(_ key: Key, now: Int64) -> Bool {
+    package func wasReplaced(_ key: Key, now: BootTime) -> Bool {
         guard let note = replaced[key] else { return false }
         return now - note.at < Self.replacedMilliseconds
     }
 
-    package func problems(now: Int64, where matters: (Key) -> Bool) -> [ChannelProblems] {
+    package func problems(now: BootTime, where matters: (Key) -> Bool) -> [ChannelProblems] {
         var found: [UInt16: ChannelProblems] = [:]
         // Sort, so that the same examples are reported each time.
         for (key, note) in missing.sorted(by: Self.isBefore) where matters(key) {

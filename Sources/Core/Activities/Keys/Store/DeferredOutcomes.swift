@@ -1,7 +1,7 @@
 import CarillonActivityTypes
 import CarillonPrimitives
 
-/// The keys whose newest outcome is left for their next record to store. Times are in milliseconds since boot.
+/// The keys whose newest outcome is left for their next record to store.
 ///
 /// A record's row includes its key's outcomes, so a key with frequent updates needs no other row. If no record follows,
 /// the outcome gets its own row after one or two times `waitMilliseconds` (Docs/Decisions/0015).
@@ -15,26 +15,26 @@ struct DeferredOutcomes {
     /// The most pushes that a lost outcome may cause to be repeated.
     fileprivate static let destinationsMax: Int = 10
 
-    private var queue = FIFO<(keyState: KeyState, dueAt: Int64)>()
+    private var queue = FIFO<(keyState: KeyState, dueAt: BootTime)>()
 
     var isEmpty: Bool { queue.isEmpty }
 
     /// When `takeDue` must be called even if no other rows are being written.
-    var deadline: Int64 { queue.first.map { $0.dueAt + Self.slackMilliseconds } ?? .max }
+    var deadline: BootTime { queue.first.map { $0.dueAt + Self.slackMilliseconds } ?? .distantFuture }
 
     /// A loaded event's outcome never waits, or each failover would resend the event.
     static func isHarmlessToLose(_ event: StoredEvent, of keyState: KeyState) -> Bool {
         event.acceptedHereAt != nil && keyState.mayDeferOutcome(of: event)
     }
 
-    mutating func add(_ keyState: KeyState, now: Int64) {
+    mutating func add(_ keyState: KeyState, now: BootTime) {
         keyState.writeState.insert(.deferredOutcome)
         guard keyState.writeState.insert(.queued).inserted else { return }
         queue.append((keyState, now + Self.waitMilliseconds))
     }
 
     /// The next key whose outcome has waited long enough, or with `takesAll` any key whose outcome is deferred.
-    mutating func takeDue(now: Int64, takesAll: Bool) -> KeyState? {
+    mutating func takeDue(now: BootTime, takesAll: Bool) -> KeyState? {
         while let (keyState, dueAt) = queue.first, takesAll || dueAt <= now {
             queue.removeFirst()
             assert(keyState.writeState.contains(.queued), "a key is queued twice")

@@ -136,21 +136,21 @@ package final class KeyStore {
     }
 
     package func setChannel(_ key: Key, to entry: ChannelEntry?) {
-        channels.set(key, to: entry, now: now.bootMilliseconds)
+        channels.set(key, to: entry, now: now.boot)
     }
 
     /// Tells the coordinator that APNs does not know a channel, if the key still uses it.
     package func reportLostChannel(_ channel: Destination, of keyState: KeyState) {
         guard let subscriber = keyState.subscribers.channel(channel) else { return }
         let key = (subscriber as? ChannelSubscriber)?.key ?? keyState.key
-        channels.watch.noteSuspected(channel, of: key, now: now.bootMilliseconds)
+        channels.watch.noteSuspected(channel, of: key, now: now.boot)
         context.outbox.emit(.channelLost(key))
     }
 
     /// Tells the coordinator again about channels that APNs did not know and that it has not checked yet, if a reminder
     /// is due.
     package func repeatLostChannels() {
-        for key in channels.watch.takeReminders(now: now.bootMilliseconds) { context.outbox.emit(.channelLost(key)) }
+        for key in channels.watch.takeReminders(now: now.boot) { context.outbox.emit(.channelLost(key)) }
     }
 
     package func resumeChannelSuspicion(of keyState: KeyState) { channels.resumeSuspicion(of: keyState, now: now) }

@@ -1,6 +1,6 @@
 package import CarillonActivityTypes
 import CarillonCoreTypes
-import CarillonPrimitives
+package import CarillonPrimitives
 import CarillonRows
 package import Wire
 
@@ -10,8 +10,8 @@ package final class KeyWriter {
     /// The most deferred outcomes that one turn writes.
     private static let deferredPerTurn: Int = 1_024
 
-    /// When `settlements` are flushed even if there are no other rows to write, in milliseconds since boot.
-    private var settlementsDueAt: Int64 = .max
+    /// When `settlements` are flushed even if there are no other rows to write.
+    private var settlementsDueAt: BootTime = .distantFuture
     private var records: [KeyState] = []
     private var settlements: [KeyState] = []
     private var deferred = DeferredOutcomes()
@@ -27,9 +27,9 @@ package final class KeyWriter {
 
     private var now: Moment { context.now }
 
-    /// When a turn must end so that outcomes are written, in milliseconds since boot.
-    package var settlementDeadline: Int64 {
-        min(settlementsDueAt, isStopping && !deferred.isEmpty ? now.bootMilliseconds : deferred.deadline)
+    /// When a turn must end so that outcomes are written.
+    package var settlementDeadline: BootTime {
+        min(settlementsDueAt, isStopping && !deferred.isEmpty ? now.boot : deferred.deadline)
     }
 
     /// Schedules the key's newest record to be written at the end of this turn.
@@ -57,7 +57,7 @@ package final class KeyWriter {
     }
 
     /// Stores the key's `channelOrigin` if it has changed; nil deletes it.
-    package func write(channelOrigin time: Int64?, of keyState: KeyState) {
+    package func write(channelOrigin time: WallTime?, of keyState: KeyState) {
         guard time != keyState.channelOrigin, time == nil || context.featureLevel.supports(.channelOrigins) else {
             return
         }
@@ -96,7 +96,7 @@ package final class KeyWriter {
     /// If they are lost, the event is sent once more, without its alert.
     package func touchSettlement(_ keyState: KeyState) {
         let wait = isLeaving(keyState) ? 0 : context.settings.settlementMilliseconds
-        settlementsDueAt = min(settlementsDueAt, now.bootMilliseconds + wait)
+        settlementsDueAt = min(settlementsDueAt, now.boot + wait)
         keyState.writeState.remove(.deferredOutcome)
         if keyState.writeState.insert(.settlement).inserted { settlements.append(keyState) }
     }
@@ -108,7 +108,7 @@ package final class KeyWriter {
         guard canFailOver, !isLeaving(keyState), DeferredOutcomes.isHarmlessToLose(event, of: keyState) else {
             return touchSettlement(keyState)
         }
-        deferred.add(keyState, now: now.bootMilliseconds)
+        deferred.add(keyState, now: now.boot)
     }
 
     /// Schedules the key's deferred outcome, if it has one, for the next batch.
@@ -139,7 +139,7 @@ package final class KeyWriter {
     }
 
     package func hurrySettlements() {
-        if !settlements.isEmpty { settlementsDueAt = min(settlementsDueAt, now.bootMilliseconds) }
+        if !settlements.isEmpty { settlementsDueAt = min(settlementsDueAt, now.boot) }
     }
 
     /// Drops the changes of keys whose shards have moved away.
@@ -150,12 +150,12 @@ package final class KeyWriter {
 
     /// Encodes the changed records and outcomes. Call it before the batch is closed.
     package func flush() {
-        guard context.buffer.hasWrites || !records.isEmpty || settlementDeadline <= now.bootMilliseconds else { return }
+        guard context.buffer.hasWrites || !records.isEmpty || settlementDeadline <= now.boot else { return }
         for _ in 0..<Self.deferredPerTurn {
-            guard let keyState = deferred.takeDue(now: now.bootMilliseconds, takesAll: isStopping) else { break }
+            guard let keyState = deferred.takeDue(now: now.boot, takesAll: isStopping) else { break }
             touchSettlement(keyState)
         }
-        settlementsDueAt = .max
+        settlementsDueAt = .distantFuture
         encodeNames()
     }
 

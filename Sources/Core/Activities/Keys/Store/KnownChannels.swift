@@ -17,8 +17,8 @@ package struct KnownChannels {
 
     package subscript(key: Key) -> ChannelEntry? { entries[key] }
 
-    /// Stores the catalogue's entry for a channel, or removes it with nil. `now` is in milliseconds since boot.
-    mutating func set(_ key: Key, to entry: ChannelEntry?, now: Int64) {
+    /// Stores the catalogue's entry for a channel, or removes it with nil.
+    mutating func set(_ key: Key, to entry: ChannelEntry?, now: BootTime) {
         watch.record(key, from: entries[key], to: entry, now: now)
         if entries[key] != nil { countsByApp[key.app, default: 0] -= 1 }
         if entry != nil { countsByApp[key.app, default: 0] += 1 }
@@ -49,7 +49,7 @@ package struct KnownChannels {
             keyState.recent.outcome(ofSequence: current.sequence) == .failed(reason: "ChannelNotRegistered")
         else { return }
         for channel in keyState.subscribers.channels {
-            watch.noteSuspected(channel.destination, of: keyState.key, now: now.bootMilliseconds)
+            watch.noteSuspected(channel.destination, of: keyState.key, now: now.boot)
         }
     }
 

@@ -8,14 +8,14 @@ package final class Lockouts {
 
     private var keyStates = LargeMap<KeyState, Void>()
     private var cursor: Int = 0
-    private var sweepAt: Int64 = .min
+    private var sweepAt: BootTime = .distantPast
 
     package var count: Int { keyStates.count }
 
     package func sample(atMost limit: Int) -> [KeyState] { (0..<min(limit, count)).map { keyStates.entry(at: $0).key } }
 
     package func review(_ keyState: KeyState, now: Moment) {
-        if keyState.isUsed, keyState.calls?.isLockedOut(now: now.wallMilliseconds) == true {
+        if keyState.isUsed, keyState.calls?.isLockedOut(now: now.wall) == true {
             keyStates.updateValue((), forKey: keyState)
         } else {
             keyStates.removeValue(forKey: keyState)
@@ -24,8 +24,8 @@ package final class Lockouts {
 
     /// Drops some of those whose calls have stopped, or that have moved away.
     package func sweep(now: Moment) {
-        guard count > 0, now.bootMilliseconds >= sweepAt else { return }
-        sweepAt = now.bootMilliseconds + Self.sweepMilliseconds
+        guard count > 0, now.boot >= sweepAt else { return }
+        sweepAt = now.boot + Self.sweepMilliseconds
         // Go backwards, because the last entry takes the place of a removed one.
         for _ in 0..<min(count, Self.checksPerSweep) {
             cursor = (cursor == 0 ? count : min(cursor, count)) - 1

@@ -14,12 +14,12 @@ package final class TokenEntry: Subscriber {
         package struct Fields {
             let producer: [UInt8]
             /// When the token was first registered. Nil until a second registration overwrites that time in its row.
-            var followsSinceMilliseconds: Int64?
+            var followsSinceMilliseconds: WallTime?
             var disputedSequence: UInt64 = 0
             var rejection: RejectionRecord?
 
             package init(
-                producer: [UInt8], followsSinceMilliseconds: Int64? = nil, disputedSequence: UInt64 = 0,
+                producer: [UInt8], followsSinceMilliseconds: WallTime? = nil, disputedSequence: UInt64 = 0,
                 rejection: RejectionRecord? = nil
             ) {
                 self.producer = producer
@@ -70,11 +70,11 @@ package final class TokenEntry: Subscriber {
     }
 
     /// When the token was last registered. `followsSinceMilliseconds` is when it was first registered.
-    package var registeredAtMilliseconds: Int64 { row.registeredAtMilliseconds }
-    package var followsSinceMilliseconds: Int64 { notes.fields.followsSinceMilliseconds ?? registeredAtMilliseconds }
+    package var registeredAtMilliseconds: WallTime { row.registeredAtMilliseconds }
+    package var followsSinceMilliseconds: WallTime { notes.fields.followsSinceMilliseconds ?? registeredAtMilliseconds }
 
-    /// When the token stops waiting for its run, in milliseconds since 1970; nil if it does not wait.
-    package var awaitsRunUntil: Int64? {
+    /// When the token stops waiting for its run; nil if it does not wait.
+    package var awaitsRunUntil: WallTime? {
         row.awaitsRun ? followsSinceMilliseconds + TokenRunRules.waitMilliseconds : nil
     }
 
@@ -96,7 +96,7 @@ package final class TokenEntry: Subscriber {
     package func renew(now: Moment, environment: Destination.Environment? = nil, run: UInt64? = nil) {
         var row = row
         updateNotes { ($0.followsSinceMilliseconds, $0.disputedSequence) = (followsSinceMilliseconds, 0) }
-        row.registeredAtMilliseconds = max(row.registeredAtMilliseconds, now.wallMilliseconds)
+        row.registeredAtMilliseconds = max(row.registeredAtMilliseconds, now.wall)
         (row.environment, row.run) = (environment ?? row.environment, run ?? row.run)
         destination = destination.moved(into: row.stored(key: stored.key)).with(row.environment)
     }

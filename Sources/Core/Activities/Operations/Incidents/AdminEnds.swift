@@ -73,7 +73,7 @@ package struct AdminEnds {
         var memory: RunMemory = former
         // This end stands in for an unsent or refused one of the backend, which counts as having ended its run.
         if isEndedByBackend(keyState) || keyState.hasUnappliedEnd {
-            memory.closure = .confirmed(at: context.now.wallMilliseconds)
+            memory.closure = .confirmed(at: context.now.wall)
         }
         if keyState.hasUnsentAlert { memory.forgetLastAlert() }
         _ = publisher.accept(end, keyState, instance: instance)

@@ -2,7 +2,7 @@ import CarillonActivityTypes
 package import CarillonCards
 package import CarillonEvents
 import CarillonKeys
-import CarillonPrimitives
+package import CarillonPrimitives
 package import CarillonRows
 
 /// Lets the keys of a resumed app go on, a bounded number in each turn.
@@ -15,8 +15,10 @@ package struct Resumer {
         (self.context, self.events, self.cards) = (context, events, cards)
     }
 
-    /// When `resumeKeys` next has work, in milliseconds since boot; `.max` if it has none.
-    package var deadline: Int64 { events.scheduler.paused.nextResumed == nil ? .max : context.now.bootMilliseconds + 1 }
+    /// When `resumeKeys` next has work; `.distantFuture` if it has none.
+    package var deadline: BootTime {
+        events.scheduler.paused.nextResumed == nil ? .distantFuture : context.now.boot + 1
+    }
 
     package func resumeKeys() {
         for _ in 0..<context.settings.releasesPerTurn {

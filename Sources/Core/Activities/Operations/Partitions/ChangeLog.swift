@@ -71,7 +71,7 @@ struct ChangeLog {
     }
 
     /// Drops the changes that `loss` affects. The activity itself has sent those that were due before its split.
-    mutating func recover(from loss: DataLoss, splitAt: Int64) {
+    mutating func recover(from loss: DataLoss, splitAt: WallTime) {
         func isAffected(_ record: EventRecord) -> Bool {
             loss.affects(record.state(isSettled: false), dueAt: record.dueAtMilliseconds)
         }
@@ -92,7 +92,7 @@ struct ChangeLog {
     private mutating func dropUpdate(replacedBy next: EventRecord) -> EventReference? {
         guard let last = changes.last, let former = last.record, former.event == .update, next.event == .update,
             former.instance == next.instance, !former.important, !former.flags.contains(.keepsAlert),
-            !former.flags.contains(.fallback), next.notBeforeMilliseconds ?? .min <= context.now.wallMilliseconds,
+            !former.flags.contains(.fallback), next.notBeforeMilliseconds ?? .distantPast <= context.now.wall,
             former.priority <= next.priority
         else { return nil }
         remove { $0.position == last.position }

@@ -58,7 +58,7 @@ struct PartInspector {
             totals.starts.append(AudienceTotals.Starts(state: .channel, reason: reason.rawValue, count: 0))
         }
         if let since = keyState.unsentSinceMilliseconds, keyState.newest?.isDue(now: context.now) == true {
-            totals.unsentSeconds = max(0, context.now.bootMilliseconds - since) / 1_000
+            totals.unsentSeconds = max(0, context.now.boot - since) / 1_000
             (totals.delay, totals.deferral) = (cards.delay(of: keyState), keyState.deferral ?? "")
         }
         (totals.miss, totals.isInUse) = (events.monitor.misses[keyState]?.outcome, !retention.isUnused(keyState))

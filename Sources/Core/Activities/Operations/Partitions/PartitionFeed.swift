@@ -25,8 +25,7 @@ final class PartitionFeed {
         let origin: UInt64
         let reply: Reply
         let position: Version
-        /// In milliseconds since boot.
-        let deadline: Int64
+        let deadline: BootTime
     }
 
     /// How long a response to a producer waits at most for all partitions to confirm its change. By then the gateway
@@ -58,8 +57,8 @@ final class PartitionFeed {
     /// Whether every partition has forgotten the activity.
     var isDissolved: Bool { isOver && links.allSatisfy { $0.report != nil && $0.isMissing } }
 
-    /// When the next message to a partition is due, in milliseconds since boot; `.max` if none is.
-    var deadline: Int64 { links.filter(isAwaited).map(\.sendAt).min() ?? .max }
+    /// When the next message to a partition is due; `.distantFuture` if none is.
+    var deadline: BootTime { links.filter(isAwaited).map(\.sendAt).min() ?? .distantFuture }
 
     /// Why the activity accepts no change now; nil if it does.
     var refusal: Fault? {
@@ -85,7 +84,7 @@ final class PartitionFeed {
     /// Holds a response to a producer until all partitions have confirmed every change so far. It is dropped if that
     /// takes longer than `holdMilliseconds`.
     func respond(to origin: UInt64, with reply: Reply) {
-        let deadline: Int64 = context.now.bootMilliseconds + Self.holdMilliseconds
+        let deadline: BootTime = context.now.boot + Self.holdMilliseconds
         held.append(Held(origin: origin, reply: reply, position: position, deadline: deadline))
         releaseResponses()
     }
@@ -104,7 +103,7 @@ final class PartitionFeed {
 
     /// Sends a message to each partition that is due one. The messages leave once their changes are committed.
     func sendDue() {
-        let now: Int64 = context.now.bootMilliseconds
+        let now: BootTime = context.now.boot
         releaseResponses()
         for index in links.indices where links[index].sendAt <= now && isAwaited(links[index]) {
             let link: PartitionLink = links[index]
@@ -128,7 +127,7 @@ final class PartitionFeed {
 
     func handleReport(_ report: PartitionMessage.Report, from shard: UInt16?, isRelayed: Bool) {
         guard let index = links.firstIndex(where: { $0.shard == shard }),
-            links[index].apply(report, isRelayed: isRelayed, last: position, now: context.now.bootMilliseconds), !isOver
+            links[index].apply(report, isRelayed: isRelayed, last: position, now: context.now.boot), !isOver
         else { return }
         let confirmed: Version = confirmed
         log.remove { $0.position <= confirmed }
@@ -168,7 +167,7 @@ final class PartitionFeed {
         let confirmed: Version? = isOver || links.contains { $0.report == nil || $0.isMissing } ? nil : confirmed
         held.removeAll { response in
             guard let confirmed, response.position <= confirmed else {
-                return response.deadline <= context.now.bootMilliseconds
+                return response.deadline <= context.now.boot
             }
             assert(links.allSatisfy { $0.position >= response.position }, "a partition lacks an acknowledged change")
             context.buffer.respondAfterWrites(keyState.shard, response.origin, response.reply)

@@ -3,7 +3,7 @@ package import CarillonCards
 package import CarillonDevices
 package import CarillonEvents
 package import CarillonKeys
-import CarillonPrimitives
+package import CarillonPrimitives
 package import CarillonRows
 import Wire
 
@@ -30,9 +30,9 @@ package final class PartitionLayer {
         partitions = PartitionReceiver(registry: registry, inspector: inspector, publisher: publisher)
     }
 
-    /// When this layer next has work, in milliseconds since boot.
-    package var deadline: Int64 {
-        let now: Int64 = context.now.bootMilliseconds
+    /// When this layer next has work.
+    package var deadline: BootTime {
+        let now: BootTime = context.now.boot
         return inbox.isEmpty && !keys.splits.hasChanges
             ? max(now + 1, min(activities.deadline, partitions.deadline)) : now
     }
@@ -79,7 +79,7 @@ package final class PartitionLayer {
         for (name, rows) in staged.all {
             guard let split = rows.split, let keyState = keys.keyState(for: name, in: rows.shard) else { continue }
             keys.splits.add(keyState, to: split)
-            keyState.noteUse(stored: split.id)
+            keyState.noteUse(stored: WallTime(milliseconds: split.id))
             guard !keyState.stem.isOfPartition else {
                 partitions.open(keyState, at: rows.progress.position)
                 // Have the partition report soon, so that its activity replies with the events that it wants results
@@ -91,7 +91,7 @@ package final class PartitionLayer {
             // After data loss or a restore, drop the changes whose events are retired, since phones may show newer
             // states.
             let loss: DataLoss = context.loss(isPartial: partialShards.contains(rows.shard))
-            log.recover(from: loss, splitAt: split.id)
+            log.recover(from: loss, splitAt: WallTime(milliseconds: split.id))
             activities.open(keyState, log: log)
         }
     }

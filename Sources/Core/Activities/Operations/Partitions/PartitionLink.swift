@@ -1,6 +1,7 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 
-/// What an activity knows of one of its partitions, and when it sends to it next. Times are in milliseconds since boot.
+/// What an activity knows of one of its partitions, and when it sends to it next.
 ///
 /// `position` never decreases, because reports with a lower one are ignored. While a message has no response, the next
 /// one is sent only when the retry timer fires.
@@ -18,7 +19,7 @@ struct PartitionLink {
     /// The last change that the partition has confirmed.
     private(set) var position: Version = .zero
     private(set) var report: PartitionMessage.Report?
-    private(set) var sendAt: Int64 = .min
+    private(set) var sendAt: BootTime = .distantPast
     private(set) var isMissing: Bool
     private let pauseMax: Int64
     private var sentUpTo: Version = .zero
@@ -33,12 +34,12 @@ struct PartitionLink {
     /// Makes the next message due at once or, if one is in flight, soon after its response.
     mutating func hurry() {
         pause = Self.pauseMin
-        if unanswered == 0 { sendAt = .min }
+        if unanswered == 0 { sendAt = .distantPast }
     }
 
     /// Records a sent message, and returns whether to relay it through a third node. After three messages without a
     /// response, retries alternate between the direct and the relayed route.
-    mutating func noteSent(_ feed: PartitionMessage.Feed, now: Int64) -> Bool {
+    mutating func noteSent(_ feed: PartitionMessage.Feed, now: BootTime) -> Bool {
         let changesWay: Bool = unanswered >= Self.retriesBeforeRelay && unanswered % 2 == 1
         unanswered += 1
         (sentUpTo, sendAt) = (
@@ -49,7 +50,7 @@ struct PartitionLink {
 
     /// Applies a report and schedules the next message. Returns false if the report is outdated. `last` is the position
     /// of the activity's latest change.
-    mutating func apply(_ new: PartitionMessage.Report, isRelayed: Bool, last: Version, now: Int64) -> Bool {
+    mutating func apply(_ new: PartitionMessage.Report, isRelayed: Bool, last: Version, now: BootTime) -> Bool {
         guard new.position ?? position >= position else { return false }
         if new == report {
             pause = pause < Self.quickPauseMax ? 4 * pause : pauseMax

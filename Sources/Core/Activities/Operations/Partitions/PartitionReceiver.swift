@@ -17,23 +17,23 @@ import Wire
 /// - Changes are applied in order. One that has to wait also holds back those after it.
 /// - A report leaves only after the shard's writes are committed, so the position that it confirms is durable.
 final class PartitionReceiver {
-    /// A partition's side of the exchange with its activity. Times are in milliseconds since boot.
+    /// A partition's side of the exchange with its activity.
     private struct Partition {
         var position: Version
         var questions: [EventReference] = []
         var isRelayed: Bool = false
-        var heardAt: Int64
-        var reportAt: Int64
+        var heardAt: BootTime
+        var reportAt: BootTime
         /// Before this time, the partition sends no unasked report just because its totals have changed.
-        var countsDueAt: Int64 = .min
+        var countsDueAt: BootTime = .distantPast
     }
 
     /// How long changes are batched before the partition reports them without being asked.
     private static let gatherMilliseconds: Int64 = 20
     private static let forgottenMax: Int = 1_024
 
-    /// When `reportDue` next has work, in milliseconds since boot.
-    private(set) var deadline: Int64 = .max
+    /// When `reportDue` next has work.
+    private(set) var deadline: BootTime = .distantFuture
     private var partitions = LargeMap<KeyState, Partition>()
     /// The most recently forgotten partitions, which a late message must not create again.
     private var forgotten: [(key: Key, splitID: Int64)] = []
@@ -47,7 +47,7 @@ final class PartitionReceiver {
         (context, self.registry, self.inspector, self.publisher) = (inspector.context, registry, inspector, publisher)
     }
 
-    private var now: Int64 { context.now.bootMilliseconds }
+    private var now: BootTime { context.now.boot }
     private var keys: KeyStore { inspector.events.keys }
     /// A partition that hears nothing for this long reports anyway, so that an activity that no longer knows it can
     /// tell it to delete itself.
@@ -90,7 +90,7 @@ final class PartitionReceiver {
 
     func noteChange(of keyState: KeyState, isOnlyCounts: Bool) {
         guard let partition = partitions[keyState] else { return }
-        let time: Int64 = max(now + Self.gatherMilliseconds, isOnlyCounts ? partition.countsDueAt : .min)
+        let time: BootTime = max(now + Self.gatherMilliseconds, isOnlyCounts ? partition.countsDueAt : .distantPast)
         partitions.change(keyState) { $0.reportAt = min($0.reportAt, time) }
         deadline = min(deadline, time)
     }
@@ -101,13 +101,13 @@ final class PartitionReceiver {
 
     func reportDue() {
         guard deadline <= now else { return }
-        deadline = .max
+        deadline = .distantFuture
         for (keyState, partition) in Array(partitions.all) {
-            var next: Int64 = partition.reportAt
+            var next: BootTime = partition.reportAt
             if next <= now {
                 if context.mayExchange(in: keyState.shard) { report(on: keyState, partition) }
                 next = now + silenceMilliseconds
-                let countsDueAt: Int64 = now + PartitionLink.countsMilliseconds
+                let countsDueAt: BootTime = now + PartitionLink.countsMilliseconds
                 partitions.change(keyState) { ($0.reportAt, $0.countsDueAt) = (next, countsDueAt) }
             }
             deadline = min(deadline, next)
@@ -177,19 +177,19 @@ final class PartitionReceiver {
     private func apply(_ change: ActivityChange, to keyState: KeyState, isReplaced: Bool) -> Bool {
         let app: UInt16 = keyState.account.app
         if change.kind == .revocation {
-            let splitAt: Int64 = keyState.share?.split.id ?? 0
+            let splitAt: WallTime = (keyState.share?.split.id).map(WallTime.init(milliseconds:)) ?? .zero
             let devices: [DeviceName] = change.revokedDevices(app: app).filter {
                 !registry.wasErased($0, since: splitAt)
             }
             inspector.cards.requests.revokeUsers(of: devices, in: keyState)
             return true
         }
-        guard var event = change.event(for: keyState.key, app: app, now: context.now.wallMilliseconds) else {
+        guard var event = change.event(for: keyState.key, app: app, now: context.now.wall) else {
             // A start that this partition has sent in the meantime cannot be changed any more.
             _ = try? inspector.cards.schedules.apply(change.schedule(for: keyState.key))
             return true
         }
-        let acceptedAt: Int64 = event.acceptedAtMilliseconds ?? 0
+        let acceptedAt: WallTime = event.acceptedAtMilliseconds ?? .zero
         if change.kind == .repair, !lacks(event, keyState) { return true }
         // This node may have applied an erasure while the start was on its way.
         if registry.erasures.count > 0, let audience = event.audience {
@@ -213,7 +213,7 @@ final class PartitionReceiver {
             return inspector.cards.queries.status(of: event.eventID, instance: event.instance, in: keyState) == nil
         }
         guard let newest = keyState.newest else { return event.waits(context.now) }
-        return newest.isStart || newest.record.acceptedAtMilliseconds < event.acceptedAtMilliseconds ?? 0
+        return newest.isStart || newest.record.acceptedAtMilliseconds < event.acceptedAtMilliseconds ?? .zero
     }
 
     private func report(on keyState: KeyState, _ partition: Partition) {

@@ -19,8 +19,8 @@ package final class SplitActivities {
     /// ahead, or that is failing over, could send the start before it hears of the change.
     private static let marginMilliseconds: Int64 = 5_000
 
-    /// When `endTurn` next has a message to send to a partition, in milliseconds since boot.
-    private(set) var deadline: Int64 = .max
+    /// When `endTurn` next has a message to send to a partition.
+    private(set) var deadline: BootTime = .distantFuture
     private var feeds = LargeMap<KeyState, PartitionFeed>()
     private var grown: [KeyState] = []
 
@@ -54,7 +54,7 @@ package final class SplitActivities {
                 .event, stored.record, targets: event.targets, channelsMax: event.limits.channels,
                 startsMax: event.limits.starts))
         feed.events.watch(stored, at: feed.position)
-        deadline = .min
+        deadline = .distantPast
     }
 
     func noteToken(of keyState: KeyState) {
@@ -87,7 +87,7 @@ package final class SplitActivities {
             guard let feed else { return context.buffer.respondAfterWrites(shard, input.origin, reply) }
             if count > 0 { feed.append(ActivityChange(input)) }
             feed.respond(to: input.origin, with: reply)
-            deadline = .min
+            deadline = .distantPast
         } catch {
             context.outbox.refuseWithoutRetry(input.origin, error)
         }
@@ -150,9 +150,9 @@ package final class SplitActivities {
             split(keyState)
         }
         grown = []
-        let now: Int64 = context.now.bootMilliseconds
+        let now: BootTime = context.now.boot
         guard deadline <= now else { return }
-        deadline = .max
+        deadline = .distantFuture
         for (keyState, feed) in feeds.all {
             let maySend: Bool = context.mayExchange(in: keyState.shard)
             if maySend, feed.deadline <= now { feed.sendDue() }
@@ -166,7 +166,7 @@ package final class SplitActivities {
         guard let share = keyState.share else { return }
         let feed = PartitionFeed(of: keyState, share, log: log, isNew: isNew, inspector: inspector)
         feeds.updateValue(feed, forKey: keyState)
-        deadline = .min
+        deadline = .distantPast
     }
 
     /// Makes a split activity ask its partitions about the events that it remembers. Call it once a loaded or imported
@@ -198,7 +198,7 @@ package final class SplitActivities {
         for (origin, _) in feed.takeResponses() { context.outbox.refuseMoved(origin) }
         feed.events.finish()
         feed.close()
-        deadline = .min
+        deadline = .distantPast
     }
 }
 

@@ -37,7 +37,7 @@ struct SplitPlanner {
             !keyState.stem.isOfPartition, !keyState.hasEnded || keyState.newest?.isDue(now: context.now) == false,
             max(devices, keyState.subscribers.tokenCount) <= most / 2, starts <= Self.startsMax
         else { return nil }
-        let id: Int64 = context.now.wallMilliseconds
+        let id: Int64 = context.now.wall.milliseconds
         let shards: [UInt16] = Self.choose(
             from: context.shardsByOwner(), atLeast: settings.countMin,
             seed: SipHash.hash(keyState.stem.bytes, seed: (UInt64(truncatingIfNeeded: id), 0)))

@@ -74,7 +74,7 @@ final class Deduplication {
             // Nothing says how a first instance without a start began, but this shows that its IDs are used again.
             var opening = InstanceOpening()
             (opening.idHash, opening.payloadHash) = (EventID.mark(of: event.eventID), known.content)
-            (opening.instance, opening.version, opening.dueAt) = (known.instance, known.sequence, now.wallMilliseconds)
+            (opening.instance, opening.version, opening.dueAt) = (known.instance, known.sequence, now.wall.milliseconds)
             openings.add(opening)
         }
         return openings
@@ -92,8 +92,8 @@ final class Deduplication {
         guard start.instance == nil, let opening = openings(of: keyState, before: start).find(id: start.eventID) else {
             return false
         }
-        let dueAt: Int64 = max(now.wallMilliseconds, start.notBeforeMilliseconds ?? .min)
-        guard dueAt - opening.dueAt >= Self.startMemoryMilliseconds else { return false }
+        let dueAt: WallTime = max(now.wall, start.notBeforeMilliseconds ?? .distantPast)
+        guard dueAt - WallTime(milliseconds: opening.dueAt) >= Self.startMemoryMilliseconds else { return false }
         let hasEnded: Bool = keyState.hasEnded && keyState.scheduledEnd(now: now) == nil
         return opening.instance < keyState.instance || hasEnded || start.replaces && isAbandoned(keyState)
     }
@@ -102,7 +102,7 @@ final class Deduplication {
         guard let newest = keyState.newest, !keyState.hasPendingEntry, !cards.hasScheduledStart(keyState) else {
             return false
         }
-        return now.wallMilliseconds - newest.record.dueAtMilliseconds >= Self.abandonedMilliseconds
+        return now.wall - newest.record.dueAtMilliseconds >= Self.abandonedMilliseconds
     }
 
     /// Whether the event has the same content as the earlier one with its ID, judging by their hashes. A hash in

@@ -68,7 +68,7 @@ final class PublishCheck {
             event.audience?.isStaleFromEvent = true
         }
         let policy = LifecyclePolicy(
-            defaults: defaults ?? LifecycleOptions(), now: now.wallMilliseconds,
+            defaults: defaults ?? LifecycleOptions(), now: now.wall,
             nextEntry: timelines.nextEntry(after: event, keyState, instance: instance))
         return policy.apply(to: event).flatMap { dated in
             // The added stale date makes the payload larger, so a start's limits are checked again.
@@ -115,7 +115,7 @@ final class PublishCheck {
         if let keyState, keyState.share != nil, let fault = splits.refusal(toChange: keyState) {
             return .failure(fault)
         }
-        if let fault = EventTimes.fault(event, now: now.wallMilliseconds) { return .failure(fault) }
+        if let fault = EventTimes.fault(event, now: now.wall) { return .failure(fault) }
         if let audience = event.audience, !audience.isShort {
             let detail: String = "`attributes-type` has more than \(DeviceName.bytesMax) bytes"
             return .failure(Fault(.badField, detail, at: "attributes-type"))

@@ -204,7 +204,7 @@ package final class Publisher {
     /// Publishes the timeline entries and automatic ends that are due. A key that takes no event now is retried.
     package func publishDue() {
         // Timers get no backpressure from acks, so a burst of them would queue ahead of every request's commit.
-        guard !isInTimerBurst || !context.commitDelay.isOverdue(now: now.bootMilliseconds) else { return }
+        guard !isInTimerBurst || !context.commitDelay.isOverdue(now: now.boot) else { return }
         let due: [KeyState] = events.timers.takeDue(now: now, atMost: Self.timersPerTurn)
         isInTimerBurst = due.count > Self.timersPerTurn / 2
         for keyState in due {
@@ -212,7 +212,7 @@ package final class Publisher {
                 events.scheduler.paused.add(keyState)
                 continue
             }
-            let grace: Int64 = context.pauses.idleGrace(of: keyState.account.app, now: now.wallMilliseconds)
+            let grace: Int64 = context.pauses.idleGrace(of: keyState.account.app, now: now.wall)
             let pause: Int64 =
                 if keyState.hasPendingEntry {
                     publishEntry(of: keyState)
@@ -221,7 +221,7 @@ package final class Publisher {
                 } else {
                     keyState.hasEnded ? endWaitingCards(of: keyState) : endIdle(keyState)
                 }
-            events.timers.watch(keyState, notBefore: now.wallMilliseconds + pause)
+            events.timers.watch(keyState, notBefore: now.wall + pause)
         }
     }
 
@@ -276,7 +276,7 @@ package final class Publisher {
     /// the key by then.
     private func scheduleIdleEnd(of keyState: KeyState, at seconds: Int64, isScheduled: Bool) {
         if !isScheduled || !context.featureLevel.supports(.cardControl), let former = keyState.idleEndMilliseconds,
-            former < seconds * 1000
+            former < WallTime(seconds: seconds)
         {
             keyState.setIdleEnd(atSeconds: seconds)
             events.writer.touchRecord(keyState)
@@ -320,7 +320,7 @@ package final class Publisher {
         if stored.isEnd { cards.noteEnd(of: keyState) }
         // A timeline's entry does not show that the channel's backend gets through again.
         if stored.isEnd || keyState.isChannel && !event.isEntry, keyState.dispute != nil {
-            keyState.changeCalls { $0.record(nil, now: now.wallMilliseconds) }
+            keyState.changeCalls { $0.record(nil, now: now.wall) }
         }
         if context.isAppPaused(keyState) { cards.passAlertToHeldStarts(of: stored, keyState) }
         if stored.isAdminEnd { clearWayForAdminEnd(keyState) }
@@ -359,7 +359,7 @@ package final class Publisher {
             events.writer.write(channelOrigin: events.keys.channels[event.key.base]?.createdAt, of: keyState)
         }
         let hasHistory: Bool = event.timeline != nil && event.event == .update && !isNext
-        let historyEnd: Int64 = hasHistory ? keyState.historyEnd(now: now.wallMilliseconds) : .min
+        let historyEnd: WallTime = hasHistory ? keyState.historyEnd(now: now.wall) : .distantPast
         let stored: StoredEvent = events.recorder.replaceState(with: event, keyState, instance: instance)
         events.timelines.follow(event, in: keyState, beginsInstance: isNext, historyEnd: historyEnd)
         if let earlier {

@@ -40,11 +40,10 @@ struct TimelineCheck {
         return grows ? context.memoryRoom.refusal : nil
     }
 
-    /// When the key's next timeline entry will be due once the event is accepted, in milliseconds since 1970; nil if
-    /// there will be none.
-    func nextEntry(after event: PublishInput, _ keyState: KeyState?, instance: UInt32) -> Int64? {
+    /// When the key's next timeline entry will be due once the event is accepted; nil if there will be none.
+    func nextEntry(after event: PublishInput, _ keyState: KeyState?, instance: UInt32) -> WallTime? {
         if let entries = event.timeline {
-            return entries.lazy.map(\.atMilliseconds).first { $0 > context.now.wallMilliseconds }
+            return entries.lazy.map(\.dueAt).first { $0 > context.now.wall }
         }
         guard let keyState, let next = keyState.nextEntryMilliseconds, instance == keyState.instance else { return nil }
         return event.event == .update || onlyAddsDevices(event, keyState, instance: instance) ? next : nil

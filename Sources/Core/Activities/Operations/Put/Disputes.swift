@@ -23,7 +23,7 @@ struct Disputes {
 
     private var call: PutDigest { input.call.digest }
     private var isEnd: Bool { input.event.event == .end }
-    private var now: Int64 { context.now.wallMilliseconds }
+    private var now: WallTime { context.now.wall }
 
     /// Returns the refusal's fault, with the repair.
     func record(_ refusal: PutRefusal) -> Fault {

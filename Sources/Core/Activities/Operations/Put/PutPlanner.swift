@@ -36,7 +36,7 @@ struct PutPlanner {
     let rules: PutRules
 
     private var call: PutDigest { input.call.digest }
-    private var now: Int64 { context.now.wallMilliseconds }
+    private var now: WallTime { context.now.wall }
 
     func plan() throws(PutRefusal) -> PutPlan {
         let memory: RunMemory = rules.memory
@@ -109,7 +109,7 @@ struct PutPlanner {
         return plan
     }
 
-    private func planOpeningForWaitingCards(after former: RunMemory, endedAt: Int64) throws(PutRefusal) -> PutPlan {
+    private func planOpeningForWaitingCards(after former: RunMemory, endedAt: WallTime) throws(PutRefusal) -> PutPlan {
         var plan: PutPlan = try planOpening(.follows, after: former)
         // A call for other people is no repeat, whatever it shows.
         guard let keyState, let audience = input.audience,
@@ -171,12 +171,12 @@ struct PutPlanner {
             idleSeconds: isPlanned ? nil : own.endAfterIdleSeconds ?? defaults?.endAfterIdleSeconds)
         // An update would overtake an entry that is due.
         guard let newest = keyState.newest?.record, now - newest.acceptedAtMilliseconds >= interval,
-            keyState.nextEntryMilliseconds ?? .max > now
+            keyState.nextEntryMilliseconds ?? .distantFuture > now
         else { return nil }
         var refresh: PublishInput = input.silentEvent
         (refresh.eventID, refresh.timeline) = (makeID("refresh"), nil)
         let (used, allowance): (Int, Int?) = events.scheduler.priorities.use(
-            of: keyState, now: context.now.bootMilliseconds)
+            of: keyState, now: context.now.boot)
         refresh.priority = PutRules.refreshPriority(given: input.priority, used: used, allowance: allowance)
         guard keyState.timeline?.past.contains(where: { $0.result.state == .published }) == true else { return refresh }
         guard let shown = TimelinePayload(entry: Self.statelessUpdate, newest: Array(newest.payload), kind: .device)

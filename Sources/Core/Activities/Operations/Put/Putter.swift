@@ -42,7 +42,7 @@ package final class Putter {
         let memory: RunMemory = keyState?.runMemory(for: input.call.digest) ?? RunMemory()
         let rules = PutRules(
             call: input.call.digest, revision: input.event.revision, memory: memory,
-            phase: keyState?.runPhase(memory, now: context.now) ?? .unused, now: context.now.wallMilliseconds)
+            phase: keyState?.runPhase(memory, now: context.now) ?? .unused, now: context.now.wall)
         let planner = PutPlanner(
             context: context, events: events, cards: cards, input: input, keyState: keyState, rules: rules)
         do throws(PutRefusal) {
@@ -53,7 +53,7 @@ package final class Putter {
             } else {
                 try carryOut(planner.plan(), of: planner)
             }
-            keyState?.lastCallAt = context.now.wallMilliseconds
+            keyState?.lastCallAt = context.now.wall
         } catch {
             let fault: Fault = keyState.map { disputes(planner, $0).record(error) } ?? error.fault
             context.outbox.refuse(origin, fault.code, fault.detail, at: fault.place)
@@ -166,7 +166,7 @@ package final class Putter {
         var ack: PutResponse = response(to: input, stored, plan.result, keyState)
         ack.warnings += disputes(planner, keyState).record(plan)
         if let event = plan.event, input.priority == 10 {
-            let time: Int64 = context.now.bootMilliseconds
+            let time: BootTime = context.now.boot
             ack.isDemoted = event.priority < 10 || events.scheduler.priorities.demotesNewest(of: keyState, now: time)
         }
         let reply: Reply = .put(ack)
@@ -216,7 +216,7 @@ package final class Putter {
         guard !keyState.hasEnded else { return response }
         response.isWatched =
             PutRules.isWatched(
-                keyState.runMemory, cards: count, hasPendingStarts: hasPendingStarts, now: context.now.wallMilliseconds)
+                keyState.runMemory, cards: count, hasPendingStarts: hasPendingStarts, now: context.now.wall)
             || cards.hasCardlessWatchers(keyState, hasFallback: input.hasFallback)
         return response
     }

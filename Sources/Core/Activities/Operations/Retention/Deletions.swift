@@ -12,11 +12,11 @@ struct Deletions {
     /// The deletion that is partly done, which goes before those in `queue`.
     private var open: Remains?
     private var queue = FIFO<Remains>()
-    private var pieceAt = Int64.min
+    private var pieceAt = BootTime.distantPast
     private var rowsLeftInTurn = Self.rowsPerTurn
 
-    /// When the next batch of rows is to be deleted, in milliseconds since boot; nil if none is waiting.
-    var nextDeadline: Int64? { queue.isEmpty && open == nil ? nil : pieceAt }
+    /// When the next batch of rows is to be deleted; nil if none is waiting.
+    var nextDeadline: BootTime? { queue.isEmpty && open == nil ? nil : pieceAt }
 
     func hasAny(of shard: UInt16) -> Bool {
         open?.shard == shard || !queue.isEmpty && queue.all.contains { $0.shard == shard }
@@ -32,7 +32,7 @@ struct Deletions {
     mutating func endTurn() { rowsLeftInTurn = Self.rowsPerTurn }
 
     /// Begins the next batch of deletions, and schedules the one after it. Returns how many rows it may delete.
-    mutating func beginPiece(now: Int64) -> Int {
+    mutating func beginPiece(now: BootTime) -> Int {
         pieceAt = now + Self.pauseMilliseconds
         return Self.rowsPerPiece
     }

@@ -22,8 +22,8 @@ package final class Retention {
     private static let forgottenPerTurn = 256
 
     package let deleter: RowDeleter
-    /// When each key is next checked for being old enough to forget, in milliseconds since boot.
-    private var aging = TimeLine<KeyState>()
+    /// When each key is next checked for being old enough to forget.
+    private var aging = TimeLine<BootTime, KeyState>()
     /// The handles of keys that were forgotten in this turn, if lanes may have their offers.
     private var forgottenKeyHandles: [UInt64] = []
     private var unusedParts: [KeyState] = []
@@ -48,7 +48,7 @@ package final class Retention {
     private var secondLookMilliseconds: Int64 { min(600_000, context.settings.activityKeepMilliseconds / 4) }
 
     /// Records an event or a registration as the key's last use.
-    func noteUse(_ keyState: KeyState, notBefore: Int64? = nil) {
+    func noteUse(_ keyState: KeyState, notBefore: WallTime? = nil) {
         keyState.noteUse(now: now, notBefore: notBefore)
         if !keyState.lifetime.isWatched { watchAge(keyState) }
     }
@@ -57,7 +57,7 @@ package final class Retention {
     private func keepMilliseconds(_ keyState: KeyState) -> Int64? {
         guard events.keys.isKnownChannel(keyState) else {
             // An activity is not forgotten before its automatic end, which a cancelled one does not get.
-            let lastUse: Int64 = now.wallMilliseconds - keyState.lifetime.idleMilliseconds(now: now)
+            let lastUse: WallTime = now.wall - keyState.lifetime.idleMilliseconds(now: now)
             let untilEnd: Int64 = keyState.idleEndMilliseconds.map { max(0, $0 - lastUse) } ?? 0
             return context.settings.activityKeepMilliseconds + (cards.isCancelled(keyState) ? 0 : untilEnd)
         }
@@ -90,7 +90,7 @@ package final class Retention {
         // Android cards keep the key only until its end, which may come at any time, so check again within an hour.
         if wait <= 0, mayBeShownOnAndroid(keyState) { wait = min(3_600_000, context.settings.activityKeepMilliseconds) }
         wait = max(wait, keyState.lifetime.wasUsedHere ? 1_000 : secondLookMilliseconds)
-        aging.append(TimeLine.Entry(item: keyState, milliseconds: now.bootMilliseconds + wait))
+        aging.append(TimeLine.Entry(item: keyState, time: now.boot + wait))
     }
 
     /// Forgets unused keys and device tokens. A node without a lease forgets nothing, because its clock may be wrong.
@@ -98,7 +98,7 @@ package final class Retention {
         guard context.maySend, !context.buffer.storeIsFailing else { return }
         registry.forgetUnusedDeviceTokens(atMost: Self.forgottenPerTurn)
         for _ in 0..<Self.forgottenPerTurn {
-            guard let first = aging.first, first.milliseconds <= now.bootMilliseconds else { return }
+            guard let first = aging.first, first.time <= now.boot else { return }
             aging.removeFirst()
             let keyState = first.item
             guard keyState.isUsed else { continue }

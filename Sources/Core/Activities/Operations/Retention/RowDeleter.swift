@@ -1,6 +1,6 @@
 import CarillonCards
 import CarillonEvents
-import CarillonPrimitives
+package import CarillonPrimitives
 import CarillonRows
 
 /// Deletes the tokens and starts of forgotten keys and instances, at the pace that `Deletions` sets.
@@ -21,9 +21,8 @@ package final class RowDeleter {
 
     private var now: Moment { context.now }
 
-    /// When `deleteRemains` next has rows to delete, in milliseconds since boot; nil if it has none, or the disk is
-    /// failing.
-    package var remainsDeadline: Int64? { context.buffer.storeIsFailing ? nil : deletions.nextDeadline }
+    /// When `deleteRemains` next has rows to delete; nil if it has none, or the disk is failing.
+    package var remainsDeadline: BootTime? { context.buffer.storeIsFailing ? nil : deletions.nextDeadline }
 
     package func isDeleting(in shard: UInt16) -> Bool { deletions.hasAny(of: shard) }
 
@@ -40,8 +39,8 @@ package final class RowDeleter {
     /// Deletes the next batch of queued rows, if the pause after the last batch is over. Call it once in each turn.
     package func deleteRemains() {
         deletions.endTurn()
-        guard let due = remainsDeadline, due <= now.bootMilliseconds else { return }
-        var left = deletions.beginPiece(now: now.bootMilliseconds)
+        guard let due = remainsDeadline, due <= now.boot else { return }
+        var left = deletions.beginPiece(now: now.boot)
         while left > 0, var rest = deletions.takeFirst() {
             if !delete(&rest, &left) { deletions.putBack(rest) }
         }

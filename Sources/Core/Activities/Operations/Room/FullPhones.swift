@@ -5,7 +5,7 @@ import CarillonDelivery
 package import CarillonDevices
 package import CarillonEvents
 import CarillonKeys
-import CarillonPrimitives
+package import CarillonPrimitives
 package import CarillonRows
 import Wire
 
@@ -30,8 +30,8 @@ package final class FullPhones {
     var idlePauseMilliseconds: Int64 = 10_000
 
     private var nextSlot: Int = 0
-    /// When the next group of full phones is examined, in milliseconds since boot.
-    private var nextStepAt: Int64 = 0
+    /// When the next group of full phones is examined.
+    private var nextStepAt: BootTime = .zero
     /// Whether the next step is needed promptly: the scan is unfinished or has found stopped cards, or another turn has
     /// run since.
     private var isBehind: Bool = false
@@ -48,8 +48,8 @@ package final class FullPhones {
     private var now: Moment { context.now }
     private var hasWork: Bool { registry.table.mayHaveFullPhones && context.featureLevel.supports(.fullPhones) }
 
-    /// When `takeTurn` next needs a turn, in milliseconds since boot; `.max` if no phone is full.
-    package var deadline: Int64 { hasWork ? nextStepAt + (isBehind ? 0 : idlePauseMilliseconds) : .max }
+    /// When `takeTurn` next needs a turn; `.distantFuture` if no phone is full.
+    package var deadline: BootTime { hasWork ? nextStepAt + (isBehind ? 0 : idlePauseMilliseconds) : .distantFuture }
 
     /// Whether a phone's list of cards must be stored, because it shows as many as the phone can hold, or the previous
     /// list did.
@@ -59,11 +59,11 @@ package final class FullPhones {
 
     package func takeTurn() {
         guard hasWork else { return }
-        guard nextStepAt <= now.bootMilliseconds else { return isBehind = true }
+        guard nextStepAt <= now.boot else { return isBehind = true }
         let (names, next) = registry.table.fullPhones(from: nextSlot, atMost: StoppedCards.entriesMax)
         let message = StoppedCards(names.compactMap(stoppedCards))
         (nextSlot, isBehind) = (next ?? 0, next != nil || !message.entries.isEmpty)
-        nextStepAt = now.bootMilliseconds + (next == nil ? Self.pauseMilliseconds : Self.stepMilliseconds)
+        nextStepAt = now.boot + (next == nil ? Self.pauseMilliseconds : Self.stepMilliseconds)
         guard !message.entries.isEmpty else { return }
         guard !context.shards.owns(Shard.registry) else { return store(message) }
         context.outbox.emit(.partitionMessage(message.bytes, shard: Shard.registry, isRelayed: false))
@@ -78,10 +78,10 @@ package final class FullPhones {
 
     private func stoppedCards(of name: DeviceName) -> StoppedCards.Entry? {
         guard let profile = registry.table.profileWithoutTopics(of: name) else { return nil }
-        let (app, listedAt): (String, Int64) = (context.settings.apps[Int(name.app)], profile.cardsReportedAt)
+        let (app, listedAt): (String, WallTime) = (context.settings.apps[Int(name.app)], profile.cardsReportedAt)
         let isOutdated: Bool =
             context.shards.owns(Shard.registry)
-            && (now.wallMilliseconds >= listedAt + Self.lifetimeMilliseconds || now.isFarBefore(stored: listedAt))
+            && (now.wall >= listedAt + Self.lifetimeMilliseconds || now.isFarBefore(stored: listedAt))
         var positions: UInt64 = 0
         for (position, card) in profile.cards.enumerated() where card.status == .running {
             if isOutdated || hasStopped(card, of: profile.cards, on: name, listedAt: listedAt) {
@@ -95,7 +95,8 @@ package final class FullPhones {
 
     /// Whether a card that a phone listed as running at `listedAt` has since stopped. False if another node serves its
     /// activity.
-    private func hasStopped(_ card: ReportedCard, of list: [ReportedCard], on name: DeviceName, listedAt: Int64) -> Bool
+    private func hasStopped(_ card: ReportedCard, of list: [ReportedCard], on name: DeviceName, listedAt: WallTime)
+        -> Bool
     {
         let app: String = context.settings.apps[Int(name.app)]
         let text = String(decoding: card.activity, as: UTF8.self)
@@ -114,12 +115,12 @@ package final class FullPhones {
             let since = events.tokens.active[token]?.followsSinceMilliseconds,
             case let timeLimit = since + Self.lifetimeMilliseconds, listedAt < timeLimit
         {
-            return timeLimit <= now.wallMilliseconds
+            return timeLimit <= now.wall
         }
         let hasSuccessor: Bool = list.contains { $0.activity == card.activity && $0.generation > card.generation }
         let running = RunningCard(
             generation: card.generation, listedAt: listedAt, hasSuccessor: hasSuccessor)
-        return cards.hasStopped(running, on: name, in: keyState, now: now.wallMilliseconds)
+        return cards.hasStopped(running, on: name, in: keyState, now: now.wall)
     }
 
     private func served(_ key: Key) -> KeyState? {
@@ -128,7 +129,7 @@ package final class FullPhones {
 
     private func hasEnded(_ keyState: KeyState) -> Bool {
         guard let end = keyState.current, end.isEnd else { return false }
-        return end.isSettled || end.isReleased && now.wallMilliseconds >= end.dueAtMilliseconds + Self.endMilliseconds
+        return end.isSettled || end.isReleased && now.wall >= end.dueAtMilliseconds + Self.endMilliseconds
     }
 
     /// Clears the `running` status of the stopped cards in their devices' stored lists. They then no longer fill the

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Wire
 
 /// Tells the registry's owner which listed cards no longer run. It may be lost, repeated or late.
@@ -7,8 +8,8 @@ struct StoppedCards {
         var app: [UInt8] = []
         var user: [UInt8] = []
         var device: [UInt8] = []
-        /// When the phone sent the list of cards that this entry is about, in milliseconds since 1970.
-        var listedAt: Int64 = 0
+        /// When the phone sent the list of cards that this entry is about.
+        var listedAt: WallTime = .zero
         /// A bit mask of the stopped cards, by their position in the phone's list.
         var positions: UInt64 = 0
     }

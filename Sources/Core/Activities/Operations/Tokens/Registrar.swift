@@ -34,8 +34,8 @@ package final class Registrar {
         let role: CardSuccession.Role
         /// Whether it may be older than the device's current token, and so must not replace that.
         let mayBeLate: Bool
-        /// When it was registered, if that was before it joined the instance. In milliseconds since 1970.
-        var registeredAt: Int64?
+        /// When it was registered, if that was before it joined the instance.
+        var registeredAt: WallTime?
 
         var instance: UInt32 { placement.instance }
     }

@@ -2,7 +2,7 @@ import CarillonActivityTypes
 import CarillonDelivery
 package import CarillonEvents
 import CarillonKeys
-import CarillonPrimitives
+package import CarillonPrimitives
 package import CarillonRows
 
 /// Lets the update tokens that wait for a `run` join it once it opens, and ends those whose run is over or never comes.
@@ -14,8 +14,8 @@ package final class WaitingTokens {
     private static let checksPerTurn: Int = 2_000
     private static let retryMilliseconds: Int64 = 1_000
 
-    /// When each token is checked next, in milliseconds since 1970.
-    private var timers = TimeLine<TokenEntry>()
+    /// When each token is checked next.
+    private var timers = TimeLine<WallTime, TokenEntry>()
     /// The tokens that are still to be checked, of a key whose runs have changed.
     private var unchecked: ArraySlice<Subscriber> = []
     /// How many more steps `followNewRuns` may take in this turn, however many calls the turn has.
@@ -32,12 +32,12 @@ package final class WaitingTokens {
 
     private var now: Moment { context.now }
 
-    /// When `takeTurn` next has work, in milliseconds since boot; `.max` if it has none.
-    package var deadline: Int64 {
+    /// When `takeTurn` next has work; `.distantFuture` if it has none.
+    package var deadline: BootTime {
         guard unchecked.isEmpty, events.tokens.newlyWaiting.isEmpty, !events.writer.hasKeysWithNewRuns else {
-            return now.bootMilliseconds
+            return now.boot
         }
-        return timers.first.map { now.bootMilliseconds + max(1, $0.milliseconds - now.wallMilliseconds) } ?? .max
+        return timers.first.map { now.boot + max(1, $0.time - now.wall) } ?? .distantFuture
     }
 
     /// Call it before the turn releases events and starts, so that a card that joins gets the alert and no second card.
@@ -45,7 +45,7 @@ package final class WaitingTokens {
         followNewRuns()
         checksLeft = Self.checksPerTurn
         for _ in 0..<Self.stepsAtOnce {
-            guard let token = events.tokens.takeNewlyWaiting() ?? timers.takeDue(now.wallMilliseconds) else { break }
+            guard let token = events.tokens.takeNewlyWaiting() ?? timers.takeDue(now.wall) else { break }
             place(token)
             endIfOverdue(token)
             if isWaiting(token) { checkAgain(token, at: mayChange(token) ? token.awaitsRunUntil : nil) }
@@ -76,9 +76,9 @@ package final class WaitingTokens {
         context.shards.serves(token.keyState.shard) && !context.buffer.storeIsFailing
     }
 
-    private func checkAgain(_ token: TokenEntry, at time: Int64?) {
-        let soonest: Int64 = now.wallMilliseconds + Self.retryMilliseconds
-        timers.append(TimeLine.Entry(item: token, milliseconds: max(time ?? soonest, soonest)))
+    private func checkAgain(_ token: TokenEntry, at time: WallTime?) {
+        let soonest: WallTime = now.wall + Self.retryMilliseconds
+        timers.append(TimeLine.Entry(item: token, time: max(time ?? soonest, soonest)))
     }
 
     private func place(_ token: TokenEntry) {
@@ -92,10 +92,10 @@ package final class WaitingTokens {
     }
 
     private func endIfOverdue(_ token: TokenEntry) {
-        guard isWaiting(token), mayChange(token), token.awaitsRunUntil ?? .max <= now.wallMilliseconds else { return }
+        guard isWaiting(token), mayChange(token), token.awaitsRunUntil ?? .distantFuture <= now.wall else { return }
         // A node without a lease may have a wrong clock, and a pause may have kept the backend from opening the run.
         guard context.maySend, !context.isAppPaused(token.keyState),
-            context.pauses.idleGrace(of: token.keyState.account.app, now: now.wallMilliseconds) <= 0
+            context.pauses.idleGrace(of: token.keyState.account.app, now: now.wall) <= 0
         else { return }
         end(token)
     }

@@ -1,5 +1,6 @@
 package import CarillonActivityTypes
 import CarillonCoreTypes
+package import CarillonPrimitives
 import Wire
 
 /// The stored form of the link between an instance of an activity and the channel that was created for it.
@@ -7,12 +8,12 @@ package struct ActivityChannelRow: Hashable {
     /// The end of an instance that a later one has followed, for as long as it is still repeated on the channel.
     package struct End: Hashable {
         fileprivate var recordBytes: [UInt8] = []
-        /// When the instance's last start expires, in milliseconds since 1970.
-        package fileprivate(set) var until: Int64 = 0
+        /// When the instance's last start expires.
+        package fileprivate(set) var until: WallTime = .zero
 
         fileprivate init() {}
 
-        package init(_ record: EventRecord, until: Int64) {
+        package init(_ record: EventRecord, until: WallTime) {
             var (record, none): (EventRecord, RecentEvents) = (record, RecentEvents())
             recordBytes = record.moveIntoRow(.record, key: [], recent: &none).bytes
             self.until = until
@@ -27,13 +28,13 @@ package struct ActivityChannelRow: Hashable {
     package var activity: [UInt8] = []
     /// The instance that the channel was created for; 0 once the activity is forgotten.
     package var instance: UInt32 = 0
-    /// When the link was created, in milliseconds since 1970.
-    package var createdAt: Int64 = 0
-    package var deleteAt: Int64?
+    /// When the link was created.
+    package var createdAt: WallTime = .zero
+    package var deleteAt: WallTime?
     /// Releases before 0.6 cannot read a row that has this.
     package var end: End?
 
-    package init(activity: [UInt8] = [], instance: UInt32 = 0, createdAt: Int64 = 0, deleteAt: Int64? = nil) {
+    package init(activity: [UInt8] = [], instance: UInt32 = 0, createdAt: WallTime = .zero, deleteAt: WallTime? = nil) {
         self.activity = activity
         self.instance = instance
         self.createdAt = createdAt
@@ -50,7 +51,7 @@ package struct ActivityChannelRow: Hashable {
         coder.bytes(&activity, limit: 400)
         coder.field(&instance)
         coder.time(&createdAt)
-        coder.optional(&deleteAt, blank: 0) { $1.time(&$0) }
+        coder.optional(&deleteAt, blank: .zero) { $1.time(&$0) }
         guard coder.isReading ? coder.remaining > 0 : end != nil else { return }
         var kept: End = end ?? End()
         coder.time(&kept.until)

@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+package import CarillonPrimitives
 import Wire
 
 /// Why and when APNs refused an update token. It is stored in a row of its own, under the same key as the token's row.
@@ -11,14 +12,14 @@ package struct RejectionRecord: Hashable, Sendable {
     /// The app's value in `OwnerSettings.appChecksums` when APNs refused the token. For an FCM token, a checksum of the
     /// Firebase project.
     package var appChecksum: UInt32
-    /// The time of the last refusal, or of the first for a dead token, in milliseconds since 1970.
-    package var sinceMilliseconds: Int64
+    /// The time of the last refusal, or of the first for a dead token.
+    package var sinceMilliseconds: WallTime
     /// How many retries have failed.
     package var tries: UInt8 = 0
     /// Whether APNs had accepted a push for the token before.
     package var wasServed = false
 
-    package init(fault: TokenFault, appChecksum: UInt32, sinceMilliseconds: Int64) {
+    package init(fault: TokenFault, appChecksum: UInt32, sinceMilliseconds: WallTime) {
         self.fault = fault
         self.appChecksum = appChecksum
         self.sinceMilliseconds = sinceMilliseconds
@@ -31,7 +32,7 @@ package struct RejectionRecord: Hashable, Sendable {
 
     /// Decodes the stored form; nil if the bytes are invalid.
     package init?(bytes: [UInt8]) {
-        self.init(fault: .dead, appChecksum: 0, sinceMilliseconds: 0)
+        self.init(fault: .dead, appChecksum: 0, sinceMilliseconds: .zero)
         guard Coder.decode(bytes, { code(&$0) }) else { return nil }
     }
 

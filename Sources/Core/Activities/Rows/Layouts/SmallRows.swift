@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+package import CarillonPrimitives
 import Wire
 
 /// Encodes and decodes a key's intent row (which alerts may have been sent) and its settlement row (its events'
@@ -23,7 +24,9 @@ package enum SmallRows {
     }
 
     /// Encodes a row of the kind `channelOrigin`, which like an intent row is one number.
-    package static func encodeOrigin(_ time: Int64) -> [UInt8] { encodeIntent(originalSequence: UInt64(time)) }
+    package static func encodeOrigin(_ time: WallTime) -> [UInt8] {
+        encodeIntent(originalSequence: UInt64(time.milliseconds))
+    }
 
     package static func decodeOrigin(_ bytes: [UInt8]) -> Int64? { decodeIntent(bytes).flatMap(Int64.init(exactly:)) }
 

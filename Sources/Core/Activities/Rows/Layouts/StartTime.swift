@@ -1,15 +1,16 @@
 import CarillonCoreTypes
+package import CarillonPrimitives
 
 /// The time of one start that was sent to a device, for the hourly limit. `shard` is that of the started activity,
 /// whose owner stores the time.
 package struct StartTime: Hashable, Sendable {
     package var shard: UInt16
-    /// When the start was sent, in milliseconds since 1970.
-    package var milliseconds: Int64
+    /// When the start was sent.
+    package var milliseconds: WallTime
     /// A hash of the producer that published the start; 0 if unknown.
     package var producer: UInt32
 
-    package init(shard: UInt16, milliseconds: Int64, producer: UInt32) {
+    package init(shard: UInt16, milliseconds: WallTime, producer: UInt32) {
         self.shard = shard
         self.milliseconds = milliseconds
         self.producer = producer

@@ -1,7 +1,7 @@
 package import CarillonActivityTypes
 import CarillonCoreTypes
 package import CarillonDelivery
-import CarillonPrimitives
+package import CarillonPrimitives
 package import Wire
 
 /// The stored form of a registered update token.
@@ -18,7 +18,7 @@ package struct TokenRow: Hashable {
     package var instance: UInt32
     /// The hash of the `run` that the token was registered for.
     package var run: UInt64?
-    package var registeredAtMilliseconds: Int64
+    package var registeredAtMilliseconds: WallTime
     package var user: [UInt8]
     package var device: [UInt8]
     /// Why the token is in quarantine; nil while it is in use.
@@ -82,7 +82,7 @@ package struct TokenRow: Hashable {
 
     /// Decodes the row's value; nil if it is invalid.
     package init?(_ row: RowContent) {
-        self.init(activity: [], instance: 0, registeredAtMilliseconds: 0)
+        self.init(activity: [], instance: 0, registeredAtMilliseconds: .zero)
         guard Coder.decode(part: row.bytes[row.keyCount...], { code(&$0) }) else { return nil }
     }
 
@@ -107,7 +107,8 @@ package struct TokenRow: Hashable {
     }
 
     package init(
-        activity: [UInt8], instance: UInt32, registeredAtMilliseconds: Int64, user: [UInt8] = [], device: [UInt8] = []
+        activity: [UInt8], instance: UInt32, registeredAtMilliseconds: WallTime, user: [UInt8] = [],
+        device: [UInt8] = []
     ) {
         self.activity = activity
         self.instance = instance

@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+import CarillonPrimitives
 import Wire
 
 /// Converts a record to its exported form.
@@ -6,8 +7,12 @@ extension TransferRecord.Event {
     package init(_ record: EventRecord, _ outcome: EventOutcome) {
         self.init()
         (id, instance, version) = (record.eventID, record.instance, record.version.sequence)
-        (timestamp, revision, acceptedAt) = (record.timestampSeconds, record.revision, record.acceptedAtMilliseconds)
-        (notBefore, expiresAt) = (record.notBeforeMilliseconds, record.expiresAtMilliseconds)
+        (timestamp, revision, acceptedAt) = (
+            record.timestampSeconds, record.revision, record.acceptedAtMilliseconds.milliseconds
+        )
+        (notBefore, expiresAt) = (
+            record.notBeforeMilliseconds?.milliseconds, record.expiresAtMilliseconds?.milliseconds
+        )
         (producer, priority, important) = (record.producer, record.priority, record.important)
         (keepsAlert, isUnstored) = (record.flags.contains(.keepsAlert), record.flags.contains(.unstored))
         (self.outcome, reason, payload) = (outcome.name, outcome.reason, Array(record.payload))

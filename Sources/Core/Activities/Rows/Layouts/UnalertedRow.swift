@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+import CarillonPrimitives
 import Wire
 
 /// Records that an alert has certainly not reached a token, although the key's intent row says that it may have.
@@ -14,7 +15,7 @@ package struct UnalertedRow: Hashable, Sendable {
     private var originalSequence: UInt64 = 0
     /// When the alert's event was accepted. It identifies the event together with `originalSequence`, which starts over
     /// if the key is forgotten and used again.
-    private var acceptedAtMilliseconds: Int64 = 0
+    private var acceptedAtMilliseconds: WallTime = .zero
     /// Whether APNs had accepted a push for the token before.
     package private(set) var wasServed = false
     /// If the alert is in the key's protected slot, the epoch of the owner that wrote this row. 0 if it is the newest

@@ -1,5 +1,7 @@
+package import CarillonPrimitives
+
 /// Measures how long small pushes wait for their commit, so that bulk work can yield to them. That wait includes the
-/// turns of the core, the mesh and the store on the owner and its replicas. Times are in milliseconds since boot.
+/// turns of the core, the mesh and the store on the owner and its replicas.
 ///
 /// One push is timed at a time. It is compared with the fastest recent one, so a disk or network that is always slow
 /// causes no delay here.
@@ -19,36 +21,36 @@ package struct CommitDelay {
 
     /// How long the push that was timed last has waited, in milliseconds.
     package private(set) var lastMilliseconds: Int64 = 0
-    private var timed: (shard: UInt16, batch: UInt64, since: Int64)?
+    private var timed: (shard: UInt16, batch: UInt64, since: BootTime)?
     private var fastest: (current: Int64, previous: Int64) = (patienceMilliseconds, patienceMilliseconds)
-    private var periodEnd: Int64 = .min
+    private var periodEnd: BootTime = .distantPast
     private var percent: Int = 100
-    private var measuredAt: Int64 = .min
-    private var lateAt: Int64 = .min
+    private var measuredAt: BootTime = .distantPast
+    private var lateAt: BootTime = .distantPast
 
     package init() {}
 
     private var allowedMilliseconds: Int64 { min(fastest.current, fastest.previous) + Self.targetMilliseconds }
 
     /// The percentage of its largest window that a start for a large audience may use.
-    package func windowPercent(now: Int64) -> Int { now < measuredAt + Self.memoryMilliseconds ? percent : 100 }
+    package func windowPercent(now: BootTime) -> Int { now < measuredAt + Self.memoryMilliseconds ? percent : 100 }
 
     /// Whether large audiences should pass through the loops in small pieces. That lasts a whole period after a late
     /// push, because the pieces cost little and the delay would return with the next large event.
-    package func needsShortTurns(now: Int64) -> Bool { now < lateAt + Self.periodMilliseconds }
+    package func needsShortTurns(now: BootTime) -> Bool { now < lateAt + Self.periodMilliseconds }
 
     /// Whether the push that is being timed has already waited too long.
-    package func isOverdue(now: Int64) -> Bool {
+    package func isOverdue(now: BootTime) -> Bool {
         timed.map { now - $0.since > allowedMilliseconds && now - $0.since < Self.patienceMilliseconds } ?? false
     }
 
     /// Notes that a small push begins to wait for a batch of its shard.
-    package mutating func noteWait(for batch: UInt64, of shard: UInt16, now: Int64) {
+    package mutating func noteWait(for batch: UInt64, of shard: UInt16, now: BootTime) {
         if let timed, now - timed.since < Self.patienceMilliseconds { return }
         timed = (shard, batch, now)
     }
 
-    package mutating func noteCommit(of shard: UInt16, upTo batch: UInt64, now: Int64) {
+    package mutating func noteCommit(of shard: UInt16, upTo batch: UInt64, now: BootTime) {
         guard let push = timed, push.shard == shard, push.batch <= batch else { return }
         (timed, lastMilliseconds) = (nil, now - push.since)
         if now >= periodEnd {

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Wire
 
 /// Holds effects until the rows of their shard are committed.
@@ -54,8 +55,8 @@ struct Gate: Sendable {
     private(set) var count = 0
     /// How many of the held effects wait for stuck shards (see `isStuck`).
     private(set) var stuckCount = 0
-    /// When `watch` next checks for stuck shards, in milliseconds since boot.
-    private var lookAt = Int64.min
+    /// When `watch` next checks for stuck shards.
+    private var lookAt = BootTime.distantPast
 
     /// How many effects wait for a commit of the shard.
     func count(of shard: UInt16) -> Int { queues[Int(shard)].count }
@@ -70,7 +71,7 @@ struct Gate: Sendable {
     func isStuck(_ shard: UInt16) -> Bool { queues[Int(shard)].isStuck }
 
     /// Checks for stuck shards about once a second. It needs no timer, because a node's other parts cause enough turns.
-    mutating func watch(now: Int64) {
+    mutating func watch(now: BootTime) {
         guard now >= lookAt else { return }
         lookAt = now + Self.lookMilliseconds
         for shard in waiting where !isStuck(shard) {

@@ -10,9 +10,8 @@ package final class UnreadRows {
     private struct Share {
         var keyCount = 0
         var tokens = 0
-        /// For each event without an outcome, the period during which it is reported as unsent, in milliseconds since
-        /// 1970.
-        var unsent: [Range<Int64>] = []
+        /// For each event without an outcome, the period during which it is reported as unsent.
+        var unsent: [Range<WallTime>] = []
     }
 
     /// For how long after it became due an event of an unconfigured app is reported as unsent, in milliseconds. The
@@ -41,7 +40,7 @@ package final class UnreadRows {
                 var app = found[name] ?? UnknownApp(name: name)
                 app.keyCount += share.keyCount
                 app.tokens += share.tokens
-                app.unsent += share.unsent.count { $0.contains(now.wallMilliseconds) }
+                app.unsent += share.unsent.count { $0.contains(now.wall) }
                 found[name] = app
             }
         }
@@ -82,7 +81,7 @@ package final class UnreadRows {
                 shares[app, default: Share()].tokens += 1
             } else if row.kind == StoredKind.record.rawValue, let app = Key(nameBytes: row.key)?.app {
                 shares[app, default: Share()].keyCount += 1
-                if let time = Self.timeUnsent(row, settlements[row.key], now: now) {
+                if let time = Self.timeUnsent(row, settlement: settlements[row.key], now: now) {
                     shares[app]?.unsent.append(time)
                 }
             }
@@ -100,17 +99,17 @@ package final class UnreadRows {
         return adoptions.values.sorted { $0.shard < $1.shard }
     }
 
-    /// The period during which a stored record is reported as unsent, in milliseconds since 1970. Nil if the record has
-    /// an outcome or the period is over.
-    private static func timeUnsent(_ row: RowContent, _ settlement: [UInt8]?, now: Moment) -> Range<Int64>? {
+    /// The period during which a stored record is reported as unsent. Nil if the record has an outcome or the period is
+    /// over.
+    private static func timeUnsent(_ row: RowContent, settlement: [UInt8]?, now: Moment) -> Range<WallTime>? {
         guard let (record, stored) = EventRecord.decode(row) else { return nil }
         var recent = stored
         for (sequence, outcome) in settlement.flatMap(SmallRows.decodeSettlement) ?? [] {
             recent.settle(sequence, outcome)
         }
-        let due = max(record.acceptedAtMilliseconds, record.notBeforeMilliseconds ?? .min)
-        let end = min(due + Self.unsentMilliseconds, record.expiresAtMilliseconds ?? .max)
-        guard recent.isPending(record.version.sequence), end > max(due, now.wallMilliseconds) else { return nil }
+        let due = max(record.acceptedAtMilliseconds, record.notBeforeMilliseconds ?? .distantPast)
+        let end = min(due + Self.unsentMilliseconds, record.expiresAtMilliseconds ?? .distantFuture)
+        guard recent.isPending(record.version.sequence), end > max(due, now.wall) else { return nil }
         return due..<end
     }
 

@@ -190,7 +190,7 @@ package final class WriteBuffer {
 
     package func storeRecovered() { storeIsFailing = false }
 
-    package func watchForStuckShards(now: Moment) { gate.watch(now: now.bootMilliseconds) }
+    package func watchForStuckShards(now: Moment) { gate.watch(now: now.boot) }
 
     package func isStuck(_ shard: UInt16) -> Bool { gate.isStuck(shard) }
 

@@ -1,3 +1,5 @@
+package import CarillonPrimitives
+
 /// Decides when a node rewrites its database to get rid of erased bytes.
 ///
 /// A node cannot see when the other owners have deleted a user's rows and dropped the tombstones. So it rewrites at
@@ -6,15 +8,15 @@ package struct RewriteSchedule: Sendable {
     private let interval: Int64
     private let tombstoneKeep: Int64
     private var revision: Int = 0
-    private var nextAt: Int64 = .max
-    private var repeatUntil: Int64 = 0
+    private var nextAt: BootTime = .distantFuture
+    private var repeatUntil: BootTime = .zero
 
     package init(intervalMilliseconds: Int64, tombstoneKeepMilliseconds: Int64) {
         (interval, tombstoneKeep) = (intervalMilliseconds, tombstoneKeepMilliseconds)
     }
 
     /// Returns whether to begin a rewrite now. `revision` is `OwnerCore.erasureRevision`.
-    package mutating func takeDue(revision: Int, now: Int64) -> Bool {
+    package mutating func takeDue(revision: Int, now: BootTime) -> Bool {
         if revision != self.revision {
             self.revision = revision
             nextAt = min(nextAt, now + interval)
@@ -23,7 +25,7 @@ package struct RewriteSchedule: Sendable {
             repeatUntil = now + 2 * tombstoneKeep + 300_000
         }
         guard nextAt <= now else { return false }
-        nextAt = now < repeatUntil ? now + interval : .max
+        nextAt = now < repeatUntil ? now + interval : .distantFuture
         return true
     }
 }

@@ -5,7 +5,7 @@ package import CarillonDevices
 package import CarillonEvents
 import CarillonKeys
 package import CarillonOperations
-import CarillonPrimitives
+package import CarillonPrimitives
 package import CarillonRows
 
 /// Removes erased users from the shards that this node owns. The registry holds only hashes of their IDs, so each
@@ -33,10 +33,10 @@ package final class UserEraser {
     private var pass: [(table: Table, end: Int)] = []
     /// `revision` when the last pass began; nil if that pass had to skip a shard.
     private var scanned: Int?
-    private var stepAt: Int64 = 0
+    private var stepAt: BootTime = .zero
     /// The entries that wait for their erasure to be committed.
     private var postponed: [(table: Table, position: Int)] = []
-    private var revisitAt: Int64 = 0
+    private var revisitAt: BootTime = .zero
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -61,24 +61,26 @@ package final class UserEraser {
 
     private var revision: Int { registry.erasures.revision + context.shards.openCount }
 
-    /// When `step` next has work, in milliseconds since boot; `.max` if no scan is needed.
-    package var deadline: Int64 { min(scanAt, postponed.isEmpty ? .max : revisitAt) }
+    /// When `step` next has work; `.distantFuture` if no scan is needed.
+    package var deadline: BootTime { min(scanAt, postponed.isEmpty ? .distantFuture : revisitAt) }
 
-    private var scanAt: Int64 { !pass.isEmpty || registry.erasures.count > 0 && scanned != revision ? stepAt : .max }
+    private var scanAt: BootTime {
+        !pass.isEmpty || registry.erasures.count > 0 && scanned != revision ? stepAt : .distantFuture
+    }
 
-    package func step(now: Int64) {
+    package func step(now: BootTime) {
         if !postponed.isEmpty, revisitAt <= now { revisit(now: now) }
         if scanAt <= now { scan(now: now) }
     }
 
-    private func revisit(now: Int64) {
+    private func revisit(now: BootTime) {
         let entries: [(table: Table, position: Int)] = Array(postponed.prefix(Self.entriesPerStep))
         postponed.removeFirst(entries.count)
         for (table, position) in entries where position < count(of: table) { visit(table, at: position) }
         revisitAt = now + Self.revisitMilliseconds
     }
 
-    private func scan(now: Int64) {
+    private func scan(now: BootTime) {
         if pass.isEmpty {
             (scanned, postponed) = (revision, [])
             let tables: [Table] = [

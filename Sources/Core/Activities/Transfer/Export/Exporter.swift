@@ -4,6 +4,7 @@ import CarillonDelivery
 package import CarillonDevices
 package import CarillonEvents
 import CarillonKeys
+import CarillonPrimitives
 package import CarillonRows
 package import Wire
 
@@ -162,7 +163,9 @@ package struct Exporter {
         }
         var record = TransferRecord.Token()
         (record.key, record.instance, record.digits) = (key, row.instance, token.address)
-        (record.user, record.device, record.registeredAt) = (row.user, row.device, row.registeredAtMilliseconds)
+        (record.user, record.device, record.registeredAt) = (
+            row.user, row.device, row.registeredAtMilliseconds.milliseconds
+        )
         (record.quarantine, record.isBehind) = (row.fault?.name ?? "", isBehind)
         (record.environment, record.run) = (TokenEnvironment(row.environment), row.run)
         return .token(record)

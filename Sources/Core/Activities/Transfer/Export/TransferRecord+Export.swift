@@ -2,6 +2,7 @@ import CarillonActivityTypes
 import CarillonDelivery
 import CarillonDevices
 import CarillonKeys
+import CarillonPrimitives
 import CarillonRows
 import LiveActivity
 import Wire
@@ -20,7 +21,7 @@ extension TransferRecord {
         guard let key = Key(nameBytes: row.activity) else { return nil }
         var record = ActivityChannel()
         (record.key, record.instance, record.channel) = (key, keyState?.newest == nil ? 0 : row.instance, channel.name)
-        (record.createdAt, record.deleteAt) = (row.createdAt, row.deleteAt)
+        (record.createdAt, record.deleteAt) = (row.createdAt.milliseconds, row.deleteAt?.milliseconds)
         if let keyState, let state = keyState.current {
             record.isBehind = keyState.channels(of: row.instance).contains { $0.key == channel && $0.lacks(state) }
         }
@@ -33,11 +34,11 @@ extension TransferRecord {
         (record.app, record.user, record.device) = (apps[Int(name.app)], name.user, name.device)
         if let profile = table.profile(at: slot) {
             record.traits = profile.traits
-            (record.topics, record.updatedAt) = (profile.topics, profile.updatedAtMilliseconds)
+            (record.topics, record.updatedAt) = (profile.topics, profile.updatedAtMilliseconds.milliseconds)
             record.mutedTopics = profile.mutedTopics
             record.endedTopics = profile.endedTopics.suffix(EndedTopic.countMax).map { ended in
                 var entry = EndedTopic()
-                (entry.topic, entry.endedAt) = (ended.name, ended.atMilliseconds)
+                (entry.topic, entry.endedAt) = (ended.name, ended.atMilliseconds.milliseconds)
                 return entry
             }
             record.formerNames = profile.formerNames.map { former in
@@ -49,7 +50,9 @@ extension TransferRecord {
         record.tokens = table.tokens(at: slot).map { token in
             var entry = TransferRecord.DeviceToken()
             (entry.isStart, entry.digits) = (token.destination.kind == .startToken, token.destination.address)
-            (entry.attributesType, entry.registeredAt) = (token.attributesType, token.registeredAtMilliseconds)
+            (entry.attributesType, entry.registeredAt) = (
+                token.attributesType, token.registeredAtMilliseconds.milliseconds
+            )
             entry.quarantine = token.fault?.name ?? ""
             entry.environment = TokenEnvironment(token.destination.environment)
             return entry

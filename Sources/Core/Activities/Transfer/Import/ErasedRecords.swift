@@ -4,6 +4,7 @@ import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
 import CarillonKeys
+import CarillonPrimitives
 import CarillonRows
 import Wire
 
@@ -17,7 +18,7 @@ struct ErasedRecords {
 
     init(among records: some Sequence<TransferRecord>, for importer: RecordImporter) {
         self.importer = importer
-        let exportedAt: Int64 = importer.options.exportedAt
+        let exportedAt = WallTime(milliseconds: importer.options.exportedAt)
         guard importer.registry.erasures.count > 0 else { return }
         for case (let key?, let lines) in Dictionary(grouping: records, by: \.key) where coversWhole(lines, of: key) {
             // Keep the activity if it has tokens from before the export. An earlier batch has imported those, so they
@@ -47,7 +48,10 @@ struct ErasedRecords {
     private func remainder(of audience: TransferRecord.Audience) -> TransferRecord.Audience? {
         var rest: TransferRecord.Audience = audience
         rest.event = anonymized(audience.event, of: audience.key)
-        rest.recipients.removeAll { isErased($0.user, $0.device, since: audience.event.acceptedAt, audience.key) }
+        rest.recipients.removeAll {
+            isErased(
+                $0.user, device: $0.device, since: WallTime(milliseconds: audience.event.acceptedAt), key: audience.key)
+        }
         guard rest != audience, rest.topics.isEmpty, rest.recipients.isEmpty else { return rest }
         // The activity's start records depend on its first start, so that one is kept, expired and without recipients.
         guard importer.events.keys.states[audience.key].map(importer.cards.importer.hasAudience) != true else {
@@ -59,7 +63,9 @@ struct ErasedRecords {
 
     private func anonymized(_ event: TransferRecord.Event, of key: Key) -> TransferRecord.Event {
         var event: TransferRecord.Event = event
-        if isErased(event.user, event.device, since: event.acceptedAt, key) { (event.user, event.device) = ([], []) }
+        if isErased(event.user, device: event.device, since: WallTime(milliseconds: event.acceptedAt), key: key) {
+            (event.user, event.device) = ([], [])
+        }
         return event
     }
 
@@ -68,32 +74,35 @@ struct ErasedRecords {
         var (anonymous, started): ([[UInt8]], Set<[UInt8]>) = ([], [])
         for line in lines {
             let users: [[UInt8]]
-            let time: Int64
+            let time: WallTime
             switch line {
             case .token(let token):
                 tokenCount += 1
                 if token.user.isEmpty { anonymous.append(token.device) }
-                (users, time) = (token.user.isEmpty ? [] : [token.user], token.registeredAt)
+                (users, time) = (token.user.isEmpty ? [] : [token.user], WallTime(milliseconds: token.registeredAt))
             case .state(let state):
-                (users, time) = (state.newest.user.isEmpty ? [] : [state.newest.user], state.newest.acceptedAt)
+                (users, time) = (
+                    state.newest.user.isEmpty ? [] : [state.newest.user],
+                    WallTime(milliseconds: state.newest.acceptedAt)
+                )
             case .audience(let audience):
                 guard audience.topics.isEmpty else { return false }
                 let isSingle: Bool = !audience.event.user.isEmpty || !audience.event.device.isEmpty
                 users = audience.recipients.map(\.user) + (isSingle ? [audience.event.user] : [])
-                (time, hasStart) = (audience.event.acceptedAt, true)
+                (time, hasStart) = (WallTime(milliseconds: audience.event.acceptedAt), true)
             case .start(let start):
                 started.insert(start.device)
                 (users, time) = ([start.user], importer.erasableTime(of: start))
             default: return false
             }
-            guard users.allSatisfy({ isErased($0, since: time, key) }) else { return false }
+            guard users.allSatisfy({ isErased($0, since: time, key: key) }) else { return false }
             hasErased = hasErased || !users.isEmpty
         }
         // The app of a started user may register its token without naming the user.
         return hasErased && anonymous.allSatisfy { hasStart && ($0.isEmpty ? tokenCount == 1 : started.contains($0)) }
     }
 
-    private func isErased(_ user: [UInt8], _ device: [UInt8] = [], since time: Int64, _ key: Key) -> Bool {
+    private func isErased(_ user: [UInt8], device: [UInt8] = [], since time: WallTime, key: Key) -> Bool {
         guard !user.isEmpty || !device.isEmpty, let app = importer.context.appIndex[key.app] else { return false }
         return importer.registry.wasErased(DeviceName(app: app, user: user, device: device), since: time)
     }

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Codes
 import LiveActivity
 import Wire
@@ -29,8 +30,10 @@ struct ImportedEvent {
             version: Version(epoch: epoch, sequence: event.version), originalSequence: event.version,
             instance: event.instance,
             timestampSeconds: event.timestamp, event: kind, important: event.important, flags: flags,
-            priority: event.priority, revision: event.revision, notBeforeMilliseconds: event.notBefore,
-            expiresAtMilliseconds: event.expiresAt, acceptedAtMilliseconds: event.acceptedAt, eventID: event.id,
+            priority: event.priority, revision: event.revision,
+            notBeforeMilliseconds: event.notBefore.map(WallTime.init(milliseconds:)),
+            expiresAtMilliseconds: event.expiresAt.map(WallTime.init(milliseconds:)),
+            acceptedAtMilliseconds: WallTime(milliseconds: event.acceptedAt), eventID: event.id,
             producer: event.producer, layout: layout, payload: report.payloadWithoutNulls ?? payload,
             lifecycle: event.lifecycle)
         (outcome, mayBeSent) = (try EventOutcome(name: event.outcome, reason: event.reason), event.mayBeSent)

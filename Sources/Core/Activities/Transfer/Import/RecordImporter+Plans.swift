@@ -26,7 +26,7 @@ extension RecordImporter {
             $0?.outcome == "accepted" ? $0?.id : nil
         }
         timeline.recover(
-            from: loss, unsettled: unsettled, newest: state.newest.id, recent: recent, now: now.wallMilliseconds)
+            from: loss, unsettled: unsettled, newest: state.newest.id, recent: recent, now: now.wall)
         return timeline
     }
 
@@ -46,10 +46,14 @@ extension RecordImporter {
             return
         }
         // The import skips a key that already has an event here, so its exported schedule is lost if that is newer.
-        let knownAt: Int64 = max(stored.acceptedAtMilliseconds, known.timeline?.acceptedAt ?? .min)
+        let knownAt: WallTime = max(
+            stored.acceptedAtMilliseconds,
+            (known.timeline?.acceptedAt).map(WallTime.init(milliseconds:)) ?? .distantPast)
         let isUnaware: Bool = runsWithoutPlans(known, of: state)
-        if knownAt < state.newest.acceptedAt || isUnaware && event?.kind == .end { report.add(event, isLost: true) }
-        if knownAt < timeline?.acceptedAt ?? .min || isUnaware {
+        if knownAt < WallTime(milliseconds: state.newest.acceptedAt) || isUnaware && event?.kind == .end {
+            report.add(event, isLost: true)
+        }
+        if knownAt < (timeline?.acceptedAt).map(WallTime.init(milliseconds:)) ?? .distantPast || isUnaware {
             for entry in missed + pending { report.add(entry, isLost: true) }
         }
         let lostEntries: [PlanView] = known.timeline?.plans(.lost) ?? []

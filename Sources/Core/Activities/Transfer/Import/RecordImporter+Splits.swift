@@ -4,6 +4,7 @@ import CarillonDevices
 import CarillonEvents
 import CarillonKeys
 import CarillonOperations
+import CarillonPrimitives
 import CarillonRows
 import Codes
 import Wire
@@ -22,7 +23,7 @@ extension RecordImporter {
         }
         guard !options.isDryRun else { return true }
         let split = AudienceSplit(id: line.id, shards: line.shards, residents: Set(line.residents))
-        partitions.add(try findOrCreate(line.key, usedAt: line.id), to: split)
+        partitions.add(try findOrCreate(line.key, usedAt: WallTime(milliseconds: line.id)), to: split)
         return true
     }
 
@@ -37,7 +38,7 @@ extension RecordImporter {
         }
         guard share.part == nil, let name, !share.includes(registry.table.home(of: name, token: token)),
             !share.includes(AudienceSplit.home(user: name.user[...], device: name.device[...])),
-            !registry.hasSignedOut(name, since: 0)
+            !registry.hasSignedOut(name, since: .zero)
         else { return }
         throw otherSplit(of: key)
     }

@@ -49,10 +49,10 @@ extension RecordImporter {
 
     /// The time that decides whether an erasure covers `start`. It is 0, which any erasure covers, unless the device is
     /// registered: a failover can advance the record's own time.
-    func erasableTime(of start: TransferRecord.Start) -> Int64 {
-        guard let app = context.appIndex[start.key.app] else { return start.since }
+    func erasableTime(of start: TransferRecord.Start) -> WallTime {
+        guard let app = context.appIndex[start.key.app] else { return WallTime(milliseconds: start.since) }
         let device = DeviceName(app: app, user: start.user, device: start.device)
-        return registry.table.slot(of: device) == nil ? 0 : start.since
+        return registry.table.slot(of: device) == nil ? .zero : WallTime(milliseconds: start.since)
     }
 
     func add(_ start: TransferRecord.Start) throws(Fault) -> Bool {
@@ -61,7 +61,11 @@ extension RecordImporter {
         let known: KeyState? = try find(start.key)
         guard known?.newest != nil || !options.isDryRun else { return true }
         let keyState: KeyState
-        if let known { keyState = known } else { keyState = try findOrCreate(start.key, usedAt: start.since) }
+        if let known {
+            keyState = known
+        } else {
+            keyState = try findOrCreate(start.key, usedAt: WallTime(milliseconds: start.since))
+        }
         guard start.instance <= keyState.instance else { throw conflict(keyState, start.instance) }
         let device = DeviceName(app: keyState.account.app, user: start.user, device: start.device)
         guard start.instance == cards.queries.starts(of: keyState).instance,

@@ -18,12 +18,14 @@ extension RecordImporter {
         if token.run != nil { try require(.tokenRuns) }
         var row = TokenRow(
             activity: Array(token.key.nameBytes), instance: token.instance,
-            registeredAtMilliseconds: token.registeredAt, user: token.user, device: token.device)
+            registeredAtMilliseconds: WallTime(milliseconds: token.registeredAt), user: token.user, device: token.device
+        )
         row.fault = try fault(named: token.quarantine)
         (row.environment, row.run) = (Destination.Environment(token.environment), token.run)
         let (tokens, known) = (events.tokens, events.keys.states[token.key])
         guard tokens.active[destination] == nil, tokens.quarantine[destination] == nil,
-            !registry.hasSignedOut(row.deviceName(app: destination.app), since: token.registeredAt)
+            !registry.hasSignedOut(
+                row.deviceName(app: destination.app), since: WallTime(milliseconds: token.registeredAt))
         else { return false }
         if let known, !row.awaitsRun, !known.takesTokens(of: token.instance) || isObsolete(row, of: known) {
             guard token.instance > known.instance, !known.takesTokens(of: token.instance) else { return false }
@@ -33,7 +35,7 @@ extension RecordImporter {
         guard tokens.hasRoom(for: destination, known, token.instance) else {
             throw tokenLimit(of: token.key, app: destination.app)
         }
-        let keyState: KeyState = try findOrCreate(token.key, usedAt: token.registeredAt)
+        let keyState: KeyState = try findOrCreate(token.key, usedAt: WallTime(milliseconds: token.registeredAt))
         keyState.noteToken(of: token.instance)
         guard row.fault == nil else {
             events.rejections.restoreQuarantined(destination, keyState, row, nil)
@@ -58,7 +60,11 @@ extension RecordImporter {
     /// Whether the device has replaced the token or closed the activity since the export.
     private func isObsolete(_ row: TokenRow, of keyState: KeyState) -> Bool {
         let owner = TokenOwner(keyState: keyState, instance: row.instance, user: row.user, device: row.device)
-        if let other = events.tokens.active[owner], other.registeredAtMilliseconds > options.exportedAt { return true }
+        if let other = events.tokens.active[owner],
+            other.registeredAtMilliseconds > WallTime(milliseconds: options.exportedAt)
+        {
+            return true
+        }
         guard let start = cards.queries.starts(of: keyState).start(on: row.deviceName(app: keyState.account.app)),
             start.instance == row.instance, start.state == .dismissed || start.state == .ended
         else { return false }
@@ -96,8 +102,9 @@ extension RecordImporter {
         guard link.instance == 0 || keyState?.newest != nil else { throw missing("state", of: link.key) }
         let shard: UInt16 = context.shards.shard(of: link.key)
         let row = ActivityChannelRow(
-            activity: Array(link.key.nameBytes), instance: link.instance, createdAt: link.createdAt,
-            deleteAt: link.deleteAt.map(Moment.bounded(milliseconds:)))
+            activity: Array(link.key.nameBytes), instance: link.instance,
+            createdAt: WallTime(milliseconds: link.createdAt),
+            deleteAt: link.deleteAt.map(WallTime.init(clamping:)))
         cards.importer.link(channel, row, in: shard, to: keyState)
         guard let keyState else { return true }
         for subscriber in keyState.channels(of: link.instance) where subscriber.key == channel {
@@ -116,7 +123,9 @@ extension RecordImporter {
         let name = DeviceName(app: try index(ofApp: device.app), user: device.user, device: device.device)
         let (profile, tokens) = try contents(of: device, name)
         let table: DeviceTable = registry.table
-        let lastUse: Int64 = tokens.reduce(device.updatedAt ?? 0) { max($0, $1.registeredAtMilliseconds) }
+        let lastUse: WallTime = tokens.reduce(device.updatedAt.map(WallTime.init(milliseconds:)) ?? .zero) {
+            max($0, $1.registeredAtMilliseconds)
+        }
         guard !registry.hasSignedOut(name, since: lastUse),
             tokens.allSatisfy({ table.owner(of: $0.destination) ?? name == name })
         else { return false }
@@ -143,7 +152,8 @@ extension RecordImporter {
                 destination: Destination(
                     kind: entry.isStart ? .startToken : .ordinaryToken, app: name.app, address: entry.digits
                 ).with(Destination.Environment(entry.environment)),
-                attributesType: entry.attributesType, registeredAtMilliseconds: entry.registeredAt,
+                attributesType: entry.attributesType,
+                registeredAtMilliseconds: WallTime(milliseconds: entry.registeredAt),
                 fault: try fault(named: entry.quarantine))
         }
         var update = DeviceUpdate(name: name)
@@ -162,12 +172,12 @@ extension RecordImporter {
         var profile = DeviceProfile()
         profile.apply(update, topicScope: [])
         profile.endedTopics = device.endedTopics.map {
-            DeviceProfile.EndedTopic(name: $0.topic, atMilliseconds: $0.endedAt)
+            DeviceProfile.EndedTopic(name: $0.topic, atMilliseconds: WallTime(milliseconds: $0.endedAt))
         }
         profile.formerNames = try formerNames(of: device)
         if profile.hasAppendix || tokens.first?.destination.provider == .fcm { try require(.cardControl) }
         guard device.updatedAt != nil || tokens.isEmpty || profile != DeviceProfile() else { return (nil, tokens) }
-        profile.updatedAtMilliseconds = device.updatedAt ?? now.wallMilliseconds
+        profile.updatedAtMilliseconds = device.updatedAt.map(WallTime.init(milliseconds:)) ?? now.wall
         return (profile, tokens)
     }
 

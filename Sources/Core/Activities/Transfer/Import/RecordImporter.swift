@@ -32,7 +32,7 @@ struct RecordImporter {
 
     var now: Moment { context.now }
     /// Unless the import resumes, anything may have happened since the export.
-    var loss: DataLoss { DataLoss(before: options.resumes ? .min : .max, now: now.wallMilliseconds) }
+    var loss: DataLoss { DataLoss(before: options.resumes ? .distantPast : .distantFuture, now: now.wall) }
     /// Why an imported event is not sent. An import that resumes loses nothing, so it reports nothing as lost.
     var closure: FutureState.Event { options.resumes ? .closed : .recovered }
 
@@ -74,7 +74,7 @@ struct RecordImporter {
         return nil
     }
 
-    func findOrCreate(_ key: Key, usedAt time: Int64) throws(Fault) -> KeyState {
+    func findOrCreate(_ key: Key, usedAt time: WallTime) throws(Fault) -> KeyState {
         let app: UInt16 = try index(ofApp: key.app)
         guard let keyState = events.keys.states[key] ?? events.keys.makeKeyState(key, app: app) else {
             throw context.outbox.keyLimit
@@ -94,7 +94,8 @@ struct RecordImporter {
     func lacksState(of keyState: KeyState, isBehind: Bool) -> Bool {
         guard let state = keyState.current else { return isBehind && options.resumes }
         return !state.isExpired(now: now)
-            && (isBehind || !state.isSettled || state.record.acceptedAtMilliseconds > options.exportedAt)
+            && (isBehind || !state.isSettled
+                || state.record.acceptedAtMilliseconds > WallTime(milliseconds: options.exportedAt))
     }
 
     // MARK: States
@@ -111,7 +112,7 @@ struct RecordImporter {
         reportPlans(of: state, newest, timeline, known: known)
         guard known?.newest == nil else { return false }
         guard !options.isDryRun else { return true }
-        let keyState: KeyState = try findOrCreate(state.key, usedAt: state.newest.acceptedAt)
+        let keyState: KeyState = try findOrCreate(state.key, usedAt: WallTime(milliseconds: state.newest.acceptedAt))
         retention.forgetStarts(keyState, before: state.newest.instance)
         keyState.restore(imported: EventRecord(newest.fields), recent: recent)
         cards.noteCreator(keyState, state.newest.producer)

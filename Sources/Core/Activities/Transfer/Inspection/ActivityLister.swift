@@ -118,12 +118,12 @@ package final class ActivityLister {
             activity: keyState.key.name, instance: keyState.instance, status: status?.rawValue ?? "none")
         (entry.lost, entry.lostCount) = (Array(lost.prefix(PlanView.listedMax)), lost.count)
         entry.isChannel = keyState.isChannel
-        entry.updatedAtMilliseconds = keyState.newest?.record.acceptedAtMilliseconds ?? 0
+        entry.updatedAtMilliseconds = (keyState.newest?.record.acceptedAtMilliseconds ?? .zero).milliseconds
         (entry.tokenCount, entry.scheduledCount) = (
             keyState.wholeTokenCount(of: keyState.instance), cards.schedules.count(of: keyState)
         )
         entry.scheduled = cards.schedules.views(of: keyState)
-        entry.endsAtMilliseconds = keyState.scheduledEnd(now: context.now)
+        entry.endsAtMilliseconds = keyState.scheduledEnd(now: context.now)?.milliseconds
         (entry.cardCount, entry.isCancelled) = (cards.census(of: keyState).cards, cards.isCancelled(keyState))
         (entry.isHeld, entry.heldStartCount) = (hasHeldEvent(keyState), heldStartCount(of: keyState))
         (entry.isCutShort, entry.dispute) = (keyState.isCutShort, keyState.dispute)
@@ -133,8 +133,9 @@ package final class ActivityLister {
 
     private func hasHeldEvent(_ keyState: KeyState) -> Bool {
         guard context.holdsEvents(of: keyState) else { return false }
-        let turnAt: Int64 = keyState.nextTurn(now: context.now).map { $0.notBefore ?? .min } ?? .max
-        return min(turnAt, keyState.nextEntryMilliseconds ?? .max) <= context.now.wallMilliseconds
+        let turnAt: WallTime =
+            keyState.nextTurn(now: context.now).map { $0.notBefore ?? .distantPast } ?? .distantFuture
+        return min(turnAt, keyState.nextEntryMilliseconds ?? .distantFuture) <= context.now.wall
             || keyState.share?.others.unsentSeconds != nil
     }
 
@@ -148,7 +149,7 @@ extension ScheduleEditor {
     func views(of keyState: KeyState) -> [ScheduledStartView] {
         starts(of: keyState, atMost: ScheduledStartView.listedMax).map { start in
             ScheduledStartView(
-                id: start.eventID, notBeforeMilliseconds: start.dueAt, topics: start.targets.topics,
+                id: start.eventID, notBeforeMilliseconds: start.dueAt.milliseconds, topics: start.targets.topics,
                 recipients: start.targets.recipients.lazy.map { (user: $0.user, device: $0.device) })
         }
     }

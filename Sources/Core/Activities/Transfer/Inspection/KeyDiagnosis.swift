@@ -17,8 +17,8 @@ package struct KeyDiagnosis: Sendable {
     package var frozen: [FrozenCards] = []
     package var noChannel: NoChannel?
     package var silencedEventID: [UInt8]?
-    /// The `stale-date` of the activity's current state, in milliseconds since 1970; nil if it has none.
-    package var staleAt: Int64?
+    /// The `stale-date` of the activity's current state; nil if it has none.
+    package var staleAt: WallTime?
     package var timeline: TimelineView?
     package var doubts: [PhoneDoubt] = []
     /// How many events of priority 10 the activity has sent in its current hour, and `priority_10_per_hour` if that is

@@ -49,12 +49,12 @@ package final class KeyInspector {
     /// `milliseconds`. Events that are withheld for lack of rights are left to `OwnerStatus.withheldEvents`.
     package func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
         var found: [UInt16: LateStates] = [:]
-        let limit = now.bootMilliseconds &- milliseconds
+        let limit = now.boot &- milliseconds
         for entry in events.monitor.lacking(before: limit, atMost: Self.lateMax, now: now)
         where cards.delay(of: entry.item) != .rights {
             let app = entry.item.account.app
             var late = found[app] ?? LateStates(app: app, example: entry.item.key)
-            let age = now.bootMilliseconds &- entry.milliseconds
+            let age = now.boot &- entry.time
             if age > late.milliseconds {
                 (late.milliseconds, late.example) = (age, entry.item.key)
                 late.reason = events.monitor.obstacle(entry.item)
@@ -64,7 +64,7 @@ package final class KeyInspector {
             late.destinations += max(1, events.monitor.unservedCount(entry.item))
             if entry.item.isChannel { late.channels += 1 }
             // A key that was released recently is just waiting for its next regular turn, and is not counted.
-            if entry.item.waiting != nil, entry.item.releasedAtMilliseconds < now.wallMilliseconds - milliseconds {
+            if entry.item.waiting != nil, entry.item.releasedAtMilliseconds < now.wall - milliseconds {
                 late.waiting += 1
             }
             found[app] = late
@@ -162,7 +162,7 @@ package final class KeyInspector {
     }
 
     private func isLate(_ keyState: KeyState, _ now: Moment) -> Bool {
-        let age: Int64 = keyState.unsentSinceMilliseconds.map { now.bootMilliseconds - $0 } ?? 0
+        let age: Int64 = keyState.unsentSinceMilliseconds.map { now.boot - $0 } ?? 0
         guard age > Self.lateMilliseconds else { return false }
         return age > Self.pacedLateMilliseconds
             || waits.awaited(by: keyState, delay: cards.delay(of: keyState)) != .androidPacing
@@ -287,11 +287,11 @@ package final class KeyInspector {
 
     func keyRow(_ keyState: KeyState, _ now: Moment) -> KeyRow {
         let since = keyState.unsentSinceMilliseconds
-        let isReplaced = events.keys.channels.watch.wasReplaced(keyState.key, now: now.bootMilliseconds)
+        let isReplaced = events.keys.channels.watch.wasReplaced(keyState.key, now: now.boot)
         var row = KeyRow(
             key: keyState.instanceKey, event: keyState.newest?.record.event,
             acceptedAtMilliseconds: keyState.newest?.record.acceptedAtMilliseconds,
-            unsentMilliseconds: since.map { max(0, now.bootMilliseconds - $0) },
+            unsentMilliseconds: since.map { max(0, now.boot - $0) },
             delay: since == nil ? nil : cards.delay(of: keyState), outcome: events.monitor.lastOutcome(keyState),
             isTokenless: isTokenless(keyState),
             isPartial: events.monitor.misses[keyState]?.isPartial ?? false, deferral: keyState.deferral ?? "",
@@ -370,7 +370,7 @@ package final class KeyInspector {
         var found = KeyDiagnosis(
             hasLostChannel: cards.hasLostChannel(keyState) || keyState.share?.others.hasLostChannel == true,
             staleAt: cards.staleTime(of: keyState),
-            priorityUse: events.scheduler.priorities.use(of: keyState, now: now.bootMilliseconds))
+            priorityUse: events.scheduler.priorities.use(of: keyState, now: now.boot))
         found.noChannel = cards.counts(of: keyState).noChannel ?? keyState.share?.others.funnel.noChannel
         (found.silencedEventID, found.frozen) = (keyState.silencedEventID, cards.frozenCards(of: keyState))
         found.tokenFaults = keyState.share?.others.tokenFaults ?? [:]

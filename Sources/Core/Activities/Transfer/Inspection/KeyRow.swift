@@ -1,6 +1,7 @@
 package import CarillonActivityTypes
 package import CarillonCards
 package import CarillonDelivery
+package import CarillonPrimitives
 package import LiveActivity
 package import Wire
 
@@ -10,8 +11,8 @@ package struct KeyRow: Hashable, Sendable {
     package var key: Key
     /// The kind of the key's newest event; nil before the first.
     package var event: EventKind?
-    /// When the newest event was accepted, in milliseconds since 1970.
-    package var acceptedAtMilliseconds: Int64?
+    /// When the newest event was accepted.
+    package var acceptedAtMilliseconds: WallTime?
     /// How long its devices have lacked the newest event, in milliseconds; nil if nothing is unsent.
     package var unsentMilliseconds: Int64?
     /// Why the newest event has not reached the devices.
@@ -35,23 +36,23 @@ package struct KeyRow: Hashable, Sendable {
     package var refusedCount: Int = 0
     /// How many of its devices got no start because they have Live Activities or notifications turned off.
     package var turnedOffCount: Int = 0
-    /// When its first start is due, if that is still to come; in milliseconds since 1970.
-    package var startsAt: Int64?
-    /// When its next timeline entry is due, in milliseconds since 1970.
-    package var nextEntryAt: Int64?
-    /// When the key's scheduled end is due, in milliseconds since 1970; nil unless that is still to come.
-    package var endsAt: Int64?
-    /// The ended instance that a new token has joined most recently, and when, in milliseconds since 1970.
+    /// When its first start is due, if that is still to come;.
+    package var startsAt: WallTime?
+    /// When its next timeline entry is due.
+    package var nextEntryAt: WallTime?
+    /// When the key's scheduled end is due; nil unless that is still to come.
+    package var endsAt: WallTime?
+    /// The ended instance that a new token has joined most recently, and when.
     package var lateTokenInstance: UInt32?
-    package var lateTokenAt: Int64?
-    /// When the cards that wait for the next run get the last one's end, in milliseconds since 1970.
-    package var waitingCardsEndAt: Int64?
+    package var lateTokenAt: WallTime?
+    /// When the cards that wait for the next run get the last one's end.
+    package var waitingCardsEndAt: WallTime?
     /// Whether its users who have no card get its alerts as notifications.
     package var notifiesUsers: Bool = false
     package var isAppPaused: Bool = false
     package var dispute: Dispute?
-    /// When this owner last accepted a `put` or `end`, in milliseconds since 1970.
-    package var lastCallAt: Int64?
+    /// When this owner last accepted a `put` or `end`.
+    package var lastCallAt: WallTime?
     /// Nil unless it is known why no phone has a card.
     package var absence: CardAbsence?
     /// The update tokens that name a `run` that is not open.

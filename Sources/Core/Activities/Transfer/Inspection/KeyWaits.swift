@@ -53,7 +53,7 @@ struct KeyWaits {
         if row.awaited == .fcm, isPaced(keyState) { row.awaited = .androidPacing }
         let isOtherService: Bool = whole.awaited.map { ($0 == .apns) == isAndroid } ?? false
         if isOtherService || monitor.hasOvertakenStragglers(keyState) {
-            let age: Int64 = max(0, now.wallMilliseconds - newest.record.acceptedAtMilliseconds)
+            let age: Int64 = max(0, now.wall - newest.record.acceptedAtMilliseconds)
             (row.unsentMilliseconds, row.deferral) = (min(unsent, age), "")
             if row.delay == .apns { row.delay = .response }
         }

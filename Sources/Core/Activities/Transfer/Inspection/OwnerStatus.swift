@@ -32,7 +32,7 @@ package final class OwnerStatus {
     /// owner, and only while the activity runs.
     package func channelProblems(now: Moment) -> [ChannelProblems] {
         lazy var running: Set<Key> = channelsOfRunningActivities(now: now)
-        return events.keys.channels.watch.problems(now: now.bootMilliseconds) {
+        return events.keys.channels.watch.problems(now: now.boot) {
             !$0.isOfAutomaticChannel || running.contains($0)
         }
     }
@@ -63,16 +63,16 @@ package final class OwnerStatus {
     /// For each producer, the events that have been withheld for longer than `milliseconds` because it has lost the
     /// right to publish them.
     package func withheldEvents(longerThan milliseconds: Int64, now: Moment) -> [WithheldEvents] {
-        var found: [[UInt8]: (keyCount: Int, since: Int64)] = [:]
+        var found: [[UInt8]: (keyCount: Int, since: BootTime)] = [:]
         let holds: [KeyHolds.Hold] = events.scheduler.holds.all + cards.queries.holds
-        for (producer, since) in holds where now.bootMilliseconds - since > milliseconds {
+        for (producer, since) in holds where now.boot - since > milliseconds {
             let known = found[producer] ?? (0, since)
             found[producer] = (known.keyCount + 1, min(known.since, since))
         }
         return found.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { producer, held in
             WithheldEvents(
                 producer: String(decoding: producer, as: UTF8.self), keyCount: held.keyCount,
-                millisecondsLeft: max(0, held.since + KeyHolds.withheldMilliseconds - now.bootMilliseconds))
+                millisecondsLeft: max(0, held.since + KeyHolds.withheldMilliseconds - now.boot))
         }
     }
 
@@ -118,6 +118,6 @@ package final class OwnerStatus {
 
     /// How many events of priority 10 the app has sent or had demoted, and which key uses the most.
     package func priorityUse(app: UInt16, now: Moment) -> PriorityUse {
-        events.scheduler.priorities.use(of: app, now: now.bootMilliseconds)
+        events.scheduler.priorities.use(of: app, now: now.boot)
     }
 }

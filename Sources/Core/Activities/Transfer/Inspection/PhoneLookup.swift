@@ -85,7 +85,7 @@ package final class PhoneLookup {
         search.follow(direct, among: Array(known.joined()), isComplete: !isLarge)
         let devices: [DeviceName] = Array(search.sortedDevices.prefix(DeviceTable.devicesPerUserMax))
         let named: [DeviceName] = devices.filter(\.isNamed)
-        let (cancellations, leftToApp): ([Pair: Int64], Set<Pair>) = cardlessPairs(of: named, among: activities)
+        let (cancellations, leftToApp): ([Pair: WallTime], Set<Pair>) = cardlessPairs(of: named, among: activities)
         let pairs: [Pair] = self.pairs(named, among: activities).union(cancellations.keys).union(leftToApp).sorted {
             $0.keyState > $1.keyState
         }
@@ -104,7 +104,7 @@ package final class PhoneLookup {
             else { continue }
             rows.append(row(entry, now))
         }
-        rows += pairs.map { row($0, cancelledAt: cancellations[$0], isLeftToApp: leftToApp.contains($0), now) }
+        rows += pairs.map { row($0, cancelledAt: cancellations[$0], isLeftToApp: leftToApp.contains($0), now: now) }
         if context.shards.owns(Shard.registry) {
             for device in devices where rows.count <= Self.phonesMax { rows += tokens(of: device) }
         }
@@ -120,11 +120,11 @@ package final class PhoneLookup {
             unregistered: direct.isEmpty ? unregistered(text, among: activities, now) : [], isWhole: isWhole)
     }
 
-    /// When each device's start was last cancelled, in milliseconds since 1970, and whose card only the app starts.
+    /// When each device's start was last cancelled, and whose card only the app starts.
     private func cardlessPairs(of devices: [DeviceName], among activities: [KeyState]) -> (
-        cancellations: [Pair: Int64], leftToApp: Set<Pair>
+        cancellations: [Pair: WallTime], leftToApp: Set<Pair>
     ) {
-        var (cancellations, leftToApp): ([Pair: Int64], Set<Pair>) = ([:], [])
+        var (cancellations, leftToApp): ([Pair: WallTime], Set<Pair>) = ([:], [])
         for match in inspector.starts.cardlessStarts(for: devices, among: activities) {
             let pair = Pair(keyState: match.keyState, device: match.name)
             if let time = match.cancelledAt {
@@ -178,32 +178,32 @@ package final class PhoneLookup {
         return Set(patterns).flatMap { tokens.active.tokens(matching: $0) } + reported.compactMap { tokens.active[$0] }
     }
 
-    private func row(_ pair: Pair, cancelledAt: Int64?, isLeftToApp: Bool, _ now: Moment) -> PhoneRow {
+    private func row(_ pair: Pair, cancelledAt: WallTime?, isLeftToApp: Bool, now: Moment) -> PhoneRow {
         let (keyState, device): (KeyState, DeviceName) = (pair.keyState, pair.device)
         var row = PhoneRow(
             app: device.app, name: inspector.keyRow(keyState, now),
             start: cards.queries.starts(of: keyState).start(on: device))
         row.isLeftToApp = isLeftToApp && row.start == nil
         guard let explanation = cards.queries.explain(device, in: keyState) else { return row }
-        row.card = card(pair, explanation, cancelledAt: row.start == nil ? cancelledAt : nil)
+        row.card = card(pair, explanation: explanation, cancelledAt: row.start == nil ? cancelledAt : nil)
         let channel: Subscriber? = keyState.channel(of: keyState.instance, isMuted: explanation.isMuted)
         row.name = row.name.map { narrow($0, to: pair, explanation.isOnChannel ? channel : nil, now) }
         if let limit = explanation.limit, row.start?.reason != limit.rawValue {
             row.start = ActivityStart(
-                name: device, instance: keyState.instance, state: .refused, sinceMilliseconds: now.wallMilliseconds,
+                name: device, instance: keyState.instance, state: .refused, sinceMilliseconds: now.wall,
                 reason: limit.rawValue)
         }
         // Make up a start record for a scheduled or queued start, because readers of release 0.3 ignore `card`.
         if row.start == nil, explanation.reason == .scheduled || explanation.reason == .starting {
             row.start = ActivityStart(
-                name: device, instance: keyState.instance, state: .wanted, sinceMilliseconds: now.wallMilliseconds,
+                name: device, instance: keyState.instance, state: .wanted, sinceMilliseconds: now.wall,
                 reason: "")
         }
         return row
     }
 
     /// Describes a device's card for `why`, with the details that belong to `explanation.reason`.
-    private func card(_ pair: Pair, _ explanation: CardExplanation, cancelledAt: Int64?) -> PhoneRow.Card {
+    private func card(_ pair: Pair, explanation: CardExplanation, cancelledAt: WallTime?) -> PhoneRow.Card {
         let (keyState, device): (KeyState, DeviceName) = (pair.keyState, pair.device)
         var card = PhoneRow.Card(
             device: device, explanation: explanation, staleAt: cards.staleTime(of: keyState, on: device))
@@ -222,7 +222,7 @@ package final class PhoneLookup {
     private func describe(_ name: DeviceName) -> DeviceRow {
         let profile: DeviceProfile = registry.table.profile(of: name) ?? DeviceProfile()
         let own: [DeviceToken] = registry.table.tokens(of: name)
-        let seenAt: Int64 = own.map(\.registeredAtMilliseconds).max() ?? 0
+        let seenAt: WallTime = own.map(\.registeredAtMilliseconds).max() ?? .zero
         return DeviceRow(
             name: name, profile: profile, seenAt: max(seenAt, profile.updatedAtMilliseconds, profile.cardsReportedAt),
             hasStartToken: own.contains { $0.destination.kind == .startToken && $0.fault != .dead },

@@ -8,10 +8,10 @@ package struct PhoneRow: Hashable, Sendable {
     package struct Card: Hashable, Sendable {
         package var device: DeviceName
         package var explanation: CardExplanation
-        /// When the state on this card goes stale, in milliseconds since 1970.
-        package var staleAt: Int64?
-        /// When the device's start was cancelled, in milliseconds since 1970, if that is why it has no card.
-        package var cancelledAt: Int64?
+        /// When the state on this card goes stale.
+        package var staleAt: WallTime?
+        /// When the device's start was cancelled, if that is why it has no card.
+        package var cancelledAt: WallTime?
         package var typeMismatch: TypeMismatch?
         /// The activity's topic that the device has unfollowed, asking for its cards to be ended.
         package var endedTopic: DeviceProfile.EndedTopic?
@@ -28,15 +28,15 @@ package struct PhoneRow: Hashable, Sendable {
     package var isLeftToApp: Bool = false
 }
 
-/// What the registry knows of a device. Times are in milliseconds since 1970.
+/// What the registry knows of a device.
 package struct DeviceRow: Sendable {
     package var name: DeviceName
     package var profile: DeviceProfile
     /// When the device last registered or listed its cards; 0 if it is not registered.
-    package var seenAt: Int64
+    package var seenAt: WallTime
     package var hasStartToken: Bool
     /// When the device signed out; nil if it has not done so lately, or has registered since.
-    package var signedOutAt: Int64?
+    package var signedOutAt: WallTime?
     /// Whether the device uses APNs or FCM; nil if it has no token, since only that tells the platform.
     package var provider: PushProvider?
 }
@@ -45,8 +45,8 @@ package struct DeviceRow: Sendable {
 package struct UnregisteredRow: Sendable {
     package var recipient: DeviceName
     package var name: KeyRow
-    /// When the start was cancelled, in milliseconds since 1970; nil if it was not.
-    package var cancelledAt: Int64?
+    /// When the start was cancelled; nil if it was not.
+    package var cancelledAt: WallTime?
 }
 
 /// Everything that one node has found about a token, user or device.

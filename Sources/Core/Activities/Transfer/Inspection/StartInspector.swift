@@ -21,8 +21,8 @@ struct StartInspector {
     struct Match {
         let keyState: KeyState
         let name: DeviceName
-        /// When the start was cancelled, in milliseconds since 1970; nil if it was not.
-        let cancelledAt: Int64?
+        /// When the start was cancelled; nil if it was not.
+        let cancelledAt: WallTime?
     }
 
     /// Most starts, topics and recipients that one query compares.

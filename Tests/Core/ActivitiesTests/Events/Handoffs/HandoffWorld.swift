@@ -34,7 +34,7 @@ struct HandoffWorld {
         let destination: Destination
         let item: PushItem
         let epoch: UInt64
-        let at: Int64
+        let at: BootTime
     }
 
     private let key = CoreDriver.activity()
@@ -74,7 +74,7 @@ struct HandoffWorld {
         for number in 0..<tokenCount { toggleToken(number) }
     }
 
-    private var time: Int64 { driver.now.bootMilliseconds }
+    private var time: BootTime { driver.now.boot }
     private var keyState: KeyState? { driver.core.events.keys.states[key] }
     private var records: [StoredEvent] { [keyState?.protected, keyState?.newest].compactMap { $0 } }
 

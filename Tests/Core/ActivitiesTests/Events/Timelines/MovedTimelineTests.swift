@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCoreFixtures
+import CarillonPrimitives
 import LiveActivity
 import Testing
 import Wire
@@ -10,13 +11,14 @@ import Wire
 
     private mutating func book(_ start: PublishInput, at second: Int64 = 1_000) {
         var start = start
-        start.notBeforeMilliseconds = CoreDriver.start + second * 1_000
+        start.notBeforeMilliseconds = WallTime(milliseconds: CoreDriver.start + second * 1_000)
         #expect(site.publish(start) == [])
     }
 
     private mutating func move(to second: Int64, withTimeline: Bool = true) -> Bool {
         let time = CoreDriver.start + second * 1_000
-        var move = ScheduleInput(origin: 1, .move(notBeforeMilliseconds: time), key: CoreDriver.activity())
+        var move = ScheduleInput(
+            origin: 1, .move(notBeforeMilliseconds: WallTime(milliseconds: time)), key: CoreDriver.activity())
         move.movesTimeline = withTimeline
         return site.send(.schedule(move)).refusals.isEmpty
     }

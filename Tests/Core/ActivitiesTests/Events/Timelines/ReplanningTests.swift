@@ -88,9 +88,11 @@ import Wire
 
     @Test(arguments: [false, true]) mutating func aMovedStartTakesItsTimelineOrSaysSo(movesTimeline: Bool) {
         var start = Stadium.start("booked", user: "ann").carrying(.at(7_000, "late"), .at(8_000, ends: true))
-        start.notBeforeMilliseconds = CoreDriver.start + 6_000_000
+        start.notBeforeMilliseconds = WallTime(milliseconds: CoreDriver.start + 6_000_000)
         site.publish(start)
-        var move = ScheduleInput(origin: 1, .move(notBeforeMilliseconds: CoreDriver.start + 1_000_000), key: start.key)
+        var move = ScheduleInput(
+            origin: 1, .move(notBeforeMilliseconds: WallTime(milliseconds: CoreDriver.start + 1_000_000)),
+            key: start.key)
         move.movesTimeline = movesTimeline
         let reply = Reply.cards(.rescheduled(starts: 1, timeline: movesTimeline ? .moved : .stayed))
         for _ in 0..<2 { #expect(site.send(.schedule(move)).replies == [reply]) }

@@ -57,7 +57,7 @@ extension Stadium {
     /// Goes to each of these seconds since the test began, and lets APNs accept everything there.
     mutating func visit(_ seconds: Int64...) {
         for second in seconds {
-            wait(max(0, CoreDriver.start + second * 1_000 - driver.now.wallMilliseconds))
+            wait(max(0, CoreDriver.start + second * 1_000 - driver.now.wall.milliseconds))
             run()
         }
     }

@@ -1,3 +1,4 @@
+import CarillonClockLiterals
 import CarillonCoreFixtures
 import CarillonCoreTypes
 import CarillonDelivery
@@ -23,7 +24,7 @@ import Wire
 
     private func start(_ id: String, user: String = "aa", at second: Int64? = nil) -> PublishInput {
         var start: PublishInput = Stadium.start(id, user: user)
-        start.notBeforeMilliseconds = second.map { CoreDriver.start + $0 * 1_000 }
+        start.notBeforeMilliseconds = second.map { CoreDriver.start + $0 * 1_000 }.map(WallTime.init(milliseconds:))
         return start
     }
 
@@ -48,7 +49,8 @@ import Wire
     }
 
     @Test mutating func aStartMovesPastItsEndOnceTheTimelineHasMoved() {
-        let move: ScheduleInput.Operation = .move(notBeforeMilliseconds: CoreDriver.start + 400_000)
+        let move: ScheduleInput.Operation = .move(
+            notBeforeMilliseconds: WallTime(milliseconds: CoreDriver.start + 400_000))
         stadium.deliver(start("a", at: 100).carrying(.at(300, ends: true)))
         #expect(change(move) == ["bad-field"])
         stadium.deliver(Stadium.event("later").carrying(.at(600, ends: true)))
@@ -61,7 +63,8 @@ import Wire
 
     @Test mutating func aScheduledStartTakesItsTimelineAlong() {
         stadium.deliver(start("a", at: 100).carrying(.at(200, "x"), .at(300, ends: true)))
-        #expect(change(.move(notBeforeMilliseconds: CoreDriver.start + 300_000)) == ["bad-field"])
+        #expect(
+            change(.move(notBeforeMilliseconds: WallTime(milliseconds: CoreDriver.start + 300_000))) == ["bad-field"])
         #expect(change(.cancel).isEmpty && stadium.entryResults == nil)
         #expect(stadium.publish(start("b", at: 100).carrying(.at(200, ends: true))).isEmpty)
         #expect(stadium.publish(start("c", at: 400)).isEmpty && stadium.entryResults == nil)
@@ -94,7 +97,7 @@ import Wire
         var early: PublishInput = start("a", at: 9_000).carrying(.at(10_000, "x"))
         early.lifecycle.staleAfterSeconds = 60
         stadium.deliver(early)
-        #expect(change(.move(notBeforeMilliseconds: CoreDriver.start + 100_000)).isEmpty)
+        #expect(change(.move(notBeforeMilliseconds: WallTime(milliseconds: CoreDriver.start + 100_000))).isEmpty)
         stadium.visit(100)
         #expect(stadium.starts.map { $0.has(#""stale-date":\#(CoreDriver.start / 1_000 + 10_060)"#) } == [true])
     }

@@ -22,9 +22,9 @@ import Wire
         parking.deliver(paid)
         for (second, expected) in [(600, ["paid"]), (1_200, ["paid", "expiring!"])] as [(Int64, [String])] {
             if crashes { parking.crash() }
-            parking.wait(CoreDriver.start + second * 1_000 - 1 - parking.driver.now.wallMilliseconds)
+            parking.wait(CoreDriver.start + second * 1_000 - 1 - parking.driver.now.wall.milliseconds)
             #expect(parking.inLanes.isEmpty && parking.states == expected)
-            #expect(parking.driver.core.nextDeadline == parking.driver.now.bootMilliseconds + 1)
+            #expect(parking.driver.core.nextDeadline == parking.driver.now.boot + 1)
             parking.wait(1)
             #expect(parking.inLanes.map(\.item.priority) == [10])
             parking.run()
@@ -36,7 +36,7 @@ import Wire
 
     @Test(arguments: [false, true]) mutating func aCrashWhileAnEntryIsPublishedAlertsOnce(isCommitted: Bool) {
         parking.deliver(paid)
-        parking.driver.now.wallMilliseconds = CoreDriver.start + 600_000
+        parking.driver.now.wall = WallTime(milliseconds: CoreDriver.start + 600_000)
         if isCommitted { parking.wait(0) } else { #expect(parking.driver.send(.tick).offers.isEmpty) }
         parking.crash()
         parking.run()
@@ -92,7 +92,7 @@ import Wire
         parking.deliver(
             Stadium.event("u").carrying(
                 .at(100, "one", alert: "a"), .at(200, "two"), .at(300, alert: "b"), .at(900, ends: true)))
-        parking.driver.now.wallMilliseconds = CoreDriver.start + second * 1_000
+        parking.driver.now.wall = WallTime(milliseconds: CoreDriver.start + second * 1_000)
         parking.crash()
         parking.run()
         #expect(parking.states == ["u", state] && parking.entryResults == ["skipped", "skipped", result, "pending"])
@@ -113,10 +113,10 @@ import Wire
         parking.driver.core.maySend = false
         if let updatedAt {
             parking.driver.now = parking.driver.now.advanced(
-                byMilliseconds: CoreDriver.start + updatedAt * 1_000 - parking.driver.now.wallMilliseconds)
+                byMilliseconds: CoreDriver.start + updatedAt * 1_000 - parking.driver.now.wall.milliseconds)
             parking.driver.publishDurably(Stadium.event("new"))
         }
-        parking.driver.now.wallMilliseconds = CoreDriver.start + 310_000
+        parking.driver.now.wall = WallTime(milliseconds: CoreDriver.start + 310_000)
         parking.crash()
         parking.run()
         #expect(parking.states.last == state)
@@ -125,7 +125,7 @@ import Wire
     @Test mutating func aClockThatIsSetBackRepeatsNothing() {
         parking.deliver(paid)
         parking.visit(600)
-        parking.driver.now.wallMilliseconds -= 300_000
+        parking.driver.now.wall -= 300_000
         parking.visit(600, 1_190)
         #expect(parking.states == ["paid", "expiring!"])
         parking.visit(1_200)
@@ -184,9 +184,9 @@ import Wire
     @Test mutating func anUpdateIsNotScheduledBehindAnEntry() {
         parking.deliver(paid)
         var later: PublishInput = Stadium.event("later")
-        later.notBeforeMilliseconds = CoreDriver.start + 601_000
+        later.notBeforeMilliseconds = WallTime(milliseconds: CoreDriver.start + 601_000)
         #expect(parking.publish(later) == ["bad-field"])
-        later.notBeforeMilliseconds = CoreDriver.start + 300_000
+        later.notBeforeMilliseconds = WallTime(milliseconds: CoreDriver.start + 300_000)
         parking.deliver(later)
         parking.visit(300, 600)
         #expect(parking.states == ["paid", "later", "expiring!"])
@@ -214,7 +214,7 @@ import Wire
         driver.now = driver.now.advanced(byMilliseconds: 600_000)
         func fired() -> Int { driver.endTurn().writes.count { $0.kind == StoredKind.timeline.rawValue } }
         #expect(fired() == 512)
-        #expect(driver.core.nextDeadline ?? .max <= driver.now.bootMilliseconds + 1)
+        #expect(driver.core.nextDeadline ?? .distantFuture <= driver.now.boot + 1)
         #expect(fired() == 88)
     }
 }

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Wire
 
 /// Finds the `Presence` of a record's card in the phone's list.
@@ -54,11 +55,11 @@ struct ListReader {
     /// Whether the card of a generation was at its time limit when it was first known to have stopped.
     private func hadRunOut(_ generation: UInt16) -> Bool {
         guard let time = startTime(of: generation) else { return false }
-        let noticedAt: Int64 = sent.phase == .closed(.ended) ? min(sent.since, seen.reportedAt) : seen.reportedAt
+        let noticedAt: WallTime = sent.phase == .closed(.ended) ? min(sent.since, seen.reportedAt) : seen.reportedAt
         return seen.phone.hasEnded(cardStartedAt: time, by: noticedAt + Tolerance.lifetimeMargin)
     }
 
-    private func startTime(of generation: UInt16) -> Int64? {
+    private func startTime(of generation: UInt16) -> WallTime? {
         if generation == card.generation { return card.sentAt }
         return [card.predecessor?.sentAt, renewalAge.map { card.sentAt - $0 }].compactMap(\.self).min()
     }

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Wire
 
 /// What a phone shows of one activity, as far as its reports and its record tell. It knows nothing of what is wanted.
@@ -6,9 +7,9 @@ struct PhoneState {
     let presence: Presence
     private let sent: CardRecord
     private let seen: Seen
-    private let now: Int64
+    private let now: WallTime
 
-    init(_ sent: CardRecord, _ seen: Seen, renewalAge: Int64?, now: Int64) {
+    init(_ sent: CardRecord, seen: Seen, renewalAge: Int64?, now: WallTime) {
         (self.sent, self.seen, self.now) = (sent, seen, now)
         let reader: ListReader? = sent.card.map { ListReader(card: $0, sent: sent, seen: seen, renewalAge: renewalAge) }
         presence = reader?.presence ?? .unknown

@@ -1,6 +1,7 @@
 import CarillonActivityTypes
+package import CarillonPrimitives
 
-/// An entry of a phone's list of cards that has the status `running`. Times are in milliseconds since 1970.
+/// An entry of a phone's list of cards that has the status `running`.
 package struct RunningCard {
     /// What has become of the card since that list.
     enum Fate {
@@ -11,19 +12,19 @@ package struct RunningCard {
     }
 
     let generation: UInt16
-    let listedAt: Int64
+    let listedAt: WallTime
     /// Whether the list also has a later generation.
     let hasSuccessor: Bool
 
-    package init(generation: UInt16, listedAt: Int64, hasSuccessor: Bool) {
+    package init(generation: UInt16, listedAt: WallTime, hasSuccessor: Bool) {
         (self.generation, self.listedAt, self.hasSuccessor) = (generation, listedAt, hasSuccessor)
     }
 
     /// `beganAt` is when the activity's first start was due, and `loadedAt` when this owner loaded the activity.
-    func fate(by sent: CardRecord, beganAt: Int64, loadedAt: Int64 = 0, now: Int64) -> Fate {
+    func fate(by sent: CardRecord, beganAt: WallTime, loadedAt: WallTime = .zero, now: WallTime) -> Fate {
         guard let card = sent.card, generation <= card.generation else { return .running }
         // A start that was taken for lost, and repeated, may have arrived after all. Its card is no predecessor.
-        let old: (generation: Int, sentAt: Int64) =
+        let old: (generation: Int, sentAt: WallTime) =
             card.predecessor ?? (Int(card.generation) - Int(card.repeats) - 1, beganAt)
         if generation <= old.generation {
             return fate(asPredecessorOf: card, sentAt: old.sentAt, loadedAt: loadedAt, now: now)
@@ -33,7 +34,7 @@ package struct RunningCard {
         return max(sent.since, loadedAt) + Tolerance.endLead <= now ? .stopped : .running
     }
 
-    private func fate(asPredecessorOf card: Card, sentAt: Int64, loadedAt: Int64, now: Int64) -> Fate {
+    private func fate(asPredecessorOf card: Card, sentAt: WallTime, loadedAt: WallTime, now: WallTime) -> Fate {
         let mayHavePassedOnItsPlace: Bool = listedAt < card.sentAt
         if mayHavePassedOnItsPlace { return .running }
         if hasRunOut(sentAt: sentAt, now: now) { return .stopped }
@@ -47,11 +48,11 @@ package struct RunningCard {
         return card.hasRetired(generation) && isSoonAfterCheck ? .checked : .running
     }
 
-    private func hasRunOut(sentAt: Int64, now: Int64) -> Bool {
-        let limit: Int64 = Card.latestEnd(ifSentAt: sentAt)
+    private func hasRunOut(sentAt: WallTime, now: WallTime) -> Bool {
+        let limit: WallTime = Card.latestEnd(ifSentAt: sentAt)
         guard limit <= now else { return false }
         return listedAt < limit || hasHadTimeToGo(now: now)
     }
 
-    private func hasHadTimeToGo(now: Int64) -> Bool { listedAt + Tolerance.unreportedStop <= now }
+    private func hasHadTimeToGo(now: WallTime) -> Bool { listedAt + Tolerance.unreportedStop <= now }
 }

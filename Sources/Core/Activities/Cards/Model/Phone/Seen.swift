@@ -1,6 +1,7 @@
+import CarillonPrimitives
 import Wire
 
-/// What the phone has reported through its tokens and its lists of cards. Times are in milliseconds since 1970.
+/// What the phone has reported through its tokens and its lists of cards.
 struct Seen {
     /// What the phone's system does with cards, as `PushProvider` describes it. The rules never learn the platform.
     struct Capabilities {
@@ -9,7 +10,7 @@ struct Seen {
         var limitsCardLifetime: Bool = true
 
         /// Whether the system has ended a card at its time limit.
-        func hasEnded(cardStartedAt start: Int64, by time: Int64) -> Bool {
+        func hasEnded(cardStartedAt start: WallTime, by time: WallTime) -> Bool {
             limitsCardLifetime && time >= start + Tolerance.lifetime
         }
     }
@@ -18,14 +19,14 @@ struct Seen {
     enum Link: Equatable {
         case absent
         /// The app has registered it, which proves that it had a card then.
-        case updateToken(since: Int64)
+        case updateToken(since: WallTime)
         /// A start has added it, which proves nothing about the phone.
         case subscriber
     }
 
     var phone = Capabilities()
     /// When the card's update token was first registered; nil if there is none.
-    var tokenSince: Int64?
+    var tokenSince: WallTime?
     /// Whether the phone has registered itself between that token and its last list, which so cannot have crossed.
     var hasTokenBeforeList: Bool = false
     /// Whether that token came only after the event whose fallback is being decided, and so got it without its alert.
@@ -40,13 +41,13 @@ struct Seen {
     /// until then, as when its user returns by way of a guest.
     var mayHaveAlertedElsewhere: Bool = false
     /// When the phone last listed its cards; 0 if it never has.
-    var reportedAt: Int64 = 0
+    var reportedAt: WallTime = .zero
     /// Whether the phone may have listed its cards after `reportedAt`, in a list that was lost in a failover or
     /// handoff. Most lists are not stored (see `CardLayer.isRoutine`).
     var mayLackLaterList: Bool = false
     /// Since when the phone's lists have lacked the card of the latest start. The wait before the start is repeated
     /// counts from here, so that further lists do not prolong it.
-    var missingSince: Int64?
+    var missingSince: WallTime?
     /// The cards of this activity instance in the phone's last list.
     var cards: [ReportedCard] = []
     /// The highest generation in the phone's list for this activity name and instance, including cards left from an
@@ -66,16 +67,16 @@ struct Seen {
     /// Whether this is an Android phone that no start has subscribed.
     var isUnsubscribed: Bool { phone.subscribesAtStart && !hasToken }
     var hasToken: Bool { tokenSince != nil }
-    var listsCards: Bool { reportedAt > 0 }
+    var listsCards: Bool { reportedAt > .zero }
     var runningGenerations: [UInt16] { cards.filter { $0.status == .running }.map(\.generation) }
     var listsRunningCard: Bool { cards.contains { $0.status == .running } }
     var listsCurrentCard: Bool { cards.contains(where: \.isCurrent) }
     /// Whether no card runs, and one has lost its status, as a full phone's card does once it must have stopped.
     var listsOnlyLapsedCard: Bool { listsCurrentCard && !listsRunningCard }
     /// When the first of the lists came that lack the card.
-    var firstMissedAt: Int64 { missingSince ?? reportedAt }
+    var firstMissedAt: WallTime { missingSince ?? reportedAt }
 
-    func isOnline(at time: Int64) -> Bool { time < reportedAt + Tolerance.listFreshness }
+    func isOnline(at time: WallTime) -> Bool { time < reportedAt + Tolerance.listFreshness }
 }
 
 extension ReportedCard {

@@ -1,10 +1,11 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 
 /// The next step for one device and activity, and its reason.
 struct CardDecision: Equatable {
     enum Action: Equatable {
-        /// Nothing to do until a fact changes, or until a time in milliseconds since 1970.
-        case wait(until: Int64?)
+        /// Nothing to do until a fact changes, or until a time.
+        case wait(until: WallTime?)
         case start(StartPurpose, isQuiet: Bool)
         /// Records why no first start can be sent.
         case fail(StartFailure)
@@ -21,7 +22,7 @@ struct CardDecision: Equatable {
 
     init(_ action: Action, _ reason: CardReason) { (self.action, self.reason) = (action, reason) }
 
-    static func wait(_ reason: CardReason, until time: Int64? = nil) -> CardDecision {
+    static func wait(_ reason: CardReason, until time: WallTime? = nil) -> CardDecision {
         CardDecision(.wait(until: time), reason)
     }
 

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 
 /// When a card is renewed.
 extension CardPolicy {
@@ -9,8 +10,8 @@ extension CardPolicy {
         return first << Int64(min(attempt, Tolerance.renewalAttempts) - 1)
     }
 
-    /// When the next renewal attempt is due, in milliseconds since 1970; nil if the card is not renewed.
-    func renewalTime(of card: Card) -> Int64? {
+    /// When the next renewal attempt is due; nil if the card is not renewed.
+    func renewalTime(of card: Card) -> WallTime? {
         guard renews, card.attempts < Tolerance.renewalAttempts else { return nil }
         return card.sentAt + (card.isRenewing ? timeout(ofAttempt: card.attempts) : renewAfterMilliseconds)
     }

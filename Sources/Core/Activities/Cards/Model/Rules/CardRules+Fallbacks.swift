@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Wire
 
 /// The rules for sending an alert as an ordinary notification.
@@ -39,7 +40,7 @@ extension CardRules {
     /// It could not if the activity was without an owner, which also shows in a decision that comes late.
     private var hasSurelyDroppedAlert: Bool {
         guard let card = sent.card, card.hadAlert else { return false }
-        let arrivesBy: Int64 = card.sentAt + Tolerance.startArrival
+        let arrivesBy: WallTime = card.sentAt + Tolerance.startArrival
         guard (card.sentAt..<arrivesBy).contains(seen.reportedAt) else { return true }
         return wanted.loadedAt <= card.sentAt && now < arrivesBy + Tolerance.listTransit
     }

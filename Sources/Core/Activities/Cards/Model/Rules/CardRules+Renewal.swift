@@ -1,9 +1,10 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 
 /// The rules for replacing a card before, or right after, iOS ends it.
 extension CardRules {
     /// When the card's next renewal attempt is due; nil if it gets none.
-    func renewalTime(of card: Card) -> Int64? {
+    func renewalTime(of card: Card) -> WallTime? {
         seen.phone.limitsCardLifetime ? wanted.policy?.renewalTime(of: card) : nil
     }
 
@@ -22,19 +23,19 @@ extension CardRules {
     }
 
     /// Whether the card has missed its renewal, and is in its `Tolerance.lastStretch`.
-    private func leavesPlaceToOthers(_ card: Card, dueSince: Int64) -> Bool {
+    private func leavesPlaceToOthers(_ card: Card, dueSince: WallTime) -> Bool {
         guard !card.isRenewing, now > dueSince + Tolerance.lateArrival else { return false }
-        let stretchBegins: Int64 = card.sentAt + Tolerance.lifetime - Tolerance.lastStretch
+        let stretchBegins: WallTime = card.sentAt + Tolerance.lifetime - Tolerance.lastStretch
         return (stretchBegins..<Card.latestEnd(ifSentAt: card.sentAt)).contains(now)
     }
 
     /// When to repeat a renewal that a full phone has dropped, if another card has stopped since its list; nil if the
     /// next attempt comes first. The phone no longer counts as full, so nothing else notices the old card's time limit.
-    private func repeatTime(ofDroppedRenewal card: Card) -> Int64? {
+    private func repeatTime(ofDroppedRenewal card: Card) -> WallTime? {
         guard renews, seen.room.hasOpenedUp, seen.listsRunningCard, sent.since <= seen.reportedAt,
             let old = card.predecessor
         else { return nil }
-        let time: Int64 = Card.latestEnd(ifSentAt: old.sentAt)
+        let time: WallTime = Card.latestEnd(ifSentAt: old.sentAt)
         if let nextAttempt = renewalTime(of: card), nextAttempt <= time { return nil }
         return card.sentAt < time ? time : nil
     }

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Wire
 
 /// The rules for repeating a start that has created no card.
@@ -25,20 +26,20 @@ extension CardRules {
     }
 
     /// When to repeat a start whose card the phone's list lacks; nil if the list is no reason to repeat it.
-    func repeatTime(of card: Card, _ presence: Presence) -> Int64? {
+    func repeatTime(of card: Card, _ presence: Presence) -> WallTime? {
         guard case .missing(let certainty) = presence, certainty != .outdated, mayRepeat(card) else { return nil }
         switch loss(of: card) {
         case .noRoom: return repeatTime(of: card, after: Tolerance.startArrival)
         case .keptOutByPredecessor: return repeatTime(of: card, after: pause(after: card))
         case .undelivered:
-            let time: Int64 = repeatTime(of: card, after: pause(after: card))
+            let time: WallTime = repeatTime(of: card, after: pause(after: card))
             return seen.isOnline(at: time) && isStillOwed ? time : nil
         }
     }
 
     /// The `Seen.missingSince` to remember after a decision; nil if no repeat is near or held back. A repeat
     /// that only lacks room keeps it too, or its grace period would begin anew while other cards take the room.
-    func missingSince(after decision: CardDecision) -> Int64? {
+    func missingSince(after decision: CardDecision) -> WallTime? {
         // The start may yet be postponed, or given back by its lane.
         if case .start(.repeated, _) = decision.action { return seen.missingSince }
         guard case .wait(let time) = decision.action, sent.phase.mayHaveCard else { return nil }
@@ -77,14 +78,15 @@ extension CardRules {
         return card.repeats < quickRepeats ? Tolerance.startArrival : Tolerance.repeatPause
     }
 
-    private func repeatTime(of card: Card, after pause: Int64) -> Int64 {
-        let earliest: Int64 = max(seen.firstMissedAt + Tolerance.listGrace, card.sentAt + pause)
-        return (earliest + Tolerance.timerStep - 1) / Tolerance.timerStep * Tolerance.timerStep
+    private func repeatTime(of card: Card, after pause: Int64) -> WallTime {
+        let earliest: WallTime = max(seen.firstMissedAt + Tolerance.listGrace, card.sentAt + pause)
+        return WallTime(
+            milliseconds: (earliest + Tolerance.timerStep - 1).milliseconds / Tolerance.timerStep * Tolerance.timerStep)
     }
 
     /// When to repeat the start for an Android device that has no subscriber; nil if there is no need. Until an update
     /// is published, only a start can create its card.
-    private func repeatTime(ofUnsubscribed card: Card) -> Int64? {
+    private func repeatTime(ofUnsubscribed card: Card) -> WallTime? {
         guard seen.isUnsubscribed, !wanted.isClosed || sent.phase == .showing(.token) else { return nil }
         return card.sentAt + (card.repeats < Tolerance.quickRepeats ? 0 : Tolerance.repeatPause)
     }

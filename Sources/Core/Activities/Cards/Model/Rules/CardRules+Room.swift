@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 
 /// The rules for replacing a card on a full phone, which has room for the successor only once that card has stopped.
 extension CardRules {
@@ -22,7 +23,7 @@ extension CardRules {
             return hasMissedEnd ? .wait(.phoneFull) : nil
         }
         if sent.neverHadToken { return .wait(.phoneFull) }
-        let endedAt: Int64 = max(sent.since, wanted.loadedAt)
+        let endedAt: WallTime = max(sent.since, wanted.loadedAt)
         return abs(now - endedAt) < Tolerance.endLead ? .wait(reason, until: endedAt + Tolerance.endLead) : nil
     }
 
@@ -44,7 +45,7 @@ extension CardRules {
     /// The record does not say whether a start on a channel was to renew a card or to mute it, so its time must tell.
     private func wasSentAsRenewal(_ card: Card) -> Bool {
         guard let renewalAge else { return false }
-        let latestOrigin: Int64 = card.sentAt - renewalAge + Card.predecessorAgeUnit
+        let latestOrigin: WallTime = card.sentAt - renewalAge + Card.predecessorAgeUnit
         guard let old = card.predecessor else { return wanted.dueAt <= latestOrigin && !card.isMuted }
         return old.sentAt <= latestOrigin
     }

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 
 /// The rules for a phone that has no card and may be given one (`CardPhase.isVacant`).
 extension CardRules {

@@ -1,17 +1,18 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 
 /// Decides what one device needs for one activity (Docs/Internals/Starts.md). Starts, repeats, renewal, fallbacks, the
-/// phones' checks and `why` all ask here. It is pure. Times are in milliseconds since 1970.
+/// phones' checks and `why` all ask here. It is pure.
 struct CardRules {
     var wanted: Wanted
     var sent: CardRecord
     var seen: Seen
     /// Whether a lane has a start for the device.
     var isStartInLane: Bool = false
-    var now: Int64
+    var now: WallTime
 
     /// What the phone shows. A rule derives it once, and passes it on.
-    var phone: PhoneState { PhoneState(sent, seen, renewalAge: renewalAge, now: now) }
+    var phone: PhoneState { PhoneState(sent, seen: seen, renewalAge: renewalAge, now: now) }
 
     func decide() -> CardDecision {
         guard wanted.stage == .ended else { return decideApartFromEnd() }
@@ -71,7 +72,7 @@ struct CardRules {
         return wanted.isLimited == true ? .limited : nil
     }
 
-    var retryTime: Int64? {
+    var retryTime: WallTime? {
         guard let policy = wanted.policy else { return nil }
         return now + min(policy.renews ? policy.timeout(ofAttempt: 1) : .max, Tolerance.obstacleRetry)
     }

@@ -1,7 +1,7 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 
-/// What a device should show. It is derived from the published starts and the device registry, and never stored. Times
-/// are in milliseconds since 1970.
+/// What a device should show. It is derived from the published starts and the device registry, and never stored.
 struct Wanted {
     enum Audience {
         case member
@@ -37,7 +37,7 @@ struct Wanted {
     }
 
     struct StartToken {
-        var registeredAt: Int64
+        var registeredAt: WallTime
         var fault: TokenFault?
     }
 
@@ -48,9 +48,9 @@ struct Wanted {
     var audience: Audience = .member
     var stage: Stage = .running
     /// When the start that includes the device is due.
-    var dueAt: Int64 = 0
+    var dueAt: WallTime = .zero
     /// When this owner loaded the activity, and so sent again the ends that the former one had not finished.
-    var loadedAt: Int64 = 0
+    var loadedAt: WallTime = .zero
     var isByTopic: Bool = false
     /// Whether the start that includes the device is going through its audience for the first time.
     var isFirstPass: Bool = false
