@@ -101,7 +101,7 @@ public struct Admission: Sendable {
     ///   - payer: identifies the producer that the key is charged to. Payers get equal shares of the app's budget.
     ///   - cost: how many requests its release causes: one per token of its audience, or one for a channel.
     ///   - urgent: whether it may use the reserve (an `end` or an important event waits).
-    ///   - notBeforeMilliseconds: the producer's `not_before`, in milliseconds since 1970.
+    ///   - notBeforeMilliseconds: the producer's `not_before`.
     /// - Returns: false when too many keys are held; ask again later.
     @discardableResult
     public mutating func request(

@@ -64,9 +64,7 @@ package final class KeyRecovery {
         for (shard, row) in rows.timelines { keys.keyState(stored: row.key, in: shard)?.restore(timeline: row) }
         for (shard, row) in rows.openings { keys.keyState(stored: row.key, in: shard)?.restore(openings: row) }
         for (shard, row) in rows.runs { keys.keyState(stored: row.key, in: shard)?.restore(runs: row) }
-        for (shard, key, time) in rows.origins {
-            keys.keyState(stored: key, in: shard)?.channelOrigin = WallTime(milliseconds: time)
-        }
+        for (shard, key, time) in rows.origins { keys.keyState(stored: key, in: shard)?.channelOrigin = time }
     }
 
     /// Works out which events a loaded key's subscribers lack, sets the key's timers, and asks `Admission` to let it

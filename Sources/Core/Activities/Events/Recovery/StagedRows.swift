@@ -1,6 +1,7 @@
 import CarillonActivityTypes
 package import CarillonCoreTypes
 package import CarillonDelivery
+package import CarillonPrimitives
 package import CarillonRows
 package import Wire
 
@@ -11,7 +12,7 @@ package struct StagedRows: Sendable {
     var settlements: [(shard: UInt16, key: [UInt8], outcomes: [(sequence: UInt64, outcome: EventOutcome)])] = []
     var timelines: [(shard: UInt16, row: RowContent)] = []
     /// Pass these to `Retention.forgetIfOfFormerChannel` once their keys are loaded.
-    package private(set) var origins: [(shard: UInt16, key: [UInt8], time: Int64)] = []
+    package private(set) var origins: [(shard: UInt16, key: [UInt8], time: WallTime)] = []
     var openings: [(shard: UInt16, row: RowContent)] = []
     var runs: [(shard: UInt16, row: RowContent)] = []
     var tokens: [(shard: UInt16, destination: Destination, row: TokenRow)] = []
@@ -48,7 +49,7 @@ package struct StagedRows: Sendable {
             runs.append((shard, stored))
         case .channelOrigin:
             guard let time = SmallRows.decodeOrigin(value) else { return false }
-            origins.append((shard, key, time))
+            origins.append((shard, key, WallTime(milliseconds: time)))
         case .token:
             guard let row = TokenRow(stored), let address = TokenRow.destination(key: key, apps: apps)
             else { return false }
