@@ -60,9 +60,14 @@ extension EndToEnd {
             #expect(Plans.named(in: recovered.json?.array?.first) == ["lost match/due"], "\(recovered.errors)")
             let scheduled = try run(cluster, ["activity", "list", "--status", "scheduled"])
             #expect(scheduled.output.contains("match/later"), "\(scheduled.errors)")
-            #expect(try run(cluster, ["why", "match/due"]).output.contains("was lost in a recovery"))
-            let client = try CarillonProducer(cluster.clientSettings(nodes: ["n2"]))
             // Copies are made again meanwhile, so a shard may be on its way for a moment.
+            var verdict = ""
+            _ = eventually(pause: 200) {
+                verdict = (try? run(cluster, ["why", "match/due"]).output) ?? ""
+                return !verdict.contains("The search is incomplete.")
+            }
+            #expect(verdict.contains("was lost in a recovery"), "\(verdict)")
+            let client = try CarillonProducer(cluster.clientSettings(nodes: ["n2"]))
             let isTaken = await eventually {
                 (try? await client.publish(Event.update(Event.target(activity: "match/1"), 1))) != nil
             }
