@@ -51,7 +51,7 @@ class AdministrationTests(unittest.TestCase):
 
     def laptop(self, line, admin="oncall", node=0, status=0, app="cricket"):
         variables = {"CARILLON_URL": f"http://127.0.0.1:{self.members[node].ports['HTTP']}", "CARILLON_APP": app}
-        command = [BINARY, *line.split(), "--token-file", self.files / admin]
+        command = [BINARY, *line.split(), *(["--token-file", self.files / admin] if admin else [])]
         result = subprocess.run(command, env=variables, capture_output=True, text=True, timeout=120, check=False)
         self.assertEqual(result.returncode, status, f"{line}: {result.stdout}{result.stderr}")
         return result
@@ -148,8 +148,11 @@ class AdministrationTests(unittest.TestCase):
         self.assertNotIn("phone", self.laptop("reload").stdout.lower())
 
     def test_a_missing_token_names_how_to_get_an_admin(self):
+        self.assertIn("[admin.NAME]", self.laptop("members", None, status=77).stderr)
+
+    def test_an_empty_token_file_is_named(self):
         (self.files / "none").write_text("")
-        self.assertIn("[admin.NAME]", self.laptop("members", "none", status=77).stderr)
+        self.assertIn(f"{self.files / 'none'} is empty", self.laptop("members", "none", status=77).stderr)
 
     def test_no_command_hides_an_app(self):
         self.laptop('put order {"n":1} --app shop')
