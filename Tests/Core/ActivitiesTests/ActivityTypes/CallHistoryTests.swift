@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -10,7 +11,7 @@ import Wire
     /// Returns the dispute that is shown afterwards.
     @discardableResult
     private mutating func record(_ dispute: Dispute, isOvertaken: Bool = false, minute: Int64) -> Dispute? {
-        history.record(dispute, isOvertaken: isOvertaken, now: minute * 60_000)
+        history.record(dispute, isOvertaken: isOvertaken, now: WallTime(milliseconds: minute * 60_000))
         return history.dispute
     }
 

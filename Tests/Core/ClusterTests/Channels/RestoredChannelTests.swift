@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCoreFixtures
+import CarillonPrimitives
 import LiveActivity
 import Testing
 import Wire
@@ -12,7 +13,7 @@ import Wire
     private let current: [UInt8] = [65]
     private let former: [UInt8] = [66]
     private let catalogue = ChannelCatalogue(settings: OwnerSettings(apps: ["shop"]))
-    private var now: Int64 = 1_000
+    private var now = BootTime(milliseconds: 1_000)
 
     private func load(_ state: ChannelState = .live, formerIsServed: Bool? = nil) {
         var entry = ChannelEntry(app: 0, policy: .none, state: state)
