@@ -36,8 +36,9 @@ class Advice(Case):
         return error
 
     def warned(self, rule, advice, ack):
-        """The advice for a warning is in the reference."""
-        self.assertIn(rule, [warning.rule for warning in ack.warnings])
+        """The advice for a warning is in the reference. A call without an ack logs its warnings: pass those lines."""
+        logged = isinstance(ack, list)
+        self.assertIn(rule, " ".join(ack) if logged else [warning.rule for warning in ack.warnings])
         self.assertRegex(REFERENCE, f"`{rule}`.*{advice}")
 
     def rider(self, client, name):
@@ -219,6 +220,17 @@ class Advice(Case):
         wait_for("the state", lambda: nodes.card(new).get("state") == {"step": 2})
         wait_for("the end", lambda: nodes.card(old)["status"] == "dismissed")
         self.assertEqual(nodes.card(old)["state"], {"step": 1})
+
+    @each()
+    def test_a_token_that_names_a_run_while_puts_name_none(self, variant):
+        client, name = variant.connect(), f"unnamed-run/{variant.name}"
+        phone, token = nodes.add_phone(tokens="activity")
+        client.put(name, {"step": 1})
+        with Log() as lines:
+            client.register_token(name, token, run="1")
+        self.warned("open-run-unnamed", "Pass the same `run` to `put`", lines)
+        client.put(name, {"step": 2}, run="1")
+        wait_for("the state", lambda: nodes.card(phone).get("state") == {"step": 2})
 
     @each(HTTP[:1])
     def test_why_knows_cards_that_the_app_starts(self, variant):
