@@ -58,6 +58,14 @@ import Wire
         return if case .activities(let part)? = replies.last { part.items.first?.entry } else { nil }
     }
 
+    @Test mutating func aRenewalsLateTokenLeavesTheOldCardItsEnd() {
+        publish(Self.replacement("second"))
+        stadium.report("old", 2)
+        stadium.report("old", 3)
+        stadium.run(after: 5_000)
+        #expect(ended.filter { $0.hasPrefix("old") } == ["old1", "old2", "old3"])
+    }
+
     // MARK: Scheduled ends
 
     @Test(arguments: ["nothing", "crash before", "crash after"])
