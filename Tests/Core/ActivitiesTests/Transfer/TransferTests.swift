@@ -85,6 +85,13 @@ import Wire
         #expect(source.arrived.map(\.address) == ["Q0g=", "0b"] && source.unwantedChannels.isEmpty)
     }
 
+    @Test mutating func theChannelOfAForgottenPartitionIsImported() throws {
+        let link = #"{"type":"activity_channel","app":"shop","activity":"order","partition":7,"instance":0,"#
+        let line = link + #""channel":"auto/order/1","created_at_ms":1800000000000,"delete_at_ms":1900000000000}"#
+        #expect(try target.restore([Array(line.utf8)]).refused == 0)
+        #expect(try target.export().contains { String(decoding: $0, as: UTF8.self).hasPrefix(link) })
+    }
+
     @Test mutating func anInterruptedImportStartsNobody() throws {
         source.publish(Stadium.start())
         source.run()

@@ -33,6 +33,8 @@ extension RecordImporter {
         let (name, token): (DeviceName?, [UInt8]) = try subject(of: record)
         guard let share = events.keys.states[key]?.share else {
             if case .split = record { return }
+            // The channel of a forgotten partition waits for its deletion, and belongs to no instance.
+            if case .activityChannel(let link) = record, link.instance == 0 { return }
             guard key.partitionShard == nil else { throw missing("split", of: key) }
             return
         }
