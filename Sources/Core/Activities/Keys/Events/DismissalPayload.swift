@@ -30,4 +30,14 @@ package struct DismissalPayload {
         }
         bytes = body + Array("}}".utf8)
     }
+
+    /// An end with the dismissal date of `end`, for the cards of another run. They must not get that end's state. A
+    /// removal has their own, from the payload `state`, and cards that stay on the screen keep what they show.
+    package init(like end: [UInt8], forRunOf state: [UInt8], nowSeconds: Int64) {
+        let date: Int64? = RawObject(RawObject(end)?["aps"] ?? [])?["dismissal-date"].flatMap {
+            Int64(String(decoding: $0, as: UTF8.self))
+        }
+        let seconds: Int32 = date.map { Int32(clamping: max(0, $0 - nowSeconds)) } ?? -1
+        self.init(state: seconds == 0 ? state : nil, nowSeconds: nowSeconds, afterSeconds: seconds)
+    }
 }

@@ -17,12 +17,14 @@ extension KeyState {
         return !end.isReleased || pendingSubscribers.contains { $0.lacks(end) }
     }
 
-    /// Gives the held end of the previous instance the payload of the admin's end that has just been stored, because
-    /// that instance has the cards. Returns false if there is no such end.
-    package func overrideHeldEnd() -> Bool {
+    /// Makes the held end of the previous instance like the admin's end that has just been stored, because that
+    /// instance has the cards. Returns false if there is no such end.
+    package func overrideHeldEnd(now: Moment) -> Bool {
         guard let held = protected, held.isEnd, !held.isAdminEnd, let admin = newest?.record else { return false }
         var fields: EventRecordFields = held.record.fields
-        (fields.payload, fields.layout) = (admin.payloadCopy, admin.layout)
+        let end = DismissalPayload(
+            like: admin.payloadCopy, forRunOf: held.record.payloadCopy, nowSeconds: now.wallSeconds)
+        (fields.payload, fields.layout) = (end.bytes, end.layout)
         held.record.fields = fields
         return true
     }

@@ -332,7 +332,7 @@ package final class Publisher {
 
     /// The producer's protected event would otherwise be sent before that end.
     private func clearWayForAdminEnd(_ keyState: KeyState) {
-        if context.isAppPaused(keyState), keyState.overrideHeldEnd() { events.writer.writeProtected(keyState) }
+        if context.isAppPaused(keyState), keyState.overrideHeldEnd(now: now) { events.writer.writeProtected(keyState) }
         guard keyState.protected?.record.event == .update else { return }
         events.settler.dropProtected(keyState)
         events.settler.review(keyState)

@@ -54,6 +54,18 @@ import Wire
         #expect(poller.pushes() == ["1 end"])
     }
 
+    @Test func aRemovalGivesNoCardTheStateOfAnotherRun() throws {
+        let poller = try Poller()
+        try poller.startCard()
+        try poller.put(1, #""run":"a""#)
+        try poller.pause()
+        try poller.end(#""run":"a""#)
+        try poller.put(3, #""run":"b""#)
+        try poller.endAll(removes: true)
+        poller.wait(seconds: 2)
+        #expect(poller.pushes() == ["1 end 1"])
+    }
+
     @Test func itReachesALateTokenAfterTheNameIsReopened() throws {
         let poller = try Poller()
         try poller.startCard()
