@@ -29,11 +29,20 @@ struct BackupChecks {
 
     /// Compares the exports of the old and the new cluster, apart from the progress of delivery.
     func problem(withImportOf old: [JSONValue], exportedAgain new: [JSONValue], resumes: Bool) -> String? {
-        let (before, after) = (Set(old.map(Self.essence)), Set(new.map(Self.essence)))
+        let (before, after) = (Set(Self.lasting(old).map(Self.essence)), Set(Self.lasting(new).map(Self.essence)))
         if let lost = before.subtracting(after).min() { return "the import has lost \(lost)" }
         // A resumed activity renews its cards at once, and a muted one may be the first to need the muted channel.
         let muted: [JSONValue] = new.filter { resumes && $0["channel"]?.string?.hasSuffix("/muted") == true }
         return after.subtracting(before).subtracting(muted.map(Self.essence)).min().map { "the import has added \($0)" }
+    }
+
+    /// Leaves out the automatic channels that wait for their deletion, which may come at any moment.
+    private static func lasting(_ records: [JSONValue]) -> [JSONValue] {
+        let leaving = Set<String>(
+            records.filter { $0["type"]?.string == "activity_channel" && $0["instance"]?.integer == 0 }
+                .filter { $0["delete_at_ms"]?.integer ?? .max < SimulatedClock.start + 3_600_000 }
+                .compactMap { $0["channel"]?.string })
+        return records.filter { !leaving.contains($0["channel"]?.string ?? "") }
     }
 
     private static func essence(of record: JSONValue) -> String {
