@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Runs clusters in virtual time on seeds that nobody has run: CI takes the same seeds every time, so that a change is
-# judged by itself, and never finds what these do. Half of the seeds choose their plan, on three and five nodes in turn.
-# The others take the plans that test cards, on five nodes.
-# Prints a line for every broken seed that repeats it, and ends with 1 when there was one.
+# judged by itself, and never finds what these do. Four seeds of five draw their plan and features, on three and five
+# nodes in turn. The others take the plans that test cards, on five nodes.
+# Prints a line for every broken seed that repeats it. Ends with 1 when there was one, or when a pair of features never
+# met in 1,000 seeds or more.
 #   --minutes N   how long (10 unless --seeds is given)
 #   --seeds N     how many seeds
 #   --first N     the first seed, to repeat a run; else it is new each time
@@ -53,12 +54,15 @@ if [ -z "${CARILLON_BINARY:-}" ]; then
     CARILLON_BINARY=.build/stories/release/carillon
 fi
 
+reports=$(mktemp -d)
+trap 'rm -r "$reports"' EXIT
 broken=0
 run() { # FIRST LAST OPTION...: prints what is broken among these seeds
     local output status=0 seed
-    output=$("$CARILLON_BINARY" simulate --seeds "$1..$2" "${@:3}" 2>&1) || status=$?
+    output=$("$CARILLON_BINARY" simulate --seeds "$1..$2" "${@:3}" -o json 2>&1 >"$reports/latest") || status=$?
     if [ "$status" -le 1 ]; then
-        grep '^carillon simulate' <<<"$output" || [ "$status" -eq 0 ] || printf '%s\n' "$output"
+        python3 Tests/Scripts/seed_reports.py violations "$reports/latest"
+        mv "$reports/latest" "$reports/$1.json"
     elif [ "$1" -eq "$2" ]; then
         # The program itself has ended, and cannot say on which seed.
         echo "carillon simulate --seeds $1..$1 ${*:3}  exited with status $status: $(tail -n 1 <<<"$output")"
@@ -78,10 +82,11 @@ while [ -z "$minutes" ] || [ $((SECONDS - begun)) -lt $((minutes * 60)) ]; do
         [ "$left" -gt 0 ] || break
         [ "$left" -ge "$count" ] || count=$left
     fi
-    options=(--nodes $((3 + round % 4)))
-    if ((round % 2)); then options=(--nodes 5 --plan "${named_plans[round / 2 % ${#named_plans[@]}]}"); fi
+    options=(--nodes $((3 + round % 2 * 2)))
+    if ((round % 5 == 4)); then options=(--nodes 5 --plan "${named_plans[round / 5 % ${#named_plans[@]}]}"); fi
     run "$next" $((next + count - 1)) "${options[@]}" || broken=$((broken + 1))
     next=$((next + count)) round=$((round + 1))
 done
 stage "soak: $((next - first)) seeds, $([ "$broken" -eq 0 ] && echo "none" || echo "some") failed"
+python3 Tests/Scripts/seed_reports.py pairs "$reports"
 [ "$broken" -eq 0 ]

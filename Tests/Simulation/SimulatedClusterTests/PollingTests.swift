@@ -15,14 +15,15 @@ import Wire
         try #require(report.violations.map(\.text) == [])
         #expect(report.failovers > 0 && report.starts > 0 && report.androidMessages > 0)
         #expect((report.partitionOffers > 0) == (splitThreshold < .max))
-        #expect((world.story?.polling?.admin?.pauseCount ?? 0 > 0) == seed.isMultiple(of: 2))
-        let activities = try #require(world.story?.polling?.activities)
+        #expect((world.story?.backends?.admin?.pauseCount ?? 0 > 0) == seed.isMultiple(of: 2))
+        let backends = try #require(world.story?.backends)
+        let ledgers = backends.activities.compactMap { ($0.caller as? PutCaller)?.ledger }
         for result in [PutReport.Result.opened, .updated, .unchanged, .refreshed] {
-            #expect(activities.contains { $0.ledger.results[result] != nil }, "\(result.rawValue)")
+            #expect(ledgers.contains { $0.results[result] != nil }, "\(result.rawValue)")
         }
-        #expect(activities.contains { $0.ledger.run > 1 && $0.ledger.refusals > 0 })
-        #expect(activities.flatMap(\.iPhones).contains { $0.alerts.count > 1 })
-        #expect(activities.flatMap(\.androids).contains { !$0.alerts.isEmpty })
+        #expect(ledgers.contains { $0.run > 1 && $0.refusals > 0 })
+        #expect(backends.phones.iPhones.flatMap(\.activities).contains { $0.alerts.count > 1 })
+        #expect(backends.phones.androids.contains { $0.alertCount > 0 })
     }
 
     @Test func tokensFollowTheRunsThatTheyName() throws {
@@ -31,7 +32,7 @@ import Wire
         var world = World(seed: 3, options: options)
         let report = world.live()
         try #require(report.violations.map(\.text) == [])
-        let phones = try #require(world.story?.polling?.activities).flatMap(\.iPhones)
+        let phones = try #require(world.story?.backends).phones.iPhones
         #expect(report.failovers > 0 && report.partitionOffers > 0)
         #expect(phones.contains { $0.untimelyTokens.early > 0 } && phones.contains { $0.untimelyTokens.late > 0 })
     }

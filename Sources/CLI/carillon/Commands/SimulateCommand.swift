@@ -10,8 +10,9 @@ enum SimulateCommand {
         "simulate", "Run deterministic cluster simulations and check all invariants.",
         details: """
             Each seed simulates a cluster with its network, disks, clocks, APNs, devices and producers, and injects \
-            random faults. About half of the seeds also run a plan, a scripted sequence of faults. A run stops at the \
-            first invariant violation and prints the command that reproduces it.
+            random faults. Most seeds also run a plan, a scripted sequence of faults. Half of them draw a set of \
+            features, which their backends, admins and phones use together. A run stops at the first invariant \
+            violation and prints the command that reproduces it.
 
             With --mutants, each deliberate bug is enabled in turn to verify that an invariant detects it: first with \
             the seed that last found it, then with --seeds. Exits with status 1 if an invariant is violated or a \
@@ -27,6 +28,10 @@ enum SimulateCommand {
                 "plan", "NAME",
                 "Fault plan: one of \(NemesisPlan.allCases.map(\.rawValue).joined(separator: ", ")). By default the "
                     + "seed selects it."),
+            .text(
+                "features", "LIST",
+                "Comma-separated features: any of \(Feature.allCases.map(\.rawValue).joined(separator: ", ")). By "
+                    + "default the seed selects them, unless --plan is given."),
             .flag("trace", "Print every simulation event. Use with a single seed."),
             .flag("mutants", "Verify that every deliberate bug is detected within --seeds."),
             .text("mutant", "NAME", "Enable one deliberate bug."),
@@ -45,6 +50,7 @@ enum SimulateCommand {
         options.faults = try faults(invocation.text("faults"))
         let seeds = try seeds(invocation.text("seeds") ?? "")
         options.plan = try choice("plan", invocation.text("plan"))
+        options.features = try features(invocation.text("features"), plan: options.plan)
         let threads = invocation.integer("threads") ?? 2
         if invocation.flag("mutants") { return try MutantTrial(program: program, seeds: seeds, threads: threads).run() }
         try checkSize(options, program.console)
@@ -88,6 +94,21 @@ enum SimulateCommand {
                 "--faults expects a comma-separated list of: \(FaultKinds.all.words.joined(separator: ", "))")
         }
         return faults
+    }
+
+    private static func features(_ text: String?, plan: NemesisPlan?) throws(Fault) -> FeatureSet? {
+        guard let text else { return nil }
+        guard let features = FeatureSet(words: text.split(separator: ",").map { String($0) }) else {
+            let names: String = Feature.allCases.map(\.rawValue).joined(separator: ", ")
+            throw Fault(.badOptionValue, "--features expects a comma-separated list of: \(names)")
+        }
+        if let plan, !NemesisPlan.ofFaults.contains(plan) {
+            let names: String = NemesisPlan.ofFaults.map(\.rawValue).joined(separator: ", ")
+            throw Fault(
+                .badOptionValue, "--plan \(plan.rawValue) has its own workload. With --features, use one of: \(names)",
+                at: "--plan")
+        }
+        return features
     }
 
     /// Parses an option's text as a case of an enumeration.

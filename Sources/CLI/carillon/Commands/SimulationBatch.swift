@@ -78,6 +78,9 @@ struct SimulationBatch {
         if console.format == .json { return }
         let excused: Int = sum(\.excusedStepsBack)
         if excused > 0 { console.say("Steps back to a stored broadcast, which I15 excuses: \(excused)") }
+        let pairs: [(pair: String, runs: Int)] = FeaturePairs(reports).counts
+        let met: Int = pairs.count { $0.runs > 0 }
+        if met > 0 { console.say("Pairs of features that met: \(met) of \(pairs.count)") }
         for violation in violations {
             let node = violation.node.map { " n\($0 + 1)" } ?? ""
             console.say(
@@ -129,6 +132,8 @@ struct SimulationBatch {
             .init("names_forgotten", .integer(Int64(sum(\.keysForgotten)))),
             .init("shards_recovered", .integer(Int64(sum(\.shardsRecovered)))),
             .init("events", .integer(Int64(sum(\.events)))), .init("milliseconds", .integer(milliseconds)),
+            .init(
+                "feature_pairs", .object(FeaturePairs(reports).counts.map { .init($0.pair, .integer(Int64($0.runs))) })),
             .init("trace", .string(fingerprint)),
             .init(
                 "violations",

@@ -20,9 +20,6 @@ final class OwnChannel {
         let firstNumber: Int
     }
 
-    /// After this long, no abandoned attempt of a call can still be carried out.
-    private static let settlingMilliseconds: Int64 = 5_500
-
     let target: Target
     private(set) var deletions: Int = 0
     private var lives: [Life] = []
@@ -34,23 +31,30 @@ final class OwnChannel {
     private var arrivals: [Int: String] = [:]
     /// When the next call may be made; nil while one is open.
     private var readyAt: Int64? = 0
+    /// Whether data was lost, after which nothing is promised.
+    private var isAbandoned: Bool = false
     private let index: Int
     private let makesChannels: Bool
+    /// Whether the app's settings end idle channels.
+    private let endsWhenIdle: Bool
     private let client: StoryClient
 
-    init?(_ index: Int, makesChannels: Bool, client: StoryClient) {
+    init?(_ index: Int, makesChannels: Bool, endsWhenIdle: Bool = false, client: StoryClient) {
+        self.endsWhenIdle = endsWhenIdle
         guard let target = Target(app: Story.app, kind: .channel, name: StoryActivity.name(index)) else { return nil }
         (self.target, self.index, self.makesChannels, self.client) = (target, index, makesChannels, client)
     }
 
     /// Makes the next call, if it is time for one, and returns it.
     func step(_ dice: inout Dice) -> Call? {
-        guard let readyAt, client.now >= readyAt, owed == nil else { return nil }
+        guard let readyAt, client.now >= readyAt, owed == nil, !isAbandoned else { return nil }
         if script.isEmpty { beginLife(&dice) }
         let call: Call = script.removeFirst()
         send(call, pause: call == .delete || dice.chance(perMille: 700) ? 0 : dice.below(1_500))
         return call
     }
+
+    func abandon() { isAbandoned = true }
 
     private func beginLife(_ dice: inout Dice) {
         lives.append(Life(firstNumber: lastNumber + 1))
@@ -71,7 +75,7 @@ final class OwnChannel {
             attempts += 1
             return message(for: call, sequence: sequence)
         } completion: { [unowned self] response in
-            readyAt = client.now + (attempts > 1 ? Self.settlingMilliseconds : pause)
+            readyAt = client.now + (attempts > 1 ? RequestGroup.settlingMilliseconds : pause)
             complete(call, response)
         }
     }
@@ -83,10 +87,14 @@ final class OwnChannel {
         case .show: break
         case .delete: request.action = .delete
         case .publish(let kind):
-            let state: String = PollingStyle.statePrefix(of: index) + "\(lastNumber)}"
+            let state: String = BackendStyle.statePrefix(of: index) + "\(lastNumber)}"
             let payload: [UInt8] = Array(#"{"aps":{"event":"\#(kind.name)","content-state":\#(state)}}"#.utf8)
             return EventID("e\(lastNumber)").map {
-                .publish(Publish(sequence: sequence, target: target, id: $0, payload: payload, event: kind))
+                // A call may wait through a long fault, and must not find the channel ended.
+                .publish(
+                    Publish(
+                        sequence: sequence, target: target, id: $0, payload: payload, event: kind,
+                        lifecycle: LifecycleOptions(endAfterIdleSeconds: endsWhenIdle ? 0 : nil)))
             }
         }
         return .channel(request)
@@ -110,12 +118,16 @@ final class OwnChannel {
     }
 
     var problemAtRest: String? {
-        if let owed { return "\(target.name.name) has acknowledged event \(owed), which no channel has got" }
+        if let owed, !isAbandoned {
+            return "\(target.name.name) has acknowledged event \(owed), which no channel has got"
+        }
         return arrivals.keys.sorted().lazy.compactMap(misdirection).first
     }
 
     private func misdirection(of number: Int) -> String? {
-        guard let own = lives.last(where: { $0.firstNumber <= number })?.channelID, arrivals[number] != own else {
+        guard !isAbandoned, let own = lives.last(where: { $0.firstNumber <= number })?.channelID,
+            arrivals[number] != own
+        else {
             return nil
         }
         return "event \(number) of \(target.name.name) goes to another channel than the one that was created for it"

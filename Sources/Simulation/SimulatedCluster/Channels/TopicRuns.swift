@@ -24,8 +24,8 @@ final class TopicRuns {
         var lines = JSONLines()
         for place in 0..<(index == 0 ? 8 : 1) {
             let follower = DeviceRegistration(
-                user: PollingStyle.user(place, of: index), device: "d", osVersion: "18.2",
-                topics: [PollingStyle.topic(of: index)], startToken: PushToken(apple.issueDeviceTokens().start))
+                user: BackendStyle.user(place, of: index), device: "d", osVersion: "18.2",
+                topics: [BackendStyle.topic(of: index)], startToken: PushToken(apple.issueDeviceTokens().start))
             lines.append(follower.line)
         }
         client.send { [lines] in
@@ -57,8 +57,8 @@ final class TopicRuns {
 
     private func call(_ kind: EventKind, _ target: Target, pause: Int64) {
         let number: Int = runs.count
-        var fields: String = #""state":\#(PollingStyle.statePrefix(of: index))\#(number)},"run":\#(run)"#
-        if kind == .update { fields += #","topics":["\#(PollingStyle.topic(of: index))"],"attributes_type":"Score""# }
+        var fields: String = #""state":\#(BackendStyle.statePrefix(of: index))\#(number)},"run":\#(run)"#
+        if kind == .update { fields += #","topics":["\#(BackendStyle.topic(of: index))"],"attributes_type":"Score""# }
         if openings.contains(number) { fields += #","alert":{"title":"Kick-off","body":"\#(number)"}"# }
         guard var request = try? PutBody.decode(Array("{\(fields)}".utf8), as: kind, for: target) else { return }
         runs.append(run)

@@ -38,7 +38,7 @@ extension World {
     }
 
     private func wasAttempted(_ start: Future) -> Bool {
-        guard let key = Self.key(start.activity, of: 0, scheme.plan) else { return false }
+        guard let key = Self.key(start.activity, of: 0, scheme.scenario) else { return false }
         let partitions: [UInt16] = nodes.compactMap { $0.core.owner.split(of: key) }.first?.shards ?? []
         return ([key] + partitions.map { key.with(partitionShard: $0) }).contains { part in
             nodes.flatMap { $0.core.owner.inspector.view(of: part, now: $0.now(time))?.activity.starts ?? [] }
@@ -77,7 +77,9 @@ extension World {
     }
 
     private mutating func acceptLoss(_ story: Story, _ futures: Futures) {
-        guard let key = Self.key(scheme.dice.below(Story.activityCount), of: 0, scheme.plan), let leader else { return }
+        guard let key = Self.key(scheme.dice.below(Story.activityCount), of: 0, scheme.scenario), let leader else {
+            return
+        }
         destroyReplicas(of: leader.core.owner.shard(of: key), in: leader.core.state.placement)
         noteOutage(of: scheme.lostShards, futures)
         (options.chaosMilliseconds, options.restMilliseconds) = (time, 120_000)
@@ -117,7 +119,7 @@ extension World {
     private func noteOutage(of lost: Set<UInt16>, _ futures: Futures) {
         // An end that has gone out clears the losses before it.
         for index in futures.backends.filter({ $0.endsFrom == .max }).map(\.index) {
-            guard let key = Self.key(index, of: 0, scheme.plan), lost.contains(nodes[0].core.owner.shard(of: key))
+            guard let key = Self.key(index, of: 0, scheme.scenario), lost.contains(nodes[0].core.owner.shard(of: key))
             else { continue }
             futures.ledger.outages[index] = time + 200..<time + 3_500
         }
@@ -126,7 +128,7 @@ extension World {
     /// Reads the owners, because a listing needs every shard to be placed. Partitions report their losses in a moment.
     private mutating func listLost(_ futures: Futures) {
         advance(to: time + 1_000)
-        for key in (0..<Story.activityCount).compactMap({ Self.key($0, of: 0, scheme.plan) }) {
+        for key in (0..<Story.activityCount).compactMap({ Self.key($0, of: 0, scheme.scenario) }) {
             let plans = nodes.flatMap { $0.core.owner.inspector.view(of: key, now: $0.now(time))?.row.lostPlans ?? [] }
             for plan in plans { futures.record(plan, of: key.name, isLost: true, now: time) }
         }

@@ -19,7 +19,7 @@ struct Seat: Sendable {
     var mutant: Mutant?
     /// The shards that are placed; nil: all.
     var shards: Set<UInt16>?
-    var plan = NemesisPlan.none
+    let scenario: Scenario
     var replicas = 3
     /// Whether rows travel in pieces so small that the few of a world need many.
     var hasSmallPieces = false
@@ -63,6 +63,8 @@ struct Seat: Sendable {
         plan == .drains && nodes > 4 && index == nodes - 1 ? 0 : 100
     }
 
+    var plan: NemesisPlan { scenario.plan }
+
     private var apps: [String] { plan == .budgets ? Self.apps : [Self.apps[0]] }
 
     private var description: NodeDescription {
@@ -104,6 +106,7 @@ struct Seat: Sendable {
         settings.adoptedTokensPerTurn = 2
         (settings.mutant, settings.isRestored) = (mutant, isRestored)
         adjustToPlan(&settings)
+        if let features = scenario.features { apply(features, to: &settings) }
         return settings
     }
 
@@ -121,8 +124,8 @@ struct Seat: Sendable {
         case .budgets: (settings.admission, settings.ceilings) = (Self.tightBudgets, Self.tightCeilings)
         case .limits: tightenLimits(&settings.core)
         case .memory: settings.core.activityKeepMilliseconds = World.keepMilliseconds
-        case .futures: break
-        case .polling, .channels:
+        case .futures, .polling: break
+        case .channels:
             settings.core.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 0)
             (settings.core.androidApps, settings.core.startsPerDeviceHourMax) = ([0], 1_000)
         case _ where plan.isStory:
@@ -167,7 +170,7 @@ struct Seat: Sendable {
         let all = AccessControl.Grant(
             apps: ["*"], prefixes: [""], devices: [""], starts: [""], makesChannels: makesChannels)
         let access =
-            plan.isStory
+            scenario.isStory
             ? AccessControl(producers: [Self.user(0): all], admins: [Self.user(1): all], insecure: false)
             : AccessControl(producers: Dictionary(uniqueKeysWithValues: grants), admins: [:], insecure: false)
         let linter = AppLinters.Rule(linter: PayloadLinter(inspector: PayloadInspector()))
@@ -175,6 +178,7 @@ struct Seat: Sendable {
             node: Self.name(index), software: "simulated", cluster: "world", apps: apps,
             access: access, linters: AppLinters(apps.map { _ in [linter] }))
         settings.credit = Self.credit
+        settings.repeatsPriority5 = scenario.features?.contains(.repeatPriority5) == true
         if plan == .limits { settings.otherLimits = Self.tightLimits }
         settings.mutant = mutant
         return Gateway(settings)

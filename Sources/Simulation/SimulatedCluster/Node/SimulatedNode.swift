@@ -117,7 +117,7 @@ final class SimulatedNode {
         (mailboxCapacity, offerChecks) = (seat.mailboxCapacity, OfferChecks())
         let budgets = core.settings.admission
         loop = SendingLoop(seed: dice.next(), now: now, mutant: seat.mutant, budgets: budgets)
-        if seat.plan.isStory {
+        if seat.scenario.isStory {
             _ = loop.sender.addOtherEnvironment(.production, app: 0, pool: PoolSettings(), now: now)
         }
         outbox = MeshOutbox()

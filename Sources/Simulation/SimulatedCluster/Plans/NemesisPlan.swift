@@ -1,5 +1,5 @@
 /// A scripted scenario that runs in addition to the random faults. It waits for particular moments to inject a sequence
-/// of faults that would hardly ever occur by chance. About half of the seeds have a plan.
+/// of faults that would hardly ever occur by chance. Those that are not in `ofFaults` bring a workload of their own.
 package enum NemesisPlan: String, CaseIterable, Sendable {
     /// Random faults only.
     case none
@@ -65,16 +65,21 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     /// Channels are created, deleted and created again, and runs for topics follow each other, while owners briefly
     /// miss the coordinator's log.
     case channels
-    /// A node starts once without its volume, and later returns on it, sometimes while another node is down. No seed
-    /// draws it.
+    /// A node starts once without its volume, and later returns on it, sometimes while another node is down.
     case volumes
+
+    /// The plans that only add faults, and so can run over any set of features.
+    package static let ofFaults: [NemesisPlan] = [
+        .none, .votes, .tails, .voters, .fence, .moves, .gaps, .drains, .clocks, .losses, .disks, .links, .echoes,
+        .strain, .volumes,
+    ]
 
     /// The plans that run a `Story` in the place of the usual producers.
     static let stories: [NemesisPlan] = [.renewal, .lifecycle, .erasure, .transfer]
 
     var isStory: Bool { Self.stories.contains(self) || [.futures, .polling, .channels].contains(self) }
 
-    /// Chooses a seed's plan from those possible with this number of nodes.
+    /// Chooses the plan of a seed without features, from those possible with this number of nodes.
     static func drawn(seed: UInt64, nodes: Int) -> NemesisPlan {
         // A separate generator keeps this choice from changing the runs of seeds that get no plan.
         var dice = Dice(seed: seed ^ 0x5851_f42d_4c95_7f2d)

@@ -28,7 +28,7 @@ struct Scheme: Sendable {
         var isAlone: Bool
     }
 
-    let plan: NemesisPlan
+    let scenario: Scenario
     var dice: Dice
     /// The plan starts no new fault before this time.
     var restsUntil: Int64 = 0
@@ -76,9 +76,12 @@ struct Scheme: Sendable {
     /// The producers whose start records are being asked for.
     var unreadRecords: Set<Int> = []
 
-    init(plan: NemesisPlan, seed: UInt64) {
-        self.plan = plan
+    var plan: NemesisPlan { scenario.plan }
+
+    init(_ scenario: Scenario, seed: UInt64) {
+        self.scenario = scenario
         dice = Dice(seed: seed ^ 0x1405_7b7e_f767_814f)
-        if plan == .clocks { setsAllClocks = dice.chance(perMille: 300) }
+        // A step of all clocks by hours is believed, and it fires or postpones the timers of a story.
+        if plan == .clocks, !scenario.isStory { setsAllClocks = dice.chance(perMille: 300) }
     }
 }

@@ -8,7 +8,9 @@ internal import Wire
 /// The plan `drains`, in which nodes shut down gracefully or leave the cluster.
 extension World {
     mutating func plotDrains() {
-        guard !isGentle, faults != .apple, claimTurn(restMilliseconds: scheme.dice.between(4_000, 9_000)) else {
+        guard story != nil || !isGentle && faults != .apple,
+            claimTurn(restMilliseconds: scheme.dice.between(4_000, 9_000))
+        else {
             return
         }
         let node = nodes[scheme.dice.below(nodes.count)]

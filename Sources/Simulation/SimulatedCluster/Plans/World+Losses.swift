@@ -18,8 +18,9 @@ extension World {
         guard scheme.lostShards.isEmpty, time < options.chaosMilliseconds - 8_000, isWhole, let leader,
             claimTurn(restMilliseconds: scheme.dice.between(3_000, 12_000))
         else { return }
-        destroyReplicas(
-            of: shardNumber(ofProducer: scheme.dice.below(producers.count)), in: leader.core.state.placement)
+        let used: [UInt16] = story == nil ? producers.map { shardNumber(ofProducer: $0.index) } : busyShards
+        destroyReplicas(of: used[scheme.dice.below(used.count)], in: leader.core.state.placement)
+        story?.backends?.sufferLoss()
         let hasProblem = scheme.dice.chance(perMille: 500)
         plan(
             .operatorLooks,

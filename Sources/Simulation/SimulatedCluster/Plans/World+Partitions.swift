@@ -11,8 +11,9 @@ extension World {
         guard options.splitThreshold == nil else { return options.splitThreshold }
         // A separate generator keeps this choice from changing the other random numbers.
         var dice = Dice(seed: report.seed ^ 0x7f4a_7c15_9e37_79b9)
-        guard options.nodes > 1, scheme.plan == .audiences || scheme.plan.isStory else { return nil }
-        return dice.chance(perMille: 500) ? [2, 4, 8][dice.below(3)] : nil
+        guard options.nodes > 1, scheme.plan == .audiences || scheme.scenario.isStory else { return nil }
+        let isDrawn: Bool = dice.chance(perMille: 500)
+        return scheme.scenario.clusterFeatures?.contains(.splitAudiences) ?? isDrawn ? [2, 4, 8][dice.below(3)] : nil
     }
 
     /// Remembers which partition an offer comes from, because the core may have lost it when the push is written.

@@ -12,7 +12,7 @@ extension World {
         if let siege = scheme.siege, time > siege.until { scheme.siege = nil }
         guard scheme.siege == nil, claimTurn(restMilliseconds: 9_000), let leader else { return }
         let state = leader.core.state
-        let busy = producers.filter { $0.periodMilliseconds <= 50 }.map { shardNumber(ofProducer: $0.index) }
+        let busy = busyShards
         let start = scheme.dice.below(max(busy.count, 1))
         for turn in busy.indices {
             let entry = state.placement[busy[(start + turn) % busy.count]]

@@ -26,8 +26,12 @@ struct DepartureChecks {
         let states: [String] = activity.events.indices.compactMap { number in
             story.eventsAfterErasure.contains(StoryActivity.id(number)) ? nil : activity.state(number)
         }
-        let texts: [String] = erased.flatMap { [$0.user] + $0.tokens } + states
-        return texts.first { text in
+        return Self.first(of: erased.flatMap { [$0.user] + $0.tokens } + states, in: rows)
+    }
+
+    /// The first of the texts that a row contains, as it is or packed from hexadecimal.
+    static func first(of texts: [String], in rows: [[UInt8]]) -> String? {
+        texts.first { text in
             let bytes: [UInt8] = Array(text.utf8)
             let packed: [UInt8] = stride(from: 0, to: bytes.count - 1, by: 2).compactMap {
                 UInt8(String(decoding: bytes[$0...$0 + 1], as: UTF8.self), radix: 16)

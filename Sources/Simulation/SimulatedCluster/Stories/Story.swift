@@ -32,8 +32,8 @@ final class Story {
     var calmAt: Int64 = .max / 2
     /// In the plan `futures`, it acts in the place of the phones and activities.
     var futures: Futures?
-    /// In the plan `polling`, it does so.
-    var polling: Polling?
+    /// With a set of features, they do so.
+    var backends: Backends?
     /// In the plan `channels`, it does so.
     var channels: ChannelLives?
     private let backupAt: Int64
@@ -81,7 +81,7 @@ final class Story {
     }
 
     var now: Int64 { client.now }
-    var renews: Bool { plan == .renewal || hasMoved }
+    var renews: Bool { plan == .renewal || plan == .transfer && hasMoved }
     /// The activity that only an erased user has, which is erased too.
     var erasedActivity: StoryActivity? { plan == .erasure ? activities[2] : nil }
 

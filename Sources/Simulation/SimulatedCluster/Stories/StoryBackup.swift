@@ -21,7 +21,9 @@ final class StoryBackup {
     func records(of types: String...) -> [JSONValue] { records.filter { types.contains($0["type"]?.string ?? "") } }
 
     var partitionShards: [UInt16] {
-        records(of: "split").flatMap { $0["partitions"]?.array ?? [] }.map { UInt16($0.integer ?? 0) }
+        records.flatMap { $0["partitions"]?.array ?? $0["partition"].map { [$0] } ?? [] }.map {
+            UInt16($0.integer ?? 0)
+        }
     }
 
     private func export(from cursor: ExportCursor, _ shards: Set<UInt16>) {

@@ -22,6 +22,8 @@ final class StoryClient {
     private(set) var problem: Checks.Problem?
     private var calls: [Call] = []
     private var lastSequence: Int64 = 0
+    /// The attempts that travel together, by the first one's sequence number.
+    private var bundles: [Int64: [Int64]] = [:]
 
     var isIdle: Bool { calls.isEmpty }
 
@@ -41,17 +43,36 @@ final class StoryClient {
         calls.append(Call(message: message, isAdmin: isAdmin, expected: codes, completion: completion))
     }
 
-    /// Gives each request that is due a new sequence number, and returns those.
-    func takeDue() -> [Int64] {
-        calls.indices.filter { calls[$0].retryAt <= now }.map { index in
+    /// Gives each request that is due a new sequence number, and returns those. With `batches`, the producer's requests
+    /// travel together, and only the first one's number is returned.
+    func takeDue(batches: Bool) -> [Int64] {
+        var (single, together): ([Int64], [Int64]) = ([], [])
+        for index in calls.indices where calls[index].retryAt <= now {
             lastSequence += 1
             (calls[index].sequence, calls[index].retryAt) = (lastSequence, now + World.waitsMilliseconds)
-            return lastSequence
+            if batches, !calls[index].isAdmin { together.append(lastSequence) } else { single.append(lastSequence) }
         }
+        guard let first = together.first else { return single }
+        bundles[first] = together
+        return single + [first]
     }
 
-    /// Nil once the attempt has timed out.
-    func request(_ sequence: Int64) -> (message: ProducerMessage, isAdmin: Bool)? {
+    /// The messages that travel under a number from `takeDue`, without the attempts that have timed out.
+    func requests(_ sequence: Int64) -> [(message: ProducerMessage, isAdmin: Bool)] {
+        guard let bundle = bundles.removeValue(forKey: sequence) else { return request(sequence).map { [$0] } ?? [] }
+        var (items, others): ([ProducerMessage], [ProducerMessage]) = ([], [])
+        for message in bundle.compactMap({ request($0)?.message }) {
+            switch message {
+            case .publish, .register: items.append(message)
+            default: others.append(message)
+            }
+        }
+        lastSequence += 1
+        if !items.isEmpty { others.append(.batch(Batch(sequence: lastSequence, items: items))) }
+        return others.map { ($0, false) }
+    }
+
+    private func request(_ sequence: Int64) -> (message: ProducerMessage, isAdmin: Bool)? {
         guard let call = calls.first(where: { $0.sequence == sequence }) else { return nil }
         return call.message(sequence).map { ($0, call.isAdmin) }
     }

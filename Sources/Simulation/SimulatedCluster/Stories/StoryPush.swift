@@ -23,6 +23,8 @@ struct StoryPush {
     var hasAlert: Bool { aps["alert"]?["title"]?.string?.isEmpty == false }
     var channel: String? { aps["input-push-channel"]?.string }
     var label: JSONValue? { aps["attributes"]?["carillon"] }
+    /// The number that a backend has put into a start's attributes.
+    var startNumber: Int? { aps["attributes"]?["start"]?.integer.map { Int($0) } }
     var generation: UInt16 { UInt16(clamping: label?["generation"]?.integer ?? 0) }
 
     /// The index of the activity, and the number of the event whose state or fallback this is.

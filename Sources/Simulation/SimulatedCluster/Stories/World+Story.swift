@@ -18,9 +18,10 @@ extension World {
         if scheme.plan == .futures {
             story.futures = Futures(
                 seed: seed, chaosMilliseconds: options.chaosMilliseconds, client: story.client, apple: &apple)
-        } else if scheme.plan == .polling {
-            story.polling = Polling(
-                seed: seed, chaosMilliseconds: options.chaosMilliseconds, client: story.client, apple: &apple)
+        } else if let features = scheme.scenario.features {
+            story.backends = Backends(
+                scheme.scenario, features, seed: seed, until: options.chaosMilliseconds, client: story.client,
+                apple: &apple)
         } else if scheme.plan == .channels {
             story.channels = ChannelLives(
                 seed: seed, chaosMilliseconds: options.chaosMilliseconds, client: story.client, apple: &apple)
@@ -32,14 +33,14 @@ extension World {
         plan(.story, after: 100)
         setTime(of: story)
         if !isHealed || nodes.contains(where: \.loop.isResting) { story.calmAt = time + 25_000 }
-        if let polling = story.polling {
-            if !story.isPaused { polling.step(now: time, isCalm: time > story.calmAt, apple: &apple) }
+        if let backends = story.backends {
+            if !story.isPaused { step(backends, of: story) }
         } else if let channels = story.channels {
             step(channels)
         } else {
             story.step(shards: shards)
         }
-        for sequence in story.client.takeDue() {
+        for sequence in story.client.takeDue(batches: scheme.scenario.features?.contains(.batch) == true) {
             let node: SimulatedNode = nodes[dice.below(nodes.count)]
             if node.isUp { post(.client(UInt64(sequence)), to: node) }
         }
@@ -52,7 +53,13 @@ extension World {
     }
 
     mutating func ask(_ sequence: Int64, of story: Story, _ node: SimulatedNode, _ now: Moment) {
-        guard let (request, isAdmin) = story.client.request(sequence) else { return }
+        for (request, isAdmin) in story.client.requests(sequence) {
+            if case .batch(let batch) = request, batch.items.count > 1 { story.backends?.use.record(.batch) }
+            ask(request, isAdmin: isAdmin, node, now)
+        }
+    }
+
+    private mutating func ask(_ request: ProducerMessage, isAdmin: Bool, _ node: SimulatedNode, _ now: Moment) {
         let caller: Int = isAdmin ? 1 : 0
         guard let line = node.lines.open(for: caller, last: &lastLine, now: now.boot.milliseconds) else { return }
         trace(node, "is asked \(Self.text(of: request.frames()))")
@@ -79,12 +86,14 @@ extension World {
         story.client.now = time
         story.client.receive(response)
         if let problem = story.client.problem { fail(problem.0, node, problem.1) }
-        if let polling = story.polling { checkResponses(of: polling, node) }
+        if let backends = story.backends { checkResponses(of: backends, node) }
     }
 
     func noteStarts(_ item: PushItem, _ places: [Destination], by node: SimulatedNode, in story: Story) {
         for token in places where token.kind == .startToken {
-            guard let phone = story.owner(of: String(decoding: token.address, as: UTF8.self)) else { continue }
+            let address = String(decoding: token.address, as: UTF8.self)
+            story.backends?.phones.noteOffer(of: StoryPush(to: address, body: item.payload))
+            guard let phone = story.owner(of: address) else { continue }
             let start = StoryPush(to: phone.startToken, body: item.payload)
             trace(node, "offers \(phone.user) the start \(start.label?.line ?? "without a label")")
             phone.noteOffer(of: start)
@@ -103,7 +112,11 @@ extension World {
         {
             return fail(.futuresAreKept, node, text)
         }
-        if let text = story.polling?.deliver(push, apple: &apple) { return fail(.putsAreIdempotent, node, text) }
+        if let problem = story.backends?.deliver(
+            push, priority: accepted.item.priority, calmAt: story.calmAt, apple: &apple)
+        {
+            return fail(problem.0, node, problem.1)
+        }
         if let text = story.channels?.problem(with: push) { return fail(.channelsKeepTheirEvents, node, text) }
         storyChecks?.idlePhones.record(push, priority: accepted.item.priority)
         story.deliver(push, apple: &apple)
@@ -121,7 +134,7 @@ extension World {
             return fail(.backupsAreComplete, node, "an import without `resume` has caused a message")
         }
         let delay: Int64 = dice.chance(perMille: 200) ? dice.below(2_000) : 0
-        if let text = story.polling?.deliver(request, after: delay) { fail(.putsAreIdempotent, node, text) }
+        if let text = story.backends?.phones.deliver(request, after: delay) { fail(.putsAreIdempotent, node, text) }
         for android in story.androids {
             guard let text = android.receive(request, delay: delay, calmAt: story.calmAt) else { continue }
             fail(.departuresAreFinal, node, "\(android.user) \(text)")
@@ -140,7 +153,7 @@ extension World {
         wait(for: "a full phone's list") { !story.phones.contains(where: \.mayAwaitRepeats) }
         if let problem = storyChecks?.problemAtRest() { fail(problem.0, nil, problem.1) }
         if let futures = story.futures { checkAtRest(futures) }
-        if let polling = story.polling { checkAtRest(polling) }
+        if let backends = story.backends { checkAtRest(backends, of: story) }
         if let channels = story.channels { checkAtRest(channels) }
         story.isPaused = true
         wait(for: "a request") { story.client.isIdle }
@@ -164,8 +177,9 @@ extension World {
 
     /// Moves the story to a new cluster, which has other shards and faults of its own, and lets it go on there.
     mutating func move(_ story: Story) {
-        let (backup, resumes) = (export(story), scheme.dice.chance(perMille: 500))
-        check(backup, of: story)
+        let backup: StoryBackup = story.backends == nil ? export(story) : exportInSilence(story)
+        let resumes: Bool = story.backends != nil || scheme.dice.chance(perMille: 500)
+        if story.backends == nil { check(backup, of: story) }
         guard violation == nil else { return }
         story.hasMoved = true
         replaceCluster(for: backup)
@@ -173,14 +187,23 @@ extension World {
         storyChecks?.expectsSilence = !resumes
         backup.restore(resumes: resumes)
         wait(for: "the import") { backup.isImported }
+        // An automatic end may come at any moment, and changes what an export has.
+        if scheme.scenario.features?.contains(.idleEnds) != true {
+            compare(backup, withImportIn: story, resumes: resumes)
+        }
+        storyChecks?.expectsSilence = false
+        story.backends?.use.record(.export)
+        story.backends?.changesUntil = options.chaosMilliseconds
+        story.isPaused = false
+        runToRest()
+    }
+
+    private mutating func compare(_ backup: StoryBackup, withImportIn story: Story, resumes: Bool) {
         let again: StoryBackup = export(story)
         let comparison = BackupChecks(story: story)
         if let text = comparison.problem(withImportOf: backup.records, exportedAgain: again.records, resumes: resumes) {
             fail(.backupsAreComplete, nil, text)
         }
-        storyChecks?.expectsSilence = false
-        story.isPaused = false
-        runToRest()
     }
 
     /// Only the story, APNs, the time and the run's results carry over.
@@ -188,6 +211,7 @@ extension World {
         trace(nil, "a new cluster replaces the old one")
         var shorter: SimulationOptions = options
         (shorter.plan, shorter.chaosMilliseconds) = (scheme.plan, min(options.chaosMilliseconds, 20_000))
+        shorter.features = scheme.scenario.features
         shorter.splitThreshold = splitThreshold ?? .max
         // An export is imported by its own release or a later one.
         shorter.firstMeshMinor = MeshHeader.minor
@@ -196,6 +220,7 @@ extension World {
         next.options.chaosMilliseconds += time
         (next.seed, next.time, next.hash, next.report) = (seed, time, hash, report)
         (next.story, next.storyChecks, next.apple) = (story, storyChecks, apple)
+        next.scheme.channels = scheme.channels
         self = next
     }
 

@@ -16,6 +16,8 @@ package struct SimulationOptions: Sendable {
     package var faults: FaultKinds?
     /// The scripted fault scenario; nil lets the seed choose.
     package var plan: NemesisPlan?
+    /// What the backends use, under one of `NemesisPlan.ofFaults`. Nil lets the seed choose, unless a plan is given.
+    package var features: FeatureSet?
     /// The size from which audiences are split; nil lets the seed choose.
     package var splitThreshold: Int?
     /// Whether a story has Android phones; nil lets the seed choose.

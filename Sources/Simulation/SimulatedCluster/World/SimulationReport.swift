@@ -62,6 +62,8 @@ package struct SimulationReport: Sendable {
     package var messages = 0
     /// Data frames that arrived while the nodes spoke different versions of the mesh protocol.
     package var mixedFrames: Int = 0
+    /// The features that had an effect.
+    package var usedFeatures: Set<Feature> = []
     /// Things that happened in the world.
     package var events = 0
     /// Length of the run in milliseconds of the world.

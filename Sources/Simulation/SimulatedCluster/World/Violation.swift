@@ -78,7 +78,8 @@ package struct Violation: Hashable, Sendable {
         case futuresAreKept = "I38"
         /// A key's offers reach the sending threads once each, and in the order of their release.
         case offersKeepOrder = "I39"
-        /// Repeated and late calls of `put` add no card, alert or push, revive no run, and get true responses.
+        /// Each user gets one card of a run, with its latest state. Repeated and late calls add no card, alert or push,
+        /// revive no run, and get true responses.
         case putsAreIdempotent = "I40"
         /// A paused app sends nothing, on any node.
         case pausesStopPushes = "I41"
@@ -107,12 +108,15 @@ package struct Violation: Hashable, Sendable {
     /// What happened.
     package var text: String
 
+    /// The features of the run, unless its plan decides them.
+    var features: FeatureSet?
     /// The mutant of the run, if it had one.
     var mutant: String?
 
     /// The command that repeats the run. `--faults` and other options that were given must be added to it.
     package var repetition: String {
         "carillon simulate --seeds \(seed)..\(seed) --nodes \(nodes) --plan \(plan.rawValue)"
+            + (features.map { " --features \($0.words.joined(separator: ","))" } ?? "")
             + (mutant.map { " --mutant \($0)" } ?? "")
     }
 }

@@ -34,7 +34,12 @@ extension World {
                     .fault(fate(kind, dice.below(nodes.count))), at: dice.between(4_000, max(chaos - 2_000, 5_000)))
             }
         }
-        if !faults.isDisjoint(with: [.crashes, .restarts]), let (node, time) = versions.firstUpgrade(before: chaos / 4)
+        if scheme.scenario.clusterFeatures != nil {
+            for (node, time) in versions.rollingUpgrade(before: chaos) {
+                agenda.plan(.fault(.crash(node, downMilliseconds: 50)), at: time)
+            }
+        } else if !faults.isDisjoint(with: [.crashes, .restarts]),
+            let (node, time) = versions.firstUpgrade(before: chaos / 4)
         {
             agenda.plan(.fault(.crash(node, downMilliseconds: 50)), at: time)
         }

@@ -15,7 +15,7 @@ extension World {
         for index in 0..<names {
             let isChannel = index % 2 == 0
             let isHot = index % 5 < 1
-            guard let key = Self.key(index, of: names, scheme.plan) else { continue }
+            guard let key = Self.key(index, of: names, scheme.scenario) else { continue }
             let chaos = options.chaosMilliseconds
             producers.append(
                 Producer(
@@ -45,7 +45,7 @@ extension World {
     /// Makes a producer that uses push-to-start. It continues after healing, so that some starts meet no faults. Every
     /// second one is slow, so that its start remains the newest record for a while.
     private mutating func makeStarter(_ index: Int, of names: Int) {
-        guard let key = Self.key(index, of: names, scheme.plan) else { return }
+        guard let key = Self.key(index, of: names, scheme.scenario) else { return }
         let isSlow = index % 2 == 0
         producers.append(
             Producer(

@@ -79,12 +79,13 @@ struct World {
     init(seed: UInt64, options: SimulationOptions, imported: [UInt16] = []) {
         var dice = Dice(seed: seed)
         let nodes = min(max(options.nodes, 1), 9)
-        var scheme = Scheme(plan: options.plan ?? NemesisPlan.drawn(seed: seed, nodes: nodes), seed: seed)
+        let scenario = Scenario(seed: seed, nodes: nodes, options: options)
+        var scheme = Scheme(scenario, seed: seed)
         var drawn = FaultKinds.drawn(&dice, seed: seed)
         if scheme.dice.chance(perMille: 500) { drawn.subtract(scheme.plan.disturbing) }
         if scheme.plan == .drains, scheme.dice.chance(perMille: 300) { drawn.subtract(Self.ungentle) }
         // Without a majority of clocks, a step of hours is believed, and it fires or postpones the timers of a story.
-        if scheme.plan.isStory, nodes < 3 { drawn.subtract(.steps) }
+        if scenario.isStory, nodes < 3 { drawn.subtract(.steps) }
         faults = options.faults ?? drawn
         var options = options
         if scheme.plan == .disks, scheme.dice.chance(perMille: 150) {
@@ -96,7 +97,7 @@ struct World {
         self.options = options
         report = SimulationReport(seed: seed)
         network = SimulatedNetwork(nodes: nodes)
-        versions = MeshVersions(seed: seed, nodes: nodes, options: options)
+        versions = MeshVersions(seed: seed, nodes: nodes, options: options, features: scenario.clusterFeatures)
         apple = AppleSide(seed: dice.next(), equalTimestampsAreShown: dice.chance(perMille: 500))
         var places: [String: Int] = [:]
         for index in 0..<nodes {
@@ -105,7 +106,7 @@ struct World {
         }
         self.places = places
         shardSeed = dice.bytes(16)
-        let named = Set(Self.shards(ofNames: max(options.names, 1), scheme.plan, seed: shardSeed) + imported).sorted()
+        let named = Set(Self.shards(ofNames: max(options.names, 1), scenario, seed: shardSeed) + imported).sorted()
         shards = seed % 50 == 0 ? Array(0...Shard.registry) : named
         replicas = Self.replicas(of: nodes, scheme.plan, seed: seed)
         checks = Checks(
@@ -114,7 +115,7 @@ struct World {
         zones = Self.zones(of: nodes, seed: seed)
         self.dice = dice
         makeNodes(nodes)
-        if scheme.plan.isStory { beginStory() } else { makeProducers() }
+        if scenario.isStory { beginStory() } else { makeProducers() }
         setWeather()
         planFaults()
         planLostChannels()
@@ -146,12 +147,13 @@ struct World {
     func seat(_ index: Int, of count: Int) -> Seat {
         Seat(
             index: index, nodes: count, zone: zones[index], mutant: options.mutant,
-            shards: placesEveryShard ? nil : Set(shards), plan: scheme.plan, replicas: replicas,
+            shards: placesEveryShard ? nil : Set(shards), scenario: scheme.scenario, replicas: replicas,
             hasSmallPieces: report.seed % 5 == 2 || scheme.plan == .strain, renews: story?.renews == true,
             splitThreshold: splitThreshold,
             isRestored: story?.futures?.isRestored == true, isPatient: options.isPatient,
             hasTightTurns: hasTightTurns, isOutlier: index == outlier(among: count),
-            makesChannels: scheme.plan == .channels && ChannelLives.makesChannels(seed: seed),
+            makesChannels: scheme.scenario.features?.contains(.makesChannels)
+                ?? (scheme.plan == .channels && ChannelLives.makesChannels(seed: seed)),
             meshMinor: versions[index])
     }
 
@@ -182,13 +184,13 @@ struct World {
 
     /// The key of a producer's name. Half of the first `names` keys are channels, and the push-to-start names follow.
     /// With two apps, every second pair belongs to the second app and reuses the names of the pair before.
-    static func key(_ index: Int, of names: Int, _ plan: NemesisPlan) -> Key? {
-        if plan.isStory {
-            let isChannel: Bool = plan == .channels && index >= ChannelLives.topicCount
+    static func key(_ index: Int, of names: Int, _ scenario: Scenario) -> Key? {
+        if scenario.isStory {
+            let isChannel: Bool = index >= scenario.firstChannel
             return Key(app: Story.app, kind: isChannel ? .channel : .activity, name: StoryActivity.name(index))
         }
         let isChannel = index < names && index % 2 == 0
-        let app = plan == .budgets ? index < names ? index / 2 % 2 : index % 2 : 0
+        let app = scenario.plan == .budgets ? index < names ? index / 2 % 2 : index % 2 : 0
         let name = index < names ? index - 2 * app : index
         return Key(app: Seat.apps[app], kind: isChannel ? .channel : .activity, name: "name\(name)")
     }
@@ -198,12 +200,21 @@ struct World {
         return Wire.shard(of: producers[index].key, seed: halves)
     }
 
+    /// The shards of the names that get the most events.
+    var busyShards: [UInt16] {
+        guard let backends = story?.backends else {
+            return producers.filter { $0.periodMilliseconds <= 50 }.map { shardNumber(ofProducer: $0.index) }
+        }
+        let halves = (Self.word(shardSeed[0..<8]), Self.word(shardSeed[8..<16]))
+        return backends.activities.compactMap { $0.context.target() }.map { Wire.shard(of: $0.name, seed: halves) }
+    }
+
     private static func word(_ bytes: ArraySlice<UInt8>) -> UInt64 { bytes.reduce(0) { $0 << 8 | UInt64($1) } }
 
-    private static func shards(ofNames count: Int, _ plan: NemesisPlan, seed: [UInt8]) -> [UInt16] {
+    private static func shards(ofNames count: Int, _ scenario: Scenario, seed: [UInt8]) -> [UInt16] {
         let halves = (word(seed[0..<8]), word(seed[8..<16]))
-        let named = (0..<(plan.isStory ? Story.activityCount : count + startersCount)).compactMap {
-            key($0, of: count, plan).map { shard(of: $0, seed: halves) }
+        let named = (0..<(scenario.isStory ? Story.activityCount : count + startersCount)).compactMap {
+            key($0, of: count, scenario).map { shard(of: $0, seed: halves) }
         }
         return Set(named + [0, 1, 2, Shard.registry]).sorted()
     }
@@ -225,11 +236,21 @@ struct World {
     mutating func live() -> SimulationReport {
         if let story, let futures = story.futures { liveThroughDisaster(story, futures) }
         runToRest()
-        if violation == nil, let story, story.plan == .transfer { move(story) }
+        if violation == nil, let story, story.plan == .transfer || scheme.scenario.features?.contains(.export) == true {
+            move(story)
+        }
+        report.usedFeatures = usedFeatures
         report.milliseconds = time
         report.traceHash = hash.value
         if let violation { report.violations = [violation] }
         return report
+    }
+
+    private var usedFeatures: Set<Feature> {
+        guard var used = story?.backends?.use.used else { return [] }
+        if report.mixedFrames > 0 { used.insert(.olderNodes) }
+        if report.partitionOffers > 0 { used.insert(.splitAudiences) }
+        return used
     }
 
     /// Runs with faults, heals, lets the cluster settle, and makes the final checks.
@@ -310,7 +331,7 @@ struct World {
         guard violation == nil else { return }
         violation = Violation(
             invariant: invariant, seed: seed, nodes: nodes.count, plan: scheme.plan, atMilliseconds: time,
-            node: node?.index, text: text, mutant: options.mutant?.rawValue)
+            node: node?.index, text: text, features: scheme.scenario.clusterFeatures, mutant: options.mutant?.rawValue)
         trace(node, "VIOLATION \(invariant.rawValue) \(text)")
     }
 

@@ -1,4 +1,5 @@
 internal import CarillonDelivery
+internal import LiveActivity
 internal import Wire
 
 /// An admin who pauses and resumes the app during the faults, and what must hold meanwhile (I41).
@@ -37,6 +38,8 @@ final class PausingAdmin {
     /// What is wrong with a push that leaves a node now.
     func problem(with request: PushRequest, now: Int64) -> String? {
         guard let pausedAt, request.destination.app == 0, now > pausedAt + Self.stopMilliseconds else { return nil }
+        // Only the silent ends of a sign-out and of an admin pass.
+        guard !request.item.passesPause || request.item.event != .end else { return nil }
         return "sends a push \(now - pausedAt) ms after its app was paused"
     }
 }

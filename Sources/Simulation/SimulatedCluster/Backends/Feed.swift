@@ -1,4 +1,4 @@
-/// The data of one activity in the plan `polling`, which both replicas of the backend read. Times are the world's.
+/// The data of one activity, which its backend reads. Times are the world's.
 struct Feed {
     /// One version of the data.
     struct Reading {
@@ -48,6 +48,13 @@ struct Feed {
                     number: readings.count, run: last.run, isEnd: true, age: last.age + 1, alertID: Self.endAlertID,
                     entries: []))
         }
+    }
+
+    /// Gives up the current run and the one that apps expect next, and returns the new one.
+    mutating func beginNextRun(now: Int64, _ dice: inout Dice) -> Int {
+        let run: Int = openOrNextRun + 1
+        beginRun(run, now: now, &dice)
+        return run
     }
 
     private mutating func beginRun(_ run: Int, now: Int64, _ dice: inout Dice) {

@@ -7,15 +7,28 @@ struct CallLedger {
     private(set) var revision: Int64 = .min
     /// The latest run of which a `put` was acknowledged.
     private(set) var run: Int = 0
+    /// The newest state that was acknowledged.
+    private(set) var newestNumber: Int?
     private(set) var results: [PutReport.Result: Int] = [:]
     private(set) var refusals: Int = 0
     private var sentRevision: Int64 = .min
-    private var newestNumber: Int = -1
     private var unproven: Int?
     /// The readings for which a call has reported a change.
     private var changes: Set<Int> = []
     private var numbersByEvent: [EventID: Int] = [:]
     private var instancesByRun: [Int: UInt32] = [:]
+    /// Whether automatic ends may close a run, which the next call then opens in a new instance.
+    private let mayReopen: Bool
+
+    init(mayReopen: Bool) { self.mayReopen = mayReopen }
+
+    /// An admin has reset the name, so the calls before no longer limit the later ones.
+    mutating func restart() {
+        revision = .min
+        changes = []
+        numbersByEvent = [:]
+        instancesByRun = [:]
+    }
 
     mutating func recordSending(_ call: PollingReplica.Call) { sentRevision = max(sentRevision, call.revision) }
 
@@ -28,10 +41,15 @@ struct CallLedger {
         let (reading, result): (Feed.Reading, PutReport.Result) = (call.reading, report.result)
         let text: String = "is \(result.rawValue) by state \(reading.number) of run \(reading.run)"
         results[result, default: 0] += 1
-        // Such an end has no card left for its state, even if the next run has yet to open.
-        let endsReplacedRun: Bool = reading.isEnd && report.id.description == "carillon-replaced"
-        if result == .unchanged, !endsReplacedRun, reading.number > newestNumber { unproven = reading.number }
-        (revision, newestNumber) = (max(revision, call.revision), max(newestNumber, reading.number))
+        revision = max(revision, call.revision)
+        // Another run, an admin or the automatic end has come first, so this end has no card left for its state.
+        if reading.isEnd, report.id.description.hasPrefix("carillon-") { return nil }
+        if result == .unchanged, reading.number > newestNumber ?? -1 { unproven = reading.number }
+        newestNumber = max(newestNumber ?? 0, reading.number)
+        if mayReopen, result == .opened {
+            changes.remove(reading.number)
+            instancesByRun[reading.run] = nil
+        }
         if ![.unchanged, .refreshed].contains(result), !changes.insert(reading.number).inserted {
             return "\(text), which was stored already"
         }

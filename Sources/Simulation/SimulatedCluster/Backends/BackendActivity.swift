@@ -1,0 +1,98 @@
+internal import Codes
+internal import LiveActivity
+internal import Wire
+
+/// One activity of a set of features: its data, its backend, and the admin who repairs it.
+final class BackendActivity {
+    let context: CallerContext
+    let caller: any Caller
+    private(set) var feed: Feed
+    /// The cluster has forgotten the runs before this one, and apps drop their cards.
+    private(set) var firstRun: Int = 1
+    /// Whether data was lost and the cluster has not recovered yet.
+    private(set) var awaitsRecovery: Bool = false
+    /// From a loss until the name has been forgotten, nothing is promised.
+    private(set) var isDamaged: Bool = false
+    /// How often an admin has removed the cards of each run.
+    private var removals: [Int: Int] = [:]
+    /// Whether an admin has reset the name, so that the cluster has forgotten which runs are over.
+    private(set) var wasReset: Bool = false
+    private var repair: Repair?
+    private var nextRepairAt: Int64?
+    private var reader: StateReader?
+
+    init(_ index: Int, _ style: BackendStyle, use: FeatureUse, client: StoryClient) {
+        context = CallerContext(index: index, style: style, use: use, requests: RequestGroup(client: client))
+        caller = style.publishesEvents ? EventCaller(context) : PutCaller(context)
+        feed = Feed(hasSeveralRuns: style.namesRuns)
+        reader = use.drawn.contains(.get) ? StateReader(context) : nil
+    }
+
+    var index: Int { context.index }
+    var name: String { context.name }
+    var style: BackendStyle { context.style }
+    var isInService: Bool { repair == nil && !isDamaged }
+    /// Whether the name is about to be forgotten, so that apps must not register a card of it.
+    var isClosing: Bool { isDamaged || repair?.kind == .forget }
+    /// The first fault in a response.
+    var problem: String? { isDamaged ? nil : caller.problem ?? reader?.problem }
+
+    /// How often a phone may lose its card of this run and get another, apart from renewals and lost starts.
+    func restartsAllowed(in run: Int) -> Int { context.use.drawn.contains(.idleEnds) ? .max : removals[run] ?? 0 }
+
+    /// After a reset, alerts ring again for another audience than the last call's (Docs/Put.md). They also do until
+    /// an upgrade is complete, because older nodes cannot store which run was reset.
+    var mayRingAgain: Bool {
+        wasReset && !style.publishesEvents
+            && (style.cards == .startedForUsers || context.use.drawn.contains(.olderNodes))
+    }
+
+    /// The data changes only while `isChanging`, but the backend goes on polling it.
+    func step(isChanging: Bool, _ dice: inout Dice) {
+        guard !awaitsRecovery else { return }
+        if let repair { return carryOn(repair, &dice) }
+        if isChanging || feed.readings.isEmpty {
+            feed.step(now: context.requests.now, acknowledgedRun: caller.openedRun, &dice)
+        }
+        // Fewer calls at rest keep a run short.
+        guard isChanging || dice.chance(perMille: context.use.drawn.contains(.idleEnds) ? 150 : 50) else { return }
+        caller.step(feed, &dice)
+        reader?.step(acknowledged: caller.acknowledgedNumber, firstRun: firstRun, feed, &dice)
+        if isChanging { beginRepairIfDue(&dice) }
+    }
+
+    // MARK: Repairs
+
+    func sufferLoss() { (awaitsRecovery, isDamaged) = (true, true) }
+
+    func repairLoss() {
+        guard context.requests.isIdle else { return }
+        (awaitsRecovery, repair) = (false, Repair(.forget, context))
+    }
+
+    private func beginRepairIfDue(_ dice: inout Dice) {
+        let features: FeatureSet = context.use.drawn
+        var kinds: [Repair.Kind] = features.contains(.resets) ? [.reset, .removal] : []
+        if features.contains(.forget) { kinds.append(.forget) }
+        if features.contains(.idleEnds) { kinds.append(.outage) }
+        guard !kinds.isEmpty, caller.openedRun >= firstRun else { return }
+        guard let due = nextRepairAt else { return nextRepairAt = context.requests.now + dice.between(2_000, 30_000) }
+        guard context.requests.now >= due else { return }
+        let kind: Repair.Kind = kinds[dice.below(kinds.count)]
+        if kind == .reset || kind == .removal { wasReset = true }
+        if kind == .removal { removals[caller.openedRun, default: 0] += 1 }
+        // The run that the data has reached may open before the command.
+        if kind == .removal, let run = feed.readings.last?.run, run > caller.openedRun { removals[run] = 1 }
+        (repair, nextRepairAt) = (Repair(kind, context), nil)
+    }
+
+    private func carryOn(_ repair: Repair, _ dice: inout Dice) {
+        guard repair.step(caller, feed) else { return }
+        self.repair = nil
+        caller.restart(keepsCards: repair.kind == .reset || repair.kind == .outage)
+        guard repair.kind == .forget else { return }
+        firstRun = feed.beginNextRun(now: context.requests.now, &dice)
+        if isDamaged { reader = reader.map { _ in StateReader(context) } }
+        isDamaged = false
+    }
+}

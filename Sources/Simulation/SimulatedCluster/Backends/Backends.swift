@@ -1,0 +1,88 @@
+internal import CarillonDelivery
+internal import Wire
+
+/// The workload of a set of features: backends, admins and phones that use them together, on the same few names.
+final class Backends {
+    /// The names from this index on are own channels.
+    static let firstChannel: Int = 6
+    static let renewalMilliseconds: Int64 = 20_000
+    static let idleMilliseconds: Int64 = 15_000
+
+    let use: FeatureUse
+    let activities: [BackendActivity]
+    let phones: BackendPhones
+    let admin: PausingAdmin?
+    private(set) var channels: [OwnChannel] = []
+    private(set) var eraser: Eraser?
+    /// The data changes, and admins act, until then.
+    var changesUntil: Int64
+    private var dice: Dice
+
+    init(
+        _ scenario: Scenario, _ features: FeatureSet, seed: UInt64, until: Int64, client: StoryClient,
+        apple: inout AppleSide
+    ) {
+        let use = FeatureUse(features)
+        var dice = Dice(seed: seed ^ 0x5be0_cd19_137e_2179)
+        let styles: [BackendStyle] =
+            scenario.plan == .polling ? BackendStyle.polling : BackendStyle.drawn(features, &dice)
+        activities = styles.enumerated().map { BackendActivity($0, $1, use: use, client: client) }
+        phones = BackendPhones(of: activities, use: use, client: client, dice: &dice, apple: &apple)
+        admin = features.contains(.pauses) ? PausingAdmin(seed: seed, until: until, client: client) : nil
+        if features.contains(.ownChannels) {
+            channels = (Self.firstChannel..<Story.activityCount).compactMap {
+                OwnChannel(
+                    $0, makesChannels: features.contains(.makesChannels), endsWhenIdle: features.contains(.idleEnds),
+                    client: client)
+            }
+        }
+        if features.contains(.erasure) {
+            eraser = Eraser(phones.iPhones[0], at: dice.between(until / 4, until), use: use, client: client)
+        }
+        self.use = use
+        self.dice = dice
+        changesUntil = until
+    }
+
+    /// Whether no repair or erasure is under way.
+    var isSettled: Bool { activities.allSatisfy(\.isInService) && eraser?.isBusy != true }
+
+    func step(now: Int64, clockError: Int64, apple: inout AppleSide) {
+        let isChanging: Bool = now < changesUntil
+        admin?.step()
+        if admin?.pauseCount ?? 0 > 0 { use.record(.pauses) }
+        phones.step(isChanging: isChanging, &dice, apple: &apple)
+        guard phones.areReady else { return }
+        for activity in activities where eraser?.isErasing != true || !activity.style.startsUsersByEvent {
+            activity.step(isChanging: isChanging, &dice)
+        }
+        let isStartOpen: Bool = activities.contains { $0.style.startsUsersByEvent && !$0.context.requests.isSettled }
+        eraser?.step(clockError: clockError, isStartOpen: isStartOpen)
+        for channel in channels where isChanging { _ = channel.step(&dice) }
+    }
+
+    /// More disks were lost than replication tolerates. Nothing is promised until `repairLoss`.
+    func sufferLoss() {
+        for activity in activities { activity.sufferLoss() }
+        eraser?.excuse()
+        for channel in channels { channel.abandon() }
+    }
+
+    /// What the manual asks for after a recovery: the apps register again, and every name begins anew.
+    func repairLoss() {
+        guard activities.contains(where: \.awaitsRecovery) else { return }
+        phones.registerAgain()
+        for activity in activities { activity.repairLoss() }
+    }
+
+    /// Gives the phones a push that APNs has accepted, and returns what is wrong with it.
+    func deliver(_ push: StoryPush, priority: UInt8, calmAt: Int64, apple: inout AppleSide) -> Checks.Problem? {
+        if let index = push.activity, index >= Self.firstChannel, let number = push.number {
+            use.record(.ownChannels)
+            let text: String? = channels[index - Self.firstChannel].problem(with: push, number: number)
+            return text.map { (.channelsKeepTheirEvents, $0) }
+        }
+        if let text = eraser?.problem(with: push, calmAt: calmAt) { return (.departuresAreFinal, text) }
+        return phones.deliver(push, priority: priority, apple: &apple).map { (.putsAreIdempotent, $0) }
+    }
+}

@@ -1,0 +1,102 @@
+internal import Codes
+internal import LiveActivity
+internal import Wire
+
+/// Two replicas of a backend that poll an activity's data, and call `put` and `end`.
+final class PutCaller: Caller {
+    private(set) var ledger: CallLedger
+    private(set) var problem: String?
+    private var replicas: [PollingReplica] = []
+    private var feed: Feed?
+    private let context: CallerContext
+
+    init(_ context: CallerContext) {
+        self.context = context
+        ledger = CallLedger(mayReopen: context.use.drawn.contains(.idleEnds))
+        restart(keepsCards: true)
+    }
+
+    var openedRun: Int { ledger.run }
+    var acknowledgedNumber: Int? { ledger.newestNumber }
+
+    func step(_ feed: Feed, _ dice: inout Dice) {
+        guard let latest = feed.readings.last else { return }
+        self.feed = feed
+        for replica in replicas.indices {
+            for call in replicas[replica].step(latest: latest, now: context.requests.now, &dice) {
+                send(call, from: replica)
+            }
+        }
+    }
+
+    func sendTooHighRevision(_ feed: Feed) {
+        guard let latest = feed.readings.last, !latest.isEnd,
+            var request = request(for: PollingReplica.Call(reading: latest, revision: CallerContext.tooHighRevision))
+        else { return }
+        context.requests.send(expecting: [.ended]) { sequence in
+            request.sequence = sequence
+            return .publish(request)
+        }
+    }
+
+    func restart(keepsCards: Bool) {
+        replicas = Array(repeating: PollingReplica(revisesEveryPoll: context.style.revisesEveryPoll), count: 2)
+        ledger.restart()
+    }
+
+    func removeUnproven() -> Int? { ledger.removeUnproven() }
+
+    private func send(_ call: PollingReplica.Call, from replica: Int) {
+        guard var request = request(for: call) else { return problem = problem ?? "has a call that cannot be read" }
+        var floor: Int64 = .min
+        ledger.recordSending(call)
+        context.requests.send(expecting: call.reading.isEnd ? [] : [.ended, .superseded]) { [unowned self] sequence in
+            (request.sequence, floor) = (sequence, ledger.revision)
+            return .publish(request)
+        } completion: { [unowned self] response in
+            replicas[replica].complete(call)
+            if case .ack = response { context.recordUse() }
+            let found: String? =
+                switch response {
+                case .ack(let ack): ledger.problem(with: ack, for: call, floor: floor)
+                case .nack(let nack):
+                    ledger.problem(with: nack, for: call, isRunOver: feed?.isOver(call.reading.run) == true)
+                default: "has a response that is neither an ack nor a refusal"
+                }
+            problem = problem ?? found
+        }
+    }
+
+    // MARK: The body of a call
+
+    private func request(for call: PollingReplica.Call) -> Publish? {
+        let reading: Feed.Reading = call.reading
+        var fields: [String] = [#""state":\#(context.state(reading.number))"#, #""revision":\#(call.revision)"#]
+        if context.style.namesRuns { fields.append(#""run":"\#(BackendStyle.run(reading.run))""#) }
+        if let id = reading.alertID { fields.append(alert(id, in: reading)) }
+        if !reading.isEnd { fields += runningFields(of: reading) }
+        let body: [UInt8] = Array("{\(fields.joined(separator: ","))}".utf8)
+        return context.target().flatMap { try? PutBody.decode(body, as: reading.isEnd ? .end : .update, for: $0) }
+    }
+
+    private func runningFields(of reading: Feed.Reading) -> [String] {
+        var fields: [String] = context.style.turnsStale ? [#""stale_after_s":\#(BackendStyle.staleSeconds)"#] : []
+        if context.style.isUrgent { fields.append(#""priority":10"#) }
+        if context.style.hasTimeline {
+            let entries: [String] = reading.entries.map {
+                #"{"at_ms":\#(SimulatedClock.start + $0.at),\#(alert($0.alertID, in: reading))}"#
+            }
+            fields.append(#""timeline":[\#(entries.joined(separator: ","))]"#)
+        }
+        guard let audience = context.audience(at: reading) else { return fields }
+        let (name, list) = audience.topics.isEmpty ? ("users", audience.users) : ("topics", audience.topics)
+        let names: String = JSONValue.array(list.map { .string($0) }).line
+        return fields + [#""\#(name)":\#(names)"#, #""attributes_type":"Score""#]
+    }
+
+    /// The title changes with each reading, so only the ID shows that two alerts are the same.
+    private func alert(_ id: Int, in reading: Feed.Reading) -> String {
+        let number: Int = Feed.alertNumber(id, run: reading.run)
+        return #""alert":{"title":"at \#(reading.number)","body":"\#(number)"},"alert_id":"alert\#(id)""#
+    }
+}

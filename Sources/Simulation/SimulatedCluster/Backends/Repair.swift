@@ -1,0 +1,62 @@
+internal import Codes
+internal import Wire
+
+/// One interruption of an activity: its backend stops, an admin may run a command, and the backend starts again. Each
+/// step waits until no attempt of an earlier request can still arrive, as the manual demands for conflicting changes.
+final class Repair {
+    enum Kind {
+        /// After a deploy that has sent too high a revision.
+        case reset
+        /// A reset that also removes the cards.
+        case removal
+        case forget
+        /// The backend is down for longer than its activity may be idle.
+        case outage
+    }
+
+    private enum Phase {
+        case stopping
+        case misbehaving
+        case commanding
+        case silent(until: Int64)
+    }
+
+    /// A reset that older nodes refuse becomes a `forget`.
+    private(set) var kind: Kind
+    private var phase: Phase = .stopping
+    private let context: CallerContext
+
+    init(_ kind: Kind, _ context: CallerContext) { (self.kind, self.context) = (kind, context) }
+
+    /// Whether the command may have been carried out.
+    var hasCommanded: Bool { if case .commanding = phase { true } else { false } }
+
+    /// Takes the next step, and returns whether the backend may start again.
+    func step(_ caller: any Caller, _ feed: Feed) -> Bool {
+        guard context.requests.isSettled else { return false }
+        switch (phase, kind) {
+        case (.stopping, .outage): phase = .silent(until: context.requests.now + Backends.idleMilliseconds + 3_000)
+        case (.stopping, .reset):
+            caller.sendTooHighRevision(feed)
+            phase = .misbehaving
+        case (.stopping, _), (.misbehaving, _): command()
+        case (.commanding, _): return true
+        case (.silent(let until), _): return context.requests.now >= until
+        }
+        return false
+    }
+
+    private func command() {
+        guard let target = context.target() else { return }
+        phase = .commanding
+        let reset: ActivityOperation = .resetActivity(removesCards: kind == .removal, skipsEnded: false)
+        context.requests.send(isAdmin: true, expecting: kind == .forget ? [] : [.upgradeIncomplete]) { [kind] in
+            kind == .forget
+                ? .forget(Forget(sequence: $0, target: target))
+                : .devices(DeviceRequest(sequence: $0, app: Story.app, .operate(target, reset)))
+        } completion: { [unowned self] response in
+            if case .nack = response { return (kind, phase) = (.forget, .stopping) }
+            context.use.record(kind == .forget ? .forget : .resets)
+        }
+    }
+}

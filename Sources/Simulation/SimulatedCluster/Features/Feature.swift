@@ -1,0 +1,58 @@
+/// Something that a seed's backends, admins, settings, phones or nodes may use. Each seed draws a set of them, so that
+/// every pair meets in some seeds without anybody having thought of it.
+package enum Feature: String, CaseIterable, Sendable {
+    // What backends do.
+    case events
+    /// Two replicas poll their data and call `put` and `end`, sometimes late.
+    case put
+    case ownChannels = "own-channels"
+    case topics
+    case timelines
+    case batch
+    case get
+
+    // What admins do.
+    case erasure
+    /// The data is exported and imported into a new cluster, which goes on to serve the same phones.
+    case export
+    case pauses
+    case resets
+    case forget
+
+    // Settings. The defaults have none of them.
+    case identifyCards = "identify-cards"
+    case renewal
+    /// `stale_after_s` and `start_expiration_s`.
+    case defaultDates = "default-dates"
+    /// `end_after_idle_s`, with backends that fall silent for longer.
+    case idleEnds = "idle-ends"
+    /// `priority_10_per_hour`, with backends that exceed it.
+    case priorityLimit = "priority-limit"
+    case repeatPriority5 = "repeat-priority-5"
+    case reserveChannels = "reserve-channels"
+    case makesChannels = "makes-channels"
+
+    // Phones.
+    case ios17
+    case ios18
+    case android
+    /// Apps list their cards regularly, as CarillonKit does.
+    case kit
+    /// Backends forward their apps' update tokens, and name the run.
+    case forwardedTokens = "forwarded-tokens"
+    case appStarts = "app-starts"
+    /// Users have turned frequent updates off.
+    case rareUpdates = "rare-updates"
+    /// The activities have the same users, so that a phone has several cards.
+    case severalCards = "several-cards"
+
+    // The cluster.
+    /// Nodes start on the mesh protocol of an earlier release, and are upgraded when they restart.
+    case olderNodes = "older-nodes"
+    case splitAudiences = "split-audiences"
+
+    /// The settings that `carillon init` writes.
+    static let newInstallation: Set<Feature> = [
+        .identifyCards, .defaultDates, .idleEnds, .priorityLimit, .repeatPriority5, .reserveChannels, .makesChannels,
+    ]
+}

@@ -1,0 +1,17 @@
+/// Which of a run's features have had an effect. A drawn feature may have none, as a reset that older nodes refuse.
+final class FeatureUse {
+    /// These are in force from the start, and leave no mark of their own on a push or response.
+    private static let settings: [Feature] = [
+        .identifyCards, .defaultDates, .priorityLimit, .repeatPriority5, .reserveChannels, .makesChannels,
+    ]
+
+    let drawn: FeatureSet
+    private(set) var used: Set<Feature>
+
+    init(_ drawn: FeatureSet) {
+        self.drawn = drawn
+        used = Set(Self.settings.filter(drawn.contains))
+    }
+
+    func record(_ feature: Feature) { used.insert(feature) }
+}

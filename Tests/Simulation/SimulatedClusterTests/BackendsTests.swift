@@ -1,0 +1,50 @@
+import Testing
+
+@testable import CarillonSimulatedCluster
+
+/// Backends that use many features together. `Tests/Scripts/soak.sh` runs many more seeds.
+@Suite struct BackendsTests {
+    private func world(_ features: Set<Feature>, seed: UInt64, nodes: Int = 3, plan: NemesisPlan = .none) -> World {
+        var options = SimulationOptions()
+        (options.nodes, options.plan, options.features) = (nodes, plan, FeatureSet(features))
+        (options.faults, options.restMilliseconds) = ([], 30_000)
+        return World(seed: seed, options: options)
+    }
+
+    @Test func everyFeatureHasAnEffect() {
+        var world = world(Set(Feature.allCases), seed: 2)
+        let report = world.live()
+        #expect(report.violations.map(\.text) == [])
+        #expect(Set(Feature.allCases).subtracting(report.usedFeatures) == [])
+    }
+
+    @Test func backendsRepairAnAcceptedLoss() throws {
+        var world = world([.put, .events, .get, .identifyCards], seed: 1, nodes: 5, plan: .losses)
+        world.options.restMilliseconds = 60_000
+        let report = world.live()
+        #expect(report.violations.map(\.text) == [])
+        #expect(report.shardsRecovered > 0 && report.usedFeatures.contains(.forget))
+    }
+
+    @Test func theChecksNoticeWhatAFaultyClusterWouldDo() throws {
+        var world = world([.put, .identifyCards], seed: 1, nodes: 1)
+        world.advance(to: 4_000)
+        let phone = try #require(world.story?.backends?.phones.iPhones[1])
+        let own = phone.activities[0]
+        let card = try #require(own.running.first)
+        func push(_ event: String, _ fields: String) -> StoryPush {
+            let body = #"{"aps":{"timestamp":1900000000,"event":"\#(event)","content-state":{"a":0,"n":0},\#(fields)}}"#
+            return StoryPush(to: card.address, body: Array(body.utf8))
+        }
+        func start(generation: Int) -> String? {
+            let label = #""attributes":{"carillon":{"instance":1,"generation":\#(generation)}}"#
+            return own.start(push("start", label), address: "other", hasListed: false)
+        }
+        let alert = push("update", #""alert":{"title":"t","body":"7"}"#)
+        #expect(own.update(alert) == nil)
+        #expect(own.update(alert) == "sounds alert 7 twice")
+        #expect(start(generation: 1) == "has generation 1 of instance 1 twice")
+        #expect(start(generation: 2) == "gets a second card of run 1")
+        #expect(phone.problemAtRest(mayHaveLostStarts: true)?.contains("shows the states [0, 0, 0]") == true)
+    }
+}
