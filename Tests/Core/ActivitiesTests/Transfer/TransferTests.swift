@@ -92,6 +92,16 @@ import Wire
         #expect(try target.export().contains { String(decoding: $0, as: UTF8.self).hasPrefix(link) })
     }
 
+    @Test mutating func theStateOfAChannelWhoseDeletionWasMissedIsNotExported() throws {
+        source.driver.makeChannel(createdAt: 2_000)
+        source.driver.publishDurably(CoreDriver.event("last", CoreDriver.channel()))
+        func hasState() throws -> Bool { try source.export().contains { $0.starts(with: #"{"type":"state""#.utf8) } }
+        #expect(try hasState())
+        source.driver.send(.channelChanged(key: CoreDriver.channel(), nil))
+        source.driver.commit()
+        #expect(try source.driver.core.status.keyCount == 1 && !hasState())
+    }
+
     @Test mutating func anInterruptedImportStartsNobody() throws {
         source.publish(Stadium.start())
         source.run()

@@ -104,7 +104,7 @@ package struct Exporter {
                 Item(sortKey: key.bytes) { _ in [ExportSection(id: 1, count: 1) { _ in TransferRecord(key, entry) }] }
             }
         case .shards:
-            return events.keys.states(in: shard).map { keyState in
+            return events.keys.states(in: shard).filter { !isOfDeletedChannel($0) }.map { keyState in
                 Item(sortKey: [0] + keyState.rowKey, instance: keyState.instance) {
                     sections(of: keyState, instance: $0)
                 }
@@ -116,6 +116,14 @@ package struct Exporter {
             }
             return [Item(sortKey: [0]) { _ in [devices] }]
         }
+    }
+
+    /// An owner that has missed a deletion keeps the key until its name is used again. The new cluster could not tell
+    /// that the state is a former channel's, and would broadcast it on the next.
+    private func isOfDeletedChannel(_ keyState: KeyState) -> Bool {
+        guard keyState.isChannel else { return false }
+        guard let entry = events.keys.channels[keyState.key] else { return keyState.channelOrigin != nil }
+        return entry.state == .deleting
     }
 
     /// The export item of an automatic channel. It sorts after the shard's keys, and is separate because the channel
