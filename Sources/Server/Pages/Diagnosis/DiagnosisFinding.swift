@@ -41,11 +41,14 @@ extension DiagnosisFinding {
         if key.isCancelled { return [cancellation(of: key, at: nil, now: now)] }
         if let pause = pause(of: key) { return [pause] }
         let cardless: DiagnosisFinding? = waitingCard(of: key, now: now) ?? notificationsOnly(of: key)
+        let stale: DiagnosisFinding? = staleOrLostCard(of: key, now: now)
         let problems: [DiagnosisFinding?] = [
             lateToken(of: key, now: now),
             failedStart(of: key, events: events) ?? (cardless == nil ? problem(of: key) : stall(of: key)),
             channelProblem(of: key),
-            staleOrLostCard(of: key, now: now),
+            stale,
+            // The update that it advises would not reach such a card.
+            stale == nil ? nil : awaitedTokens(of: key),
         ]
         var facts: Set<HTML> = []
         let all: [DiagnosisFinding] = explainingTypes(
@@ -101,12 +104,16 @@ extension DiagnosisFinding {
                     + "`replace=true` or an update with `begin=true`.\(afterReset)")
         }
         if let missing = missingCard(of: key, isCause: false) { return missing }
-        // A card without its update token gets no update, even if APNs has accepted that for a channel.
+        return awaitedTokens(of: key) ?? progress(of: key, now: now)
+    }
+
+    /// A card without its update token gets no update, even if APNs has accepted that for a channel.
+    private static func awaitedTokens(of key: KeyListRow) -> DiagnosisFinding? {
         let hasOnlyStarts: Bool = key.event == "start" || key.event == "update" && key.phoneCount == 0
-        if hasOnlyStarts, key.unsent == nil, let pending = starts(of: key, in: "pending"), pending.isCause {
-            return DiagnosisFinding(isCause: false, fact: pending.fact, advice: pending.advice)
+        guard hasOnlyStarts, key.unsent == nil, let pending = starts(of: key, in: "pending"), pending.isCause else {
+            return nil
         }
-        return progress(of: key, now: now)
+        return DiagnosisFinding(isCause: false, fact: pending.fact, advice: pending.advice)
     }
 
     /// Creates the finding about one token. `key` is the activity whose updates it gets, or nil for a token of the

@@ -19,4 +19,11 @@ extension CardStoryTests {
         let outcome = await StoryRun.play(try Story(text: "\(setting); \(opening); \(steps)"))
         #expect(outcome.failure == nil && outcome.tally.checked[.verdicts] == 1, "\(outcome.failure ?? "")")
     }
+
+    @Test(.enabled(if: given == nil)) func aStaleCardsMissingTokenIsNamedAfterItsRenewal() async throws {
+        let opening = "iOS 17; phone 0 signs in as a guest; phone 0 follows blue"
+        let steps = "a1 starts for topic blue; a1 updates; after 6 h 35 min, nothing happens"
+        let outcome = await StoryRun.play(try Story(text: "\(opening); \(steps)"))
+        #expect(outcome.failure == nil && outcome.tally.checked[.verdicts] == 1, "\(outcome.failure ?? "")")
+    }
 }
