@@ -48,9 +48,14 @@ final class BackendPhone {
 
     func registerAgain() { needsProfile = true }
 
-    func reportMissingCards() {
-        let isLacking: Bool = activities.contains { $0.activity.style.cards != .startedByApp && $0.running.isEmpty }
-        if isLacking, use.drawn.contains(.identifyCards) { needsList = true }
+    /// Returns whether it has something to report.
+    func reportMissingCards() -> Bool {
+        let isLacking: Bool = activities.contains {
+            $0.activity.style.cards != .startedByApp && $0.isOwed && $0.running.isEmpty
+        }
+        guard isLacking, !hasLeft, use.drawn.contains(.identifyCards) else { return false }
+        needsList = true
+        return true
     }
 
     func problemAtRest(mayHaveLostStarts: Bool) -> String? {

@@ -45,8 +45,9 @@ final class BackendPhones {
         for android in androids { android.register() }
     }
 
-    /// Has the phones without a card report that, so that the starts which faults have lost are repeated.
-    func reportMissingCards() { for phone in iPhones { phone.reportMissingCards() } }
+    /// Has the phones without a card report that, so that the starts which faults have lost are repeated. Returns
+    /// whether there are any.
+    func reportMissingCards() -> Bool { iPhones.count { $0.reportMissingCards() } > 0 }
 
     func noteOffer(of start: StoryPush) { iPhones.first { $0.startToken == start.address }?.noteOffer(of: start) }
 

@@ -14,8 +14,10 @@ final class Backends {
     let admin: PausingAdmin?
     private(set) var channels: [OwnChannel] = []
     private(set) var eraser: Eraser?
+    /// When a repair or an erasure was last under way.
+    private(set) var repairedAt: Int64 = 0
     /// The data changes, and admins act, until then.
-    var changesUntil: Int64
+    private var changesUntil: Int64
     private var dice: Dice
 
     init(
@@ -49,6 +51,7 @@ final class Backends {
 
     func step(now: Int64, clockError: Int64, apple: inout AppleSide) {
         let isChanging: Bool = now < changesUntil
+        if !isSettled { repairedAt = now }
         admin?.step()
         if admin?.pauseCount ?? 0 > 0 { use.record(.pauses) }
         phones.step(isChanging: isChanging, &dice, apple: &apple)
@@ -66,6 +69,14 @@ final class Backends {
         for activity in activities { activity.sufferLoss() }
         eraser?.excuse()
         for channel in channels { channel.abandon() }
+    }
+
+    /// The story goes on in a new cluster, with changes until this time.
+    func resumeAfterImport(until time: Int64) {
+        use.record(.export)
+        changesUntil = time
+        // Older nodes do not record which of a name's channels a state belongs to, so an export may have a former one's.
+        for channel in channels where use.drawn.contains(.olderNodes) { channel.ignoreEarlierEvents() }
     }
 
     /// What the manual asks for after a recovery: the apps register again, and every name begins anew.

@@ -59,11 +59,15 @@ extension World {
 
     private mutating func repeatLostStarts(_ backends: Backends) {
         let reportedAt: Int64 = time
-        backends.phones.reportMissingCards()
+        // Some repairs come after the faults, and the broadcasts that follow their starts take as long.
+        guard backends.phones.reportMissingCards() || backends.repairedAt > time - Self.repairMilliseconds else {
+            return
+        }
         advance(to: time + Self.repairMilliseconds)
         // A sick connection outlasts the faults until a push meets it, so it can swallow the repeated start too.
-        guard scheme.startsSufferedAt.contains(where: { $0 >= reportedAt }) else { return }
-        backends.phones.reportMissingCards()
+        guard scheme.startsSufferedAt.contains(where: { $0 >= reportedAt }), backends.phones.reportMissingCards() else {
+            return
+        }
         advance(to: time + Self.repairMilliseconds)
     }
 

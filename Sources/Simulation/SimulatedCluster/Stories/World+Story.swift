@@ -187,13 +187,12 @@ extension World {
         storyChecks?.expectsSilence = !resumes
         backup.restore(resumes: resumes)
         wait(for: "the import") { backup.isImported }
-        // An automatic end may come at any moment, and changes what an export has.
-        if scheme.scenario.features?.contains(.idleEnds) != true {
+        // An automatic end may come at any moment, and the plan `tails` goes on creating and deleting channels.
+        if scheme.scenario.features?.contains(.idleEnds) != true, scheme.plan != .tails {
             compare(backup, withImportIn: story, resumes: resumes)
         }
         storyChecks?.expectsSilence = false
-        story.backends?.use.record(.export)
-        story.backends?.changesUntil = options.chaosMilliseconds
+        story.backends?.resumeAfterImport(until: options.chaosMilliseconds)
         story.isPaused = false
         runToRest()
     }
