@@ -4,6 +4,8 @@
         var causes: Set<Sighting.Cause> = []
         var latestAt: Int64 = .min
         var hadStart = false
+        /// Whether the phone could report anything while the match was open.
+        var wasOnline = false
     }
 
     private let timeline: Timeline
@@ -42,6 +44,7 @@
                 var next = loss ?? Loss()
                 if !causes.isEmpty { (next.causes, next.latestAt) = (next.causes.union(causes), timeline.now) }
                 if card != nil || holder.inspector.starts.hasStarted(match) { next.hadStart = true }
+                if holder.isOnline { next.wasOnline = true }
                 losses[index, default: [:]][match.number] = next
             }
         }
@@ -64,8 +67,9 @@
             sighting.links += cards.map(\.link)
             let loss = losses[holder.screen.index]?[match.number]
             guard cards.isEmpty, loss != nil || !own.isEmpty else { continue }
-            // The cluster may never have heard of a phone that joined and left without a start.
-            let causes = own.isEmpty && loss?.hadStart == false ? [] : loss?.causes ?? []
+            // The cluster may never have heard of a phone that joined and left without a start, or that was offline.
+            let isUnheard = own.isEmpty || !sighting.isOpen && loss?.wasOnline == false
+            let causes = isUnheard && loss?.hadStart == false ? [] : loss?.causes ?? []
             sighting.losses.append(causes.isEmpty || isInDoubt(holder, match) ? [.unknown] : causes)
         }
         return sighting
