@@ -66,6 +66,13 @@ import Wire
         #expect(ended.filter { $0.hasPrefix("old") } == ["old1", "old2", "old3"])
     }
 
+    @Test mutating func aDeviceCannotFillTheReplacedRunWithTokens() {
+        publish(Self.replacement("second"))
+        for generation: UInt16 in 2...20 { stadium.report("old", generation) }
+        stadium.run(after: 5_000)
+        #expect(ended.count { $0.hasPrefix("old") } <= 9 && ended.contains("old20"))
+    }
+
     // MARK: Scheduled ends
 
     @Test(arguments: ["nothing", "crash before", "crash after"])

@@ -40,7 +40,7 @@ package final class Registrar {
         var instance: UInt32 { placement.instance }
     }
 
-    /// The most tokens with a `run` that a device keeps side by side, in one instance or waiting.
+    /// The most tokens that a device keeps side by side, if they have a `run` or are of an earlier instance.
     private static let tokensPerDeviceMax: Int = 8
 
     private let context: OwnerContext
@@ -291,7 +291,7 @@ package final class Registrar {
         let owner = TokenOwner(keyState: keyState, instance: instance, user: input.user, device: input.device)
         if role == .successor, let old = cards.succession.confirm(input, in: keyState) { endRenewedCard(old) }
         if !new.mayBeLate, role != .outdated { replaceToken(of: owner) }
-        if input.run != nil, role != .outdated { limitTokens(of: owner) }
+        if input.run != nil || instance < keyState.instance, role != .outdated { limitTokens(of: owner) }
         keyState.noteToken(of: instance)
         var row = TokenRow(
             activity: keyState.rowKey, instance: instance,
