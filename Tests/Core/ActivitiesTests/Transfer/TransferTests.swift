@@ -102,6 +102,16 @@ import Wire
         #expect(try source.driver.core.status.keyCount == 1 && !hasState())
     }
 
+    @Test mutating func anImportedStateStaysWithItsChannel() throws {
+        source.driver.makeChannel(createdAt: 2_000)
+        source.driver.publishDurably(CoreDriver.event("last", CoreDriver.channel()))
+        target.driver.makeChannel(createdAt: 3_000)
+        try target.restore(try export().filter { $0.starts(with: #"{"type":"state""#.utf8) })
+        #expect(target.driver.core.status.keyCount == 1)
+        target.driver.makeChannel(id: "CH2", createdAt: 4_000)
+        #expect(target.driver.core.status.keyCount == 0)
+    }
+
     @Test mutating func anInterruptedImportStartsNobody() throws {
         source.publish(Stadium.start())
         source.run()

@@ -116,6 +116,9 @@ struct RecordImporter {
         retention.forgetStarts(keyState, before: state.newest.instance)
         keyState.restore(imported: EventRecord(newest.fields), recent: recent)
         cards.noteCreator(keyState, state.newest.producer)
+        if keyState.isChannel {
+            events.writer.write(channelOrigin: events.keys.channels[keyState.key]?.createdAt, of: keyState)
+        }
         events.writer.touchRecord(keyState)
         events.timelines.set(timeline, of: keyState)
         assert(!options.isDryRun, "a dry run changes nothing")
