@@ -18,7 +18,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 if [ "${1:-}" = --scenarios ]; then exec Tests/Scripts/scenarios.sh "${@:2}"; fi
 
 need_swift
-need_packages "${build_packages[@]}"
+need_packages "${build_packages[@]}" python3
 
 minutes= seeds= first=$(($(date +%s) * 100000 + $$ % 100000))
 if [[ $* =~ ^--stories\ [1-9][0-9]*$ ]]; then
@@ -60,7 +60,7 @@ broken=0
 run() { # FIRST LAST OPTION...: prints what is broken among these seeds
     local output status=0 seed
     output=$("$CARILLON_BINARY" simulate --seeds "$1..$2" "${@:3}" -o json 2>&1 >"$reports/latest") || status=$?
-    if [ "$status" -le 1 ]; then
+    if [ "$status" -le 1 ] && [ -s "$reports/latest" ]; then
         python3 Tests/Scripts/seed_reports.py violations "$reports/latest"
         mv "$reports/latest" "$reports/$1.json"
     elif [ "$1" -eq "$2" ]; then

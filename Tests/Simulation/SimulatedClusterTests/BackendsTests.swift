@@ -38,7 +38,7 @@ import Testing
         }
         func start(generation: Int) -> String? {
             let label = #""attributes":{"carillon":{"instance":1,"generation":\#(generation)}}"#
-            return own.start(push("start", label), address: "other", hasListed: false)
+            return own.start(push("start", label), address: "other")
         }
         let alert = push("update", #""alert":{"title":"t","body":"7"}"#)
         #expect(own.update(alert) == nil)

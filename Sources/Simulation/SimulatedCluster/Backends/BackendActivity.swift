@@ -13,16 +13,14 @@ final class BackendActivity {
     private(set) var awaitsRecovery: Bool = false
     /// From a loss until the name has been forgotten, nothing is promised.
     private(set) var isDamaged: Bool = false
-    /// How often an admin has removed the cards of each run.
-    private var removals: [Int: Int] = [:]
-    /// Whether an admin has reset the name, so that the cluster has forgotten which runs are over.
-    private(set) var wasReset: Bool = false
     private var repair: Repair?
     private var nextRepairAt: Int64?
     private var reader: StateReader?
 
     init(_ index: Int, _ style: BackendStyle, use: FeatureUse, client: StoryClient) {
-        context = CallerContext(index: index, style: style, use: use, requests: RequestGroup(client: client))
+        context = CallerContext(
+            index: index, style: style, use: use, requests: RequestGroup(client: client),
+            interruptions: Interruptions(endsWhenIdle: use.drawn.contains(.idleEnds), client: client))
         caller = style.publishesEvents ? EventCaller(context) : PutCaller(context)
         feed = Feed(hasSeveralRuns: style.namesRuns)
         reader = use.drawn.contains(.get) ? StateReader(context) : nil
@@ -37,25 +35,28 @@ final class BackendActivity {
     /// The first fault in a response.
     var problem: String? { isDamaged ? nil : caller.problem ?? reader?.problem }
 
-    /// How often a phone may lose its card of this run and get another, apart from renewals and lost starts.
-    func restartsAllowed(in run: Int) -> Int { context.use.drawn.contains(.idleEnds) ? .max : removals[run] ?? 0 }
+    var interruptions: Interruptions { context.interruptions }
 
-    /// After a reset, alerts ring again for another audience than the last call's (Docs/Put.md). They also do until
-    /// an upgrade is complete, because older nodes cannot store which run was reset.
-    var mayRingAgain: Bool {
-        wasReset && !style.publishesEvents
-            && (style.cards == .startedForUsers || context.use.drawn.contains(.olderNodes))
+    /// After a reset, a run's alerts ring again for another audience than the last call's (Docs/Put.md). They also do
+    /// until an upgrade is complete, because older nodes cannot store which run was reset.
+    func mayRingAgain(in run: Int) -> Bool {
+        guard interruptions.wasReset(in: run), !style.publishesEvents else { return false }
+        return style.cards == .startedForUsers || context.use.drawn.contains(.olderNodes)
     }
 
-    /// The data changes only while `isChanging`, but the backend goes on polling it.
-    func step(isChanging: Bool, _ dice: inout Dice) {
-        guard !awaitsRecovery else { return }
+    /// The run that the cluster has acknowledged, and the one that the data has reached.
+    private var openRuns: Set<Int> { [caller.openedRun, feed.readings.last?.run ?? 1] }
+
+    /// The data changes only while `isChanging`, but the backend goes on polling it unless it `isHeld`.
+    func step(isChanging: Bool, isHeld: Bool, _ dice: inout Dice) {
+        interruptions.lookForSilence(in: openRuns)
+        guard !awaitsRecovery, !isHeld else { return }
         if let repair { return carryOn(repair, &dice) }
         if isChanging || feed.readings.isEmpty {
             feed.step(now: context.requests.now, acknowledgedRun: caller.openedRun, &dice)
         }
         // Fewer calls at rest keep a run short.
-        guard isChanging || dice.chance(perMille: context.use.drawn.contains(.idleEnds) ? 150 : 50) else { return }
+        guard isChanging || dice.chance(perMille: context.use.drawn.contains(.idleEnds) ? 200 : 50) else { return }
         caller.step(feed, &dice)
         reader?.step(acknowledged: caller.acknowledgedNumber, firstRun: firstRun, feed, &dice)
         if isChanging { beginRepairIfDue(&dice) }
@@ -79,10 +80,9 @@ final class BackendActivity {
         guard let due = nextRepairAt else { return nextRepairAt = context.requests.now + dice.between(2_000, 30_000) }
         guard context.requests.now >= due else { return }
         let kind: Repair.Kind = kinds[dice.below(kinds.count)]
-        if kind == .reset || kind == .removal { wasReset = true }
-        if kind == .removal { removals[caller.openedRun, default: 0] += 1 }
-        // The run that the data has reached may open before the command.
-        if kind == .removal, let run = feed.readings.last?.run, run > caller.openedRun { removals[run] = 1 }
+        if kind == .reset || kind == .removal {
+            interruptions.recordReset(of: openRuns, removesCards: kind == .removal)
+        }
         (repair, nextRepairAt) = (Repair(kind, context), nil)
     }
 

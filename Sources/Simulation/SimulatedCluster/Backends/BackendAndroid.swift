@@ -75,10 +75,13 @@ final class BackendAndroid {
             let shown: [Int] = screen.phone.shade(at: now).filter(\.isOngoing).map {
                 Int(Self.json($0.state)?["n"]?.integer ?? -1)
             }
-            let alerts: [String] = screen.phone.alerts.map { Self.json($0.alert)?["body"]?.string ?? "" }
+            let alerts: [Int] = screen.phone.alerts.map {
+                Self.json($0.alert)?["body"]?.string.flatMap { Int($0) } ?? 0
+            }
+            .filter { !screen.activity.mayRingAgain(in: Feed.run(ofAlert: $0)) }
             let subject: String = "\(screen.activity.name) for \(user)"
             if shown != wanted { return "\(subject) shows the states \(shown), not \(wanted)" }
-            if Set(alerts).count < alerts.count, !screen.activity.mayRingAgain {
+            if Set(alerts).count < alerts.count {
                 return "\(subject) has sounded \(alerts)"
             }
         }

@@ -73,7 +73,7 @@ final class BackendPhone {
         return activities.first { $0.cards.contains { $0.address == push.address } }
     }
 
-    func noteOffer(of start: StoryPush) { cards(reachedBy: start)?.noteOffer() }
+    func noteOffer(of start: StoryPush) { cards(reachedBy: start)?.noteOffer(of: start) }
 
     /// Applies a push, and returns what is wrong with it.
     func receive(_ push: StoryPush, on own: PhoneCards, apple: inout AppleSide) -> String? {
@@ -83,7 +83,7 @@ final class BackendPhone {
         if own.activity.style.cards == .startedByApp { use.record(.appStarts) }
         guard push.isStart else { return own.update(push) }
         let address: String = push.channel ?? apple.issueUpdateToken(now: SimulatedClock.start + requests.now)
-        return own.start(push, address: address, hasListed: listedAt != nil)
+        return own.start(push, address: address)
     }
 
     // MARK: The app
@@ -166,13 +166,21 @@ final class BackendPhone {
             guard label != nil || !card.hasEnded else { return nil }
             return #"{"activity":"\#(own.activity.name)",\#(label ?? "")"status":"\#(status)"}"#
         }
-        update(Array(#"{"user":"\#(user)","device":"d","cards":[\#(list.joined(separator: ","))]}"#.utf8))
+        let listed: [(PhoneCards, PhoneCards.Card?)] = activities.map { ($0, $0.running.last) }
+        let noteList: () -> Void = { for (own, card) in listed { own.noteList(of: card) } }
+        noteList()
+        update(
+            Array(#"{"user":"\#(user)","device":"d","cards":[\#(list.joined(separator: ","))]}"#.utf8), then: noteList)
     }
 
-    private func update(_ line: [UInt8]) {
+    private func update(_ line: [UInt8], then done: @escaping () -> Void = {}) {
         var lines = JSONLines()
         lines.append(line)
-        requests.send { [lines] in .devices(DeviceRequest(sequence: $0, app: Story.app, .update(lines))) }
+        requests.send { [lines] in
+            .devices(DeviceRequest(sequence: $0, app: Story.app, .update(lines)))
+        } completion: { _ in
+            done()
+        }
     }
 
     /// Returns false if the backend does not know the card's instance yet.
@@ -220,6 +228,8 @@ final class BackendPhone {
             default: break
             }
             card.needsRegistration = false
+            card.joinedAfterRestart =
+                card.binding != .instance && activity.interruptions.restartsAllowed(in: card.run) > 0
         }
     }
 }

@@ -49,18 +49,19 @@ final class Backends {
     /// Whether no repair or erasure is under way.
     var isSettled: Bool { activities.allSatisfy(\.isInService) && eraser?.isBusy != true }
 
-    func step(now: Int64, clockError: Int64, apple: inout AppleSide) {
+    func step(now: Int64, apple: inout AppleSide) {
         let isChanging: Bool = now < changesUntil
         if !isSettled { repairedAt = now }
         admin?.step()
         if admin?.pauseCount ?? 0 > 0 { use.record(.pauses) }
         phones.step(isChanging: isChanging, &dice, apple: &apple)
         guard phones.areReady else { return }
-        for activity in activities where eraser?.isErasing != true || !activity.style.startsUsersByEvent {
-            activity.step(isChanging: isChanging, &dice)
+        for activity in activities {
+            let isHeld: Bool = eraser?.isErasing == true && activity.style.startsUsersByEvent
+            activity.step(isChanging: isChanging, isHeld: isHeld, &dice)
         }
         let isStartOpen: Bool = activities.contains { $0.style.startsUsersByEvent && !$0.context.requests.isSettled }
-        eraser?.step(clockError: clockError, isStartOpen: isStartOpen)
+        eraser?.step(isStartOpen: isStartOpen)
         for channel in channels where isChanging { _ = channel.step(&dice) }
     }
 
@@ -75,8 +76,6 @@ final class Backends {
     func resumeAfterImport(until time: Int64) {
         use.record(.export)
         changesUntil = time
-        // Older nodes do not record which of a name's channels a state belongs to, so an export may have a former one's.
-        for channel in channels where use.drawn.contains(.olderNodes) { channel.ignoreEarlierEvents() }
     }
 
     /// What the manual asks for after a recovery: the apps register again, and every name begins anew.

@@ -17,10 +17,6 @@ struct CallLedger {
     private var changes: Set<Int> = []
     private var numbersByEvent: [EventID: Int] = [:]
     private var instancesByRun: [Int: UInt32] = [:]
-    /// Whether automatic ends may close a run, which the next call then opens in a new instance.
-    private let mayReopen: Bool
-
-    init(mayReopen: Bool) { self.mayReopen = mayReopen }
 
     /// An admin has reset the name, so the calls before no longer limit the later ones.
     mutating func restart() {
@@ -36,17 +32,22 @@ struct CallLedger {
     mutating func removeUnproven() -> Int? { unproven.take() }
 
     /// Records an ack, and returns what is wrong with it. `floor` is what `revision` was when a node read the call.
-    mutating func problem(with ack: Ack, for call: PollingReplica.Call, floor: Int64) -> String? {
+    mutating func problem(with ack: Ack, for call: PollingReplica.Call, floor: Int64, _ interruptions: Interruptions)
+        -> String?
+    {
         guard let report = ack.put else { return "has an ack without a result" }
         let (reading, result): (Feed.Reading, PutReport.Result) = (call.reading, report.result)
         let text: String = "is \(result.rawValue) by state \(reading.number) of run \(reading.run)"
         results[result, default: 0] += 1
         revision = max(revision, call.revision)
         // Another run, an admin or the automatic end has come first, so this end has no card left for its state.
-        if reading.isEnd, report.id.description.hasPrefix("carillon-") { return nil }
+        let id: String = report.id.description
+        let isPreempted: Bool = id == "carillon-replaced" || id.hasPrefix("carillon-") && interruptions.mayHaveCutShort
+        if reading.isEnd, isPreempted { return nil }
         if result == .unchanged, reading.number > newestNumber ?? -1 { unproven = reading.number }
         newestNumber = max(newestNumber ?? 0, reading.number)
-        if mayReopen, result == .opened {
+        // After an automatic end, the next call opens the run in a new instance.
+        if interruptions.mayHaveIdled, result == .opened {
             changes.remove(reading.number)
             instancesByRun[reading.run] = nil
         }

@@ -28,6 +28,7 @@ struct CallerContext {
     let style: BackendStyle
     let use: FeatureUse
     let requests: RequestGroup
+    let interruptions: Interruptions
 
     var name: String { StoryActivity.name(index) }
 
@@ -48,8 +49,8 @@ struct CallerContext {
         }
     }
 
-    /// Records the features of an acknowledged call.
-    func recordUse() {
+    func recordAck(ofCallSentAt time: Int64) {
+        interruptions.recordCall(sentAt: time)
         use.record(style.publishesEvents ? .events : .put)
         if style.cards == .startedForTopic { use.record(.topics) }
         if style.hasTimeline { use.record(.timelines) }

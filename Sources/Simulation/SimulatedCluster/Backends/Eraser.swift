@@ -35,7 +35,8 @@ final class Eraser {
 
     /// `isStartOpen` says whether a backend may still retry a start. The erasure would change its stored audience, and
     /// the retry would then be refused as another event.
-    func step(clockError: Int64, isStartOpen: Bool) {
+    func step(isStartOpen: Bool) {
+        let clockError: Int64 = requests.clockError
         switch phase {
         case .waiting where requests.now >= dueAt:
             phone.leave()

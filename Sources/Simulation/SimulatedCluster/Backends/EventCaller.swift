@@ -5,7 +5,7 @@ internal import Wire
 /// A backend that publishes an activity's data as events, one at a time, and keeps the instance from each start's ack.
 final class EventCaller: Caller {
     /// How often it repeats an unchanged state, where activities end when they are idle.
-    private static let keepAliveMilliseconds: Int64 = 4_000
+    private static let keepAliveMilliseconds: Int64 = 3_000
 
     private(set) var openedRun: Int = 0
     private(set) var acknowledgedNumber: Int?
@@ -62,10 +62,12 @@ final class EventCaller: Caller {
             isBusy = false
             guard case .ack(let ack) = response else {
                 instance = nil
-                if !expectsIdleEnds { problem = problem ?? "refuses event \(number) as ended without cause" }
+                if !context.interruptions.mayHaveIdled {
+                    problem = problem ?? "refuses event \(number) as ended without cause"
+                }
                 return
             }
-            context.recordUse()
+            context.recordAck(ofCallSentAt: sentAt)
             if kind == .start { instancesByStart[number] = ack.instance }
             instance = kind == .end ? nil : ack.instance
             (openedRun, acknowledgedNumber) = (reading.run, reading.number)

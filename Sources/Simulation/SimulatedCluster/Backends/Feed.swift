@@ -6,6 +6,7 @@ struct Feed {
         let number: Int
         let run: Int
         let isEnd: Bool
+        let runBeganAt: Int64
         /// How many versions its run has had before.
         let age: Int
         let alertID: Int?
@@ -27,6 +28,8 @@ struct Feed {
     /// The number in an alert's text, which is unique over all runs.
     static func alertNumber(_ id: Int, run: Int) -> Int { run * 1_000 + id }
 
+    static func run(ofAlert number: Int) -> Int { number / 1_000 }
+
     var openOrNextRun: Int { readings.last.map { $0.isEnd ? $0.run + 1 : $0.run } ?? 1 }
 
     func isOver(_ run: Int) -> Bool { readings.last.map { $0.run > run || $0.isEnd } ?? false }
@@ -45,7 +48,8 @@ struct Feed {
         } else {
             readings.append(
                 Reading(
-                    number: readings.count, run: last.run, isEnd: true, age: last.age + 1, alertID: Self.endAlertID,
+                    number: readings.count, run: last.run, isEnd: true, runBeganAt: last.runBeganAt, age: last.age + 1,
+                    alertID: Self.endAlertID,
                     entries: []))
         }
     }
@@ -69,7 +73,7 @@ struct Feed {
         }
         readings.append(
             Reading(
-                number: readings.count, run: run, isEnd: false, age: age,
+                number: readings.count, run: run, isEnd: false, runBeganAt: runTime.lowerBound, age: age,
                 alertID: dice.chance(perMille: 600) ? period : nil, entries: entries))
     }
 }

@@ -27,6 +27,8 @@ final class PhoneCards {
         var timestamp: Int64 = 0
         /// Whether the cluster did not know the run that its token names.
         var awaitsRun: Bool = false
+        /// Whether its token came without an instance, after its run's cards may have been removed.
+        var joinedAfterRestart: Bool = false
         var hasEnded: Bool = false
         /// Whether the app has taken it off the screen.
         var isRemoved: Bool = false
@@ -54,8 +56,10 @@ final class PhoneCards {
     let subject: String
     private(set) var cards: [Card] = []
     private(set) var alerts: [Int] = []
-    /// The starts that nodes have handed to their senders since the last one arrived.
-    private var unansweredOffers: Int = 0
+    /// By run: the starts that nodes have handed to their senders since the last one arrived.
+    private var unansweredOffers: [Int: Int] = [:]
+    /// The runs whose card a list may have lacked, so that their start may be repeated.
+    private var lackingRuns: Set<Int> = []
     private let place: Int
 
     init(of activity: BackendActivity, place: Int) {
@@ -70,12 +74,25 @@ final class PhoneCards {
 
     func add(_ card: Card) { cards.append(card) }
 
-    func noteOffer() { unansweredOffers += 1 }
+    func noteOffer(of start: StoryPush) {
+        guard let run = reading(of: start)?.run else { return }
+        unansweredOffers[run, default: 0] += 1
+    }
+
+    /// Call it when a list is sent, and again when it is acknowledged. `listed` is the running card that it has.
+    func noteList(of listed: Card?) {
+        let run: Int = activity.feed.openOrNextRun
+        if listed?.run != run || restartsAllowed(in: run) > 0 {
+            lackingRuns.formUnion([activity.caller.openedRun, run])
+        }
+    }
+
+    private func restartsAllowed(in run: Int) -> Int { activity.interruptions.restartsAllowed(in: run) }
 
     // MARK: Pushes
 
-    /// Adds the card of a start, and returns what is wrong with that. After a list, a start may be repeated.
-    func start(_ push: StoryPush, address: String, hasListed: Bool) -> String? {
+    /// Adds the card of a start, and returns what is wrong with that.
+    func start(_ push: StoryPush, address: String) -> String? {
         guard let reading = reading(of: push) else { return "is started with a state that nobody published" }
         let label = push.label.map {
             (instance: UInt32(clamping: $0["instance"]?.integer ?? 0), generation: push.generation)
@@ -84,32 +101,37 @@ final class PhoneCards {
         let card = Card(
             address: address, isOnChannel: push.channel != nil,
             origin: Origin(run: reading.run, label: label, start: push.startNumber), run: reading.run, startedAt: now)
-        (card.number, card.timestamp, card.binding) = (
-            reading.number, push.timestamp, card.isOnChannel ? .instance : .none
-        )
+        (card.number, card.timestamp) = (reading.number, push.timestamp)
+        if card.isOnChannel { card.binding = .instance }
         cards.append(card)
-        unansweredOffers = 0
+        unansweredOffers[reading.run] = nil
         guard isPromised(reading) else { return nil }
         if let label, earlier.contains(where: { $0.origin?.label.map { $0 == label } == true }) {
             return "has generation \(label.generation) of instance \(label.instance) twice"
         }
-        // A card that the app has started is generation 0.
-        let isSuccessor: Bool = push.generation > 1 || earlier.last?.origin == nil && !earlier.isEmpty
-        let isRepeat: Bool = push.generation > 1 && hasListed || isSuccessor && features.contains(.renewal)
-        if earlier.count > activity.restartsAllowed(in: reading.run), !isRepeat, !isRestart(after: earlier) {
+        let isRepeat: Bool = push.generation > 1 && lackingRuns.contains(reading.run)
+        if isRenewal(push, of: earlier, reading) {
+            if !isRepeat { activity.context.use.record(.renewal) }
+        } else if !isRepeat, startCount(of: earlier) > restartsAllowed(in: reading.run) {
             return "gets a second card of run \(reading.run)"
         }
-        if isRepeat, !hasListed { activity.context.use.record(.renewal) }
-        return sound(push, in: reading.run)
+        return sound(push)
     }
 
-    /// Whether the earlier cards of the run are only the repeats and renewals of as many starts as removals allow.
-    private func isRestart(after earlier: [Card]) -> Bool {
+    private func isRenewal(_ push: StoryPush, of earlier: [Card], _ reading: Feed.Reading) -> Bool {
+        guard features.contains(.renewal), let last = earlier.last else { return false }
+        // A start can arrive long after the cluster has sent it, but was not sent before its run began.
+        let age: Int64 = now - min(reading.runBeganAt, earlier[0].startedAt) + activity.context.requests.clockError
+        // A card that the app has started is generation 0.
+        return age >= Backends.renewalMilliseconds && (push.generation > 1 || last.origin == nil)
+    }
+
+    /// How often these cards of a run were started, apart from repeats and renewals.
+    private func startCount(of earlier: [Card]) -> Int {
         let instances = Set<UInt32>(earlier.compactMap { $0.origin?.label?.instance })
         // A card that the app has started belongs to the instance of its renewal.
         let isRenewed: Bool = features.contains(.renewal) && !instances.isEmpty
-        let unlabelled: Int = earlier.count { $0.origin?.label == nil && !isRenewed }
-        return instances.count + unlabelled <= activity.restartsAllowed(in: earlier[0].run)
+        return instances.count + earlier.count { $0.origin?.label == nil && !isRenewed }
     }
 
     /// Applies an update or end, and returns what is wrong with it.
@@ -117,7 +139,7 @@ final class PhoneCards {
         let reading: Feed.Reading? = reading(of: push)
         let reached: [Card] = running.filter { $0.address == push.address && push.timestamp >= $0.timestamp }
         for card in reached {
-            if let reading, isPromised(reading), let text = problem(with: reading, on: card, isEnd: push.isEnd) {
+            if let reading, isPromised(reading), let text = problem(with: reading, on: card) {
                 return text
             }
             (card.timestamp, card.hasEnded, card.number) = (push.timestamp, push.isEnd, push.number ?? card.number)
@@ -126,7 +148,7 @@ final class PhoneCards {
         if push.isEnd, !push.isRemoval, !reading.isEnd, features.contains(.idleEnds) {
             activity.context.use.record(.idleEnds)
         }
-        return sound(push, in: reading.run)
+        return sound(push)
     }
 
     private func reading(of push: StoryPush) -> Feed.Reading? {
@@ -135,7 +157,7 @@ final class PhoneCards {
 
     private func isPromised(_ reading: Feed.Reading) -> Bool { !activity.isDamaged && reading.run >= activity.firstRun }
 
-    private func problem(with reading: Feed.Reading, on card: Card, isEnd: Bool) -> String? {
+    private func problem(with reading: Feed.Reading, on card: Card) -> String? {
         guard card.run >= activity.firstRun else { return nil }
         // Only the cards that an app has started carry on in the next run.
         let carriesOn: Bool = activity.style.cards == .startedByApp
@@ -143,20 +165,21 @@ final class PhoneCards {
             return "gets run \(reading.run) on a card whose token names run \(card.run)"
         }
         guard card.origin == nil else {
-            guard card.binding == .instance, !isEnd, reading.run != card.run else { return nil }
+            guard card.binding == .instance, reading.run != card.run else { return nil }
             return "gets run \(reading.run) on a card of run \(card.run)"
         }
         // The app starts its next card only after an end.
         guard let earlier = cards.prefix(while: { $0 !== card }).last?.number, reading.number <= earlier,
-            activity.restartsAllowed(in: reading.run) == 0
+            restartsAllowed(in: reading.run) == 0
         else { return nil }
         return "gets state \(reading.number) of an ended run on a new card"
     }
 
-    private func sound(_ push: StoryPush, in run: Int) -> String? {
+    private func sound(_ push: StoryPush) -> String? {
         guard push.hasAlert, let number = push.alertNumber else { return nil }
         defer { alerts.append(number) }
-        return alerts.contains(number) && !activity.mayRingAgain ? "sounds alert \(number) twice" : nil
+        return alerts.contains(number) && !activity.mayRingAgain(in: Feed.run(ofAlert: number))
+            ? "sounds alert \(number) twice" : nil
     }
 
     // MARK: At rest
@@ -168,26 +191,28 @@ final class PhoneCards {
 
     func problemAtRest(mayHaveLostStarts: Bool) -> String? {
         guard let latest = activity.feed.readings.last else { return "has not begun" }
-        // After a reset, the late token of a finished run looks like an early one, and is removed only after an hour.
-        let shown: [Card] = running.filter {
-            $0.number != nil && !(activity.wasReset && $0.awaitsRun && $0.run < latest.run)
-        }
-        let wanted: [Int] = isOwed ? [latest.number] : []
-        let states: [Int] = withoutPredecessors(shown).compactMap(\.number)
+        let shown: [Card] = withoutPredecessors(running.filter { $0.number != nil && !isLeftWaiting($0, latest) })
+        let (states, wanted): ([Int], [Int]) = (shown.compactMap(\.number), isOwed ? [latest.number] : [])
         guard states != wanted else { return nil }
-        if shown.isEmpty, activity.style.cards != .startedByApp {
-            // Only a list shows that a start was lost, and only identified cards are listed.
-            let mayBeLost: Bool = unansweredOffers > 0 || mayHaveLostStarts
-            if features.contains(.identifyCards) ? unansweredOffers > Self.quickRepeatsMax : mayBeLost { return nil }
-        }
-        // A removed card whose token names the run, and comes after the run has gone on, stays (Docs/Put.md).
-        if Set(states) == Set(wanted), activity.restartsAllowed(in: latest.run) > 0,
-            shown.dropLast().allSatisfy({ $0.binding != .instance })
-        {
-            return nil
-        }
-        return
-            "shows the states \(states), not \(wanted), at \(shown.map { $0.address.prefix(8) }.joined(separator: " "))"
+        if shown.isEmpty, mayLackCard(of: latest.run, mayHaveLostStarts: mayHaveLostStarts) { return nil }
+        // A removed card stays if its token comes after the run has gone on, and does not name its instance
+        // (Docs/Put.md).
+        if Set(states) == Set(wanted), shown.count(where: { !$0.joinedAfterRestart }) <= 1 { return nil }
+        let addresses: String = shown.map { $0.address.prefix(8) }.joined(separator: " ")
+        return "shows the states \(states), not \(wanted), on the cards [\(addresses)]"
+    }
+
+    /// After a reset, the late token of a finished run looks like an early one, and is removed only after an hour.
+    private func isLeftWaiting(_ card: Card, _ latest: Feed.Reading) -> Bool {
+        card.awaitsRun && card.run < latest.run && activity.interruptions.wasReset
+    }
+
+    /// Only a list shows that a start was lost, and only identified cards are listed.
+    private func mayLackCard(of run: Int, mayHaveLostStarts: Bool) -> Bool {
+        let hasMissedStart: Bool = startCount(of: cards.filter { $0.run == run }) <= restartsAllowed(in: run)
+        guard activity.style.cards != .startedByApp, hasMissedStart else { return false }
+        let offers: Int = unansweredOffers[run] ?? 0
+        return features.contains(.identifyCards) ? offers > Self.quickRepeatsMax : offers > 0 || mayHaveLostStarts
     }
 
     /// Leaves out the cards that a renewal of the last seconds has yet to end.

@@ -4,7 +4,7 @@ internal import Wire
 
 /// Two replicas of a backend that poll an activity's data, and call `put` and `end`.
 final class PutCaller: Caller {
-    private(set) var ledger: CallLedger
+    private(set) var ledger = CallLedger()
     private(set) var problem: String?
     private var replicas: [PollingReplica] = []
     private var feed: Feed?
@@ -12,7 +12,6 @@ final class PutCaller: Caller {
 
     init(_ context: CallerContext) {
         self.context = context
-        ledger = CallLedger(mayReopen: context.use.drawn.contains(.idleEnds))
         restart(keepsCards: true)
     }
 
@@ -49,16 +48,17 @@ final class PutCaller: Caller {
     private func send(_ call: PollingReplica.Call, from replica: Int) {
         guard var request = request(for: call) else { return problem = problem ?? "has a call that cannot be read" }
         var floor: Int64 = .min
+        let sentAt: Int64 = context.requests.now
         ledger.recordSending(call)
         context.requests.send(expecting: call.reading.isEnd ? [] : [.ended, .superseded]) { [unowned self] sequence in
             (request.sequence, floor) = (sequence, ledger.revision)
             return .publish(request)
         } completion: { [unowned self] response in
             replicas[replica].complete(call)
-            if case .ack = response { context.recordUse() }
+            if case .ack = response { context.recordAck(ofCallSentAt: sentAt) }
             let found: String? =
                 switch response {
-                case .ack(let ack): ledger.problem(with: ack, for: call, floor: floor)
+                case .ack(let ack): ledger.problem(with: ack, for: call, floor: floor, context.interruptions)
                 case .nack(let nack):
                     ledger.problem(with: nack, for: call, isRunOver: feed?.isOver(call.reading.run) == true)
                 default: "has a response that is neither an ack nor a refusal"

@@ -6,11 +6,11 @@ extension World {
     /// How long after a phone's report its lost start is repeated, and the broadcasts that follow a start are over.
     private static var repairMilliseconds: Int64 { 35_000 }
 
-    mutating func step(_ backends: Backends, of story: Story) {
+    mutating func step(_ backends: Backends) {
         if !scheme.lostShards.isEmpty, backends.activities.contains(where: \.awaitsRecovery), isWhole {
             backends.repairLoss()
         }
-        backends.step(now: time, clockError: story.clockError, apple: &apple)
+        backends.step(now: time, apple: &apple)
     }
 
     /// Call it after each response.

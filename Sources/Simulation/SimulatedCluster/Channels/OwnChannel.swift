@@ -33,8 +33,6 @@ final class OwnChannel {
     private var readyAt: Int64? = 0
     /// Whether data was lost, after which nothing is promised.
     private var isAbandoned: Bool = false
-    /// The events before this one may arrive on any channel of the name.
-    private var firstChecked: Int = 0
     private let index: Int
     private let makesChannels: Bool
     /// Whether the app's settings end idle channels.
@@ -57,8 +55,6 @@ final class OwnChannel {
     }
 
     func abandon() { isAbandoned = true }
-
-    func ignoreEarlierEvents() { firstChecked = lastNumber + 1 }
 
     private func beginLife(_ dice: inout Dice) {
         lives.append(Life(firstNumber: lastNumber + 1))
@@ -129,7 +125,7 @@ final class OwnChannel {
     }
 
     private func misdirection(of number: Int) -> String? {
-        guard !isAbandoned, number >= firstChecked,
+        guard !isAbandoned,
             let own = lives.last(where: { $0.firstNumber <= number })?.channelID,
             arrivals[number] != own
         else {

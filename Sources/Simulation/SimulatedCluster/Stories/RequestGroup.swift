@@ -13,6 +13,7 @@ final class RequestGroup {
     init(client: StoryClient) { self.client = client }
 
     var now: Int64 { client.now }
+    var clockError: Int64 { client.clockError }
     var isIdle: Bool { openCount == 0 }
     var isSettled: Bool { isIdle && now >= settledAt }
 

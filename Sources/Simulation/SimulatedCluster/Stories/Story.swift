@@ -26,8 +26,6 @@ final class Story {
     var isPaused: Bool = false
     /// Whether the story has moved to a second cluster.
     var hasMoved: Bool = false
-    /// How far the cluster's time may be from the world's.
-    var clockError: Int64 = 0
     /// From when faults and the backoff that they caused are over.
     var calmAt: Int64 = .max / 2
     /// In the plan `futures`, it acts in the place of the phones and activities.
@@ -81,6 +79,7 @@ final class Story {
     }
 
     var now: Int64 { client.now }
+    var clockError: Int64 { client.clockError }
     var renews: Bool { plan == .renewal || plan == .transfer && hasMoved }
     /// The activity that only an erased user has, which is erased too.
     var erasedActivity: StoryActivity? { plan == .erasure ? activities[2] : nil }

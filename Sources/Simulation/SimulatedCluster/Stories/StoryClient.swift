@@ -18,6 +18,8 @@ final class StoryClient {
 
     /// The world's time.
     var now: Int64 = 0
+    /// How far the cluster's time may be from the world's.
+    var clockError: Int64 = 0
     /// The first refusal that nobody expected.
     private(set) var problem: Checks.Problem?
     private var calls: [Call] = []

@@ -34,7 +34,7 @@ extension World {
         setTime(of: story)
         if !isHealed || nodes.contains(where: \.loop.isResting) { story.calmAt = time + 25_000 }
         if let backends = story.backends {
-            if !story.isPaused { step(backends, of: story) }
+            if !story.isPaused { step(backends) }
         } else if let channels = story.channels {
             step(channels)
         } else {
@@ -48,7 +48,7 @@ extension World {
 
     func setTime(of story: Story) {
         story.client.now = time
-        story.clockError = max(story.clockError, 3_000 + scheme.clocksAheadMost + scheme.clocksBehindMost)
+        story.client.clockError = max(story.clockError, 3_000 + scheme.clocksAheadMost + scheme.clocksBehindMost)
         story.futures?.ledger.clockError = story.clockError
     }
 

@@ -1,0 +1,51 @@
+/// What has interrupted the runs of one activity, and so excuses a second card or alert. Times are the world's.
+final class Interruptions {
+    /// A call that changes nothing restarts the idle timer only after a third of it.
+    private static let silenceMilliseconds: Int64 = Backends.idleMilliseconds * 2 / 3
+    /// How long after a silence the responses may still show its automatic end.
+    private static let aftermathMilliseconds: Int64 = 20_000
+
+    /// By run: how often its cards may have gone, by an admin's removal or an automatic end.
+    private var restarts: [Int: Int] = [:]
+    private var resetRuns: Set<Int> = []
+    /// When the latest acknowledged call was sent; nil before the first.
+    private var calledAt: Int64?
+    /// When the backend was last found silent for so long that the activity may have ended.
+    private var silentAt: Int64?
+    private var countedRuns: Set<Int> = []
+    private let endsWhenIdle: Bool
+    private let client: StoryClient
+
+    init(endsWhenIdle: Bool, client: StoryClient) { (self.endsWhenIdle, self.client) = (endsWhenIdle, client) }
+
+    var wasReset: Bool { !resetRuns.isEmpty }
+
+    /// Whether a response may still show an automatic end.
+    var mayHaveIdled: Bool { silentAt.map { client.now < $0 + Self.aftermathMilliseconds } ?? false }
+
+    /// Whether an admin or an automatic end may ever have ended a run before its backend did.
+    var mayHaveCutShort: Bool { !restarts.isEmpty }
+
+    func restartsAllowed(in run: Int) -> Int { restarts[run] ?? 0 }
+
+    func wasReset(in run: Int) -> Bool { resetRuns.contains(run) }
+
+    func recordCall(sentAt time: Int64) { calledAt = max(calledAt ?? time, time) }
+
+    /// `runs` are those that may be open.
+    func recordReset(of runs: Set<Int>, removesCards: Bool) {
+        resetRuns.formUnion(runs)
+        for run in runs where removesCards { restarts[run, default: 0] += 1 }
+    }
+
+    /// Call it at each step, with the runs that may be open. Each silence allows one restart of each.
+    func lookForSilence(in runs: Set<Int>) {
+        guard endsWhenIdle, client.now - (calledAt ?? 0) + client.clockError >= Self.silenceMilliseconds else {
+            return countedRuns = []
+        }
+        silentAt = client.now
+        // With a clock that was far off, every moment may have been a silence.
+        let isContinuous: Bool = client.clockError >= Self.silenceMilliseconds
+        for run in runs where countedRuns.insert(run).inserted || isContinuous { restarts[run, default: 0] += 1 }
+    }
+}
