@@ -54,7 +54,7 @@ package final class SignOutEnds {
         let keyState = token.keyState
         // A scheduled state must not show before its time.
         let state = [keyState.newest, keyState.protected].compactMap { $0 }.first {
-            $0.record.instance == token.instance && $0.isDue(now: now)
+            $0.record.instance == token.instance && $0.isDue(now: now) && !hasOtherRun(inInstanceOf: token)
         }
         let last: [UInt8]? =
             state.map { Array($0.record.payload) }
@@ -75,6 +75,12 @@ package final class SignOutEnds {
         pending.updateValue(end, forKey: token.destination)
         context.buffer.write(keyState.shard, token.stored)
         check(end)
+    }
+
+    /// Whether the next run has taken over the token's instance, as when a failover has come before its end was sent.
+    private func hasOtherRun(inInstanceOf token: TokenEntry) -> Bool {
+        guard let run = token.row.run, token.instance == token.keyState.instance else { return false }
+        return token.keyState.knownRuns(now: now).finished.contains(run)
     }
 
     /// Offers the ends that lanes have given back or that waited for a lease.

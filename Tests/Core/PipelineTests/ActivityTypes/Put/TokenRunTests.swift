@@ -152,6 +152,18 @@ import Wire
         #expect(try forward(53, Self.a) == "ended" && pushes() == ["53 end 1"])
     }
 
+    @Test func aRemovalThatOutlastsAFailoverHasNoOtherRunsState() throws {
+        try open(isSplit: false)
+        try forward(51, Self.a)
+        try poller.pause()
+        try poller.put(2, Self.b)
+        poller.cluster.moveAll()
+        _ = pushes()
+        try poller.resume()
+        poller.wait(seconds: 2)
+        #expect(pushes() == ["51 end"])
+    }
+
     // MARK: An unknown run
 
     @Test(arguments: [false, true], [false, true]) func aTokenWaitsForItsOwnRun(isSplit: Bool, moves: Bool) throws {
