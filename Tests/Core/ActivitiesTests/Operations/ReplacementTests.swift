@@ -66,11 +66,16 @@ import Wire
         #expect(ended.filter { $0.hasPrefix("old") } == ["old1", "old2", "old3"])
     }
 
-    @Test mutating func aDeviceCannotFillTheReplacedRunWithTokens() {
+    @Test mutating func theEndRingsOnOnlyOneCardOfALateRenewal() {
+        var end: PublishInput = Stadium.goal("final", revision: 5_001)
+        end.event = .end
+        publish(end)
         publish(Self.replacement("second"))
-        for generation: UInt16 in 2...20 { stadium.report("old", generation) }
+        stadium.report("old", 2)
         stadium.run(after: 5_000)
-        #expect(ended.count { $0.hasPrefix("old") } <= 9 && ended.contains("old20"))
+        let own: [Stadium.Push] = ends.filter { $0.address.hasPrefix("old") }
+        #expect(Set(own.map(\.address)) == ["old1", "old2"])
+        #expect(own.count { $0.has("alert") && !$0.item.quiet } == 1)
     }
 
     // MARK: Scheduled ends

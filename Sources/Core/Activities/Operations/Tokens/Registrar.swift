@@ -40,7 +40,7 @@ package final class Registrar {
         var instance: UInt32 { placement.instance }
     }
 
-    /// The most tokens that a device keeps side by side, if they have a `run` or are of an earlier instance.
+    /// The most tokens with a `run` that a device keeps side by side, in one instance or waiting.
     private static let tokensPerDeviceMax: Int = 8
 
     private let context: OwnerContext
@@ -289,9 +289,9 @@ package final class Registrar {
             cards.reports.noteSignOutEnd(of: former)
         }
         let owner = TokenOwner(keyState: keyState, instance: instance, user: input.user, device: input.device)
-        if role == .successor, let old = cards.succession.confirm(input, in: keyState) { endRenewedCard(old) }
+        if let old = renewedToken(by: new, of: owner) { endRenewedCard(old) }
         if !new.mayBeLate, role != .outdated { replaceToken(of: owner) }
-        if input.run != nil || instance < keyState.instance, role != .outdated { limitTokens(of: owner) }
+        if input.run != nil, role != .outdated { limitTokens(of: owner) }
         keyState.noteToken(of: instance)
         var row = TokenRow(
             activity: keyState.rowKey, instance: instance,
@@ -308,6 +308,14 @@ package final class Registrar {
         context.buffer.write(keyState.shard, token.stored)
         events.settler.welcome(token)
         events.settler.settleWhatIsOver(keyState)
+    }
+
+    /// The token of the card that the new token's card replaces. An earlier instance keeps no record of its cards, so
+    /// there any token with a generation may be a renewal's. Dropping the old one would leave its card running.
+    private func renewedToken(by new: NewToken, of owner: TokenOwner) -> TokenEntry? {
+        guard new.role != .successor else { return cards.succession.confirm(new.input, in: owner.keyState) }
+        let isLateRenewal: Bool = new.instance < owner.keyState.instance && new.input.generation ?? 0 > 0
+        return isLateRenewal && new.role == .ordinary && !owner.device.isEmpty ? events.tokens.active[owner] : nil
     }
 
     /// Ends the card that a renewal has replaced, by each token that its device has for that run.

@@ -34,8 +34,6 @@ struct TokenPlacer {
 
     /// Whether the token may be older than the device's current one, and so must not replace that.
     func mayBeLate(in placement: TokenPlacement) -> Bool {
-        // An earlier instance keeps no record of its cards. The token may be a renewal's, whose old card needs the end.
-        if let keyState, placement.instance < keyState.instance { return true }
         guard input.run != nil else { return tokens.mayBeLate(input, keyState, placement.instance) }
         let isRestarted: Bool = keyState.map { cards.succession.hasStartedAgain(on: input.deviceName, in: $0) } ?? false
         return !TokenRunRules.mayReplace(in: placement, origin, isRestarted: isRestarted)
