@@ -228,8 +228,8 @@ final class BackendPhone {
             default: break
             }
             card.needsRegistration = false
-            card.joinedAfterRestart =
-                card.binding != .instance && activity.interruptions.restartsAllowed(in: card.run) > 0
+            let wasRestarted: Bool = activity.interruptions.restartsAllowed(in: card.run) > 0
+            card.mayBeSurplus = card.binding == .none && card.origin != nil || card.binding != .instance && wasRestarted
         }
     }
 }

@@ -12,6 +12,7 @@ final class Interruptions {
     private var calledAt: Int64?
     /// When the backend was last found silent for so long that the activity may have ended.
     private var silentAt: Int64?
+    /// The runs for which the present silence has been counted.
     private var countedRuns: Set<Int> = []
     private let endsWhenIdle: Bool
     private let client: StoryClient
@@ -30,7 +31,10 @@ final class Interruptions {
 
     func wasReset(in run: Int) -> Bool { resetRuns.contains(run) }
 
-    func recordCall(sentAt time: Int64) { calledAt = max(calledAt ?? time, time) }
+    func recordCall(sentAt time: Int64) {
+        calledAt = max(calledAt ?? time, time)
+        countedRuns = []
+    }
 
     /// `runs` are those that may be open.
     func recordReset(of runs: Set<Int>, removesCards: Bool) {
@@ -40,12 +44,8 @@ final class Interruptions {
 
     /// Call it at each step, with the runs that may be open. Each silence allows one restart of each.
     func lookForSilence(in runs: Set<Int>) {
-        guard endsWhenIdle, client.now - (calledAt ?? 0) + client.clockError >= Self.silenceMilliseconds else {
-            return countedRuns = []
-        }
+        guard endsWhenIdle, client.now - (calledAt ?? 0) + client.clockError >= Self.silenceMilliseconds else { return }
         silentAt = client.now
-        // With a clock that was far off, every moment may have been a silence.
-        let isContinuous: Bool = client.clockError >= Self.silenceMilliseconds
-        for run in runs where countedRuns.insert(run).inserted || isContinuous { restarts[run, default: 0] += 1 }
+        for run in runs where countedRuns.insert(run).inserted { restarts[run, default: 0] += 1 }
     }
 }

@@ -27,8 +27,9 @@ final class PhoneCards {
         var timestamp: Int64 = 0
         /// Whether the cluster did not know the run that its token names.
         var awaitsRun: Bool = false
-        /// Whether its token came without an instance, after its run's cards may have been removed.
-        var joinedAfterRestart: Bool = false
+        /// Whether it may stay beside another card (Docs/Put.md). Its token has named neither instance nor run, or only
+        /// a run whose cards may have been removed before.
+        var mayBeSurplus: Bool = false
         var hasEnded: Bool = false
         /// Whether the app has taken it off the screen.
         var isRemoved: Bool = false
@@ -159,9 +160,7 @@ final class PhoneCards {
 
     private func problem(with reading: Feed.Reading, on card: Card) -> String? {
         guard card.run >= activity.firstRun else { return nil }
-        // Only the cards that an app has started carry on in the next run.
-        let carriesOn: Bool = activity.style.cards == .startedByApp
-        if card.binding == .run, carriesOn ? reading.run < card.run : reading.run != card.run {
+        if card.binding == .run, reading.run != card.run {
             return "gets run \(reading.run) on a card whose token names run \(card.run)"
         }
         guard card.origin == nil else {
@@ -178,6 +177,10 @@ final class PhoneCards {
     private func sound(_ push: StoryPush) -> String? {
         guard push.hasAlert, let number = push.alertNumber else { return nil }
         defer { alerts.append(number) }
+        // Each card of a phone rings.
+        if cards.count > 1, cards.contains(where: { $0.mayBeSurplus && ($0.number == push.number || !$0.hasEnded) }) {
+            return nil
+        }
         return alerts.contains(number) && !activity.mayRingAgain(in: Feed.run(ofAlert: number))
             ? "sounds alert \(number) twice" : nil
     }
@@ -195,9 +198,7 @@ final class PhoneCards {
         let (states, wanted): ([Int], [Int]) = (shown.compactMap(\.number), isOwed ? [latest.number] : [])
         guard states != wanted else { return nil }
         if shown.isEmpty, mayLackCard(of: latest.run, mayHaveLostStarts: mayHaveLostStarts) { return nil }
-        // A removed card stays if its token comes after the run has gone on, and does not name its instance
-        // (Docs/Put.md).
-        if Set(states) == Set(wanted), shown.count(where: { !$0.joinedAfterRestart }) <= 1 { return nil }
+        if Set(states) == Set(wanted), shown.count(where: { !$0.mayBeSurplus }) <= 1 { return nil }
         let addresses: String = shown.map { $0.address.prefix(8) }.joined(separator: " ")
         return "shows the states \(states), not \(wanted), on the cards [\(addresses)]"
     }
