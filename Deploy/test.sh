@@ -18,7 +18,8 @@ end_to_end='^EndToEndTests\.'
 light_end_to_end="$end_to_end.*/(Access|Audit|Curl|Doctor|LintCommand|PythonClient|SchemaRefusal|TokenKind)Tests/"
 node='^NodeTests\.'
 kit='^CarillonKitTests\.'
-long_seeds='^SimulatedClusterTests\.(SimulationTests/(?!promisesHoldThroughFaults)|(Story|MutantHunt|Polling|Backends)Tests/)'
+long_seeds='^SimulatedClusterTests\.(SimulationTests/(?!promisesHoldThroughFaults)|'
+long_seeds+='(Story|MutantHunt|Polling|Backends)Tests/)'
 long_stories='^CardStoryTests\.CardStoryTests/'
 passed_file=.build/tests-passed
 

@@ -133,7 +133,8 @@ struct SimulationBatch {
             .init("shards_recovered", .integer(Int64(sum(\.shardsRecovered)))),
             .init("events", .integer(Int64(sum(\.events)))), .init("milliseconds", .integer(milliseconds)),
             .init(
-                "feature_pairs", .object(FeaturePairs(reports).counts.map { .init($0.pair, .integer(Int64($0.runs))) })),
+                "feature_pairs",
+                .object(FeaturePairs(reports).counts.map { .init($0.pair, .integer(Int64($0.runs))) })),
             .init("trace", .string(fingerprint)),
             .init(
                 "violations",

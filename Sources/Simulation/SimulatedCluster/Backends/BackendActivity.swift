@@ -5,7 +5,7 @@ internal import Wire
 /// One activity of a set of features: its data, its backend, and the admin who repairs it.
 final class BackendActivity {
     let context: CallerContext
-    let caller: any Caller
+    let caller: any BackendCaller
     private(set) var feed: Feed
     /// The cluster has forgotten the runs before this one, and apps drop their cards.
     private(set) var firstRun: Int = 1

@@ -1,7 +1,7 @@
 internal import Wire
 
 /// The part of a backend that tells the cluster about one activity's data.
-protocol Caller: AnyObject {
+protocol BackendCaller: AnyObject {
     /// The latest run that the cluster has acknowledged.
     var openedRun: Int { get }
     /// The newest state that the cluster has acknowledged.

@@ -34,7 +34,7 @@ struct BackendStyle {
     /// Whether every call asks for priority 10.
     var isUrgent: Bool = false
 
-    /// Three activities, so that a phone with all of them has room for a renewal. The first has enough users to be split.
+    /// Three activities, so that a phone with all of them has room for a renewal. The first is large enough to split.
     static func drawn(_ features: FeatureSet, _ dice: inout Dice) -> [BackendStyle] {
         var sources: [Cards] = [features.contains(.topics) ? .startedForTopic : .startedForUsers, .startedForUsers]
         if features.contains(.appStarts) { sources.append(.startedByApp) }

@@ -4,7 +4,7 @@ internal import Wire
 final class Eraser {
     private enum Phase {
         case waiting
-        /// The app has stopped. The clocks of two nodes decide what an erasure covers, so it must be silent for a while.
+        /// The app has stopped. Two nodes' clocks decide what an erasure covers, so it must be silent for a while.
         case silent(since: Int64?)
         case erasing
         case erased(at: Int64)

@@ -3,7 +3,7 @@ internal import LiveActivity
 internal import Wire
 
 /// A backend that publishes an activity's data as events, one at a time, and keeps the instance from each start's ack.
-final class EventCaller: Caller {
+final class EventCaller: BackendCaller {
     /// How often it repeats an unchanged state, where activities end when they are idle.
     private static let keepAliveMilliseconds: Int64 = 3_000
 

@@ -3,7 +3,7 @@ internal import LiveActivity
 internal import Wire
 
 /// Two replicas of a backend that poll an activity's data, and call `put` and `end`.
-final class PutCaller: Caller {
+final class PutCaller: BackendCaller {
     private(set) var ledger = CallLedger()
     private(set) var problem: String?
     private var replicas: [PollingReplica] = []

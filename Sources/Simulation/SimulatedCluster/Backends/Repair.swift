@@ -32,7 +32,7 @@ final class Repair {
     var hasCommanded: Bool { if case .commanding = phase { true } else { false } }
 
     /// Takes the next step, and returns whether the backend may start again.
-    func step(_ caller: any Caller, _ feed: Feed) -> Bool {
+    func step(_ caller: any BackendCaller, _ feed: Feed) -> Bool {
         guard context.requests.isSettled else { return false }
         switch (phase, kind) {
         case (.stopping, .outage): phase = .silent(until: context.requests.now + Backends.idleMilliseconds + 3_000)

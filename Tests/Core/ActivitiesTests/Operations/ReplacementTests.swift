@@ -67,8 +67,10 @@ import Wire
     }
 
     @Test mutating func theEndRingsOnOnlyOneCardOfALateRenewal() {
-        var end: PublishInput = Stadium.goal("final", revision: 5_001)
-        end.event = .end
+        var end: PublishInput = Stadium.event("final", .end)
+        let payload = Array(#"{"aps":{"event":"end","content-state":{},"alert":{"title":"Over","body":"b"}}}"#.utf8)
+        end.layout = PayloadInspector().inspect(payload.span, as: .device, nowMilliseconds: 0).layout ?? end.layout
+        end.payload = payload
         publish(end)
         publish(Self.replacement("second"))
         stadium.report("old", 2)

@@ -104,9 +104,12 @@ import Wire
 
     @Test mutating func anImportedStateStaysWithItsChannel() throws {
         source.driver.makeChannel(createdAt: 2_000)
-        source.driver.publishDurably(CoreDriver.event("last", CoreDriver.channel()))
+        var event: PublishInput = Stadium.goal("last")
+        event.key = CoreDriver.channel()
+        source.publish(event)
         target.driver.makeChannel(createdAt: 3_000)
-        try target.restore(try export().filter { $0.starts(with: #"{"type":"state""#.utf8) })
+        let states = try export().filter { $0.starts(with: #"{"type":"state""#.utf8) }
+        #expect(try target.restore(states).errors.map(\.fault.detail) == [])
         #expect(target.driver.core.status.keyCount == 1)
         target.driver.makeChannel(id: "CH2", createdAt: 4_000)
         #expect(target.driver.core.status.keyCount == 0)

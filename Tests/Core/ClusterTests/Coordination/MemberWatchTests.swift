@@ -90,7 +90,7 @@ import Wire
         see(&watch, .lapsed, at: 3000)
         see(&watch, .dead, at: 4000)
         see(&watch, .holds, at: 5000)
-        #expect(watch.settles(other, now: 5000) == 5000 + settings.promoteAfterMilliseconds)
+        #expect(watch.settles(other, now: 5000)?.milliseconds == 5000 + settings.promoteAfterMilliseconds)
         see(&watch, .lapsed, at: 8000)
         see(&watch, .holds, at: 8100)
         #expect(watch.settles(other, now: 8100) == 15_000, "the one lapse is forgiven")
