@@ -113,7 +113,8 @@ final class BackendPhone {
                 guard let old = card.origin?.label, let new = other.origin?.label else { return false }
                 return other.run == card.run && new.instance == old.instance && new.generation > old.generation
             }
-            guard isForgotten || isRenewed && (card.isOnChannel || kind.app == .kit) else { continue }
+            let isGivenUp: Bool = card.origin == nil && card.number == nil && own.isLeftWaiting(card)
+            guard isForgotten || isGivenUp || isRenewed && (card.isOnChannel || kind.app == .kit) else { continue }
             (card.hasEnded, card.isRemoved) = (true, true)
             if isForgotten, listedAt != nil { needsList = true }
         }

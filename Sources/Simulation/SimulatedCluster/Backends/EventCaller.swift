@@ -49,6 +49,8 @@ final class EventCaller: BackendCaller {
 
     func restart(keepsCards: Bool) {
         if !keepsCards { instance = nil }
+        // Only a fault that a loss of data has excused can still be here.
+        problem = nil
     }
 
     private func publish(_ kind: EventKind, _ reading: Feed.Reading, alerts: Bool, opens: Bool = false) {

@@ -194,18 +194,19 @@ final class PhoneCards {
 
     func problemAtRest(mayHaveLostStarts: Bool) -> String? {
         guard let latest = activity.feed.readings.last else { return "has not begun" }
-        let shown: [Card] = withoutPredecessors(running.filter { $0.number != nil && !isLeftWaiting($0, latest) })
+        let shown: [Card] = withoutPredecessors(running.filter { $0.number != nil && !isLeftWaiting($0) })
         let (states, wanted): ([Int], [Int]) = (shown.compactMap(\.number), isOwed ? [latest.number] : [])
         guard states != wanted else { return nil }
         if shown.isEmpty, mayLackCard(of: latest.run, mayHaveLostStarts: mayHaveLostStarts) { return nil }
-        if Set(states) == Set(wanted), shown.count(where: { !$0.mayBeSurplus }) <= 1 { return nil }
+        let isUpToDate: Bool = Set(states) == [latest.number] && !latest.isEnd
+        if isUpToDate, shown.count(where: { !$0.mayBeSurplus }) <= wanted.count { return nil }
         let addresses: String = shown.map { $0.address.prefix(8) }.joined(separator: " ")
         return "shows the states \(states), not \(wanted), on the cards [\(addresses)]"
     }
 
     /// After a reset, the late token of a finished run looks like an early one, and is removed only after an hour.
-    private func isLeftWaiting(_ card: Card, _ latest: Feed.Reading) -> Bool {
-        card.awaitsRun && card.run < latest.run && activity.interruptions.wasReset
+    func isLeftWaiting(_ card: Card) -> Bool {
+        card.awaitsRun && card.run < activity.feed.readings.last?.run ?? 0 && activity.interruptions.wasReset
     }
 
     /// Only a list shows that a start was lost, and only identified cards are listed.

@@ -41,6 +41,8 @@ final class PutCaller: BackendCaller {
     func restart(keepsCards: Bool) {
         replicas = Array(repeating: PollingReplica(revisesEveryPoll: context.style.revisesEveryPoll), count: 2)
         ledger.restart()
+        // Only a fault that a loss of data has excused can still be here.
+        problem = nil
     }
 
     func removeUnproven() -> Int? { ledger.removeUnproven() }
