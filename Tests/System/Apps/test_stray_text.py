@@ -132,7 +132,7 @@ class StrayTextTests(unittest.TestCase):
                     )
                     self.assertNotIn(token, result.stderr)
                     if result.returncode != 0:
-                        self.assertRegex(result.stderr, NAMED.get(mistake, "cluster.toml|CARILLON_TOKEN"))
+                        self.assertRegex(result.stderr, NAMED.get(mistake, "cluster.toml|CARILLON_TOKEN|token file"))
         for arguments, place in [(["", "{}"], "name"), (["a", ""], "STATE"), (["a", "{}", "--user", ""], "user")]:
             result = subprocess.run([bench.binary, "put", *arguments], env=valid, capture_output=True, check=False)
             self.assertRegex(result.stderr.decode(), f"(?i)^error: .*{place}")
