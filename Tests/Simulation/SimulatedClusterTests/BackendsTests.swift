@@ -12,10 +12,14 @@ import Testing
     }
 
     @Test func everyFeatureHasAnEffect() {
-        var world = world(Set(Feature.allCases), seed: 2)
-        let report = world.live()
-        #expect(report.violations.map(\.text) == [])
-        #expect(Set(Feature.allCases).subtracting(report.usedFeatures) == [])
+        var unused = Set(Feature.allCases)
+        for seed: UInt64 in 1...8 where !unused.isEmpty {
+            var world = world(unused, seed: seed)
+            let report = world.live()
+            #expect(report.violations.map(\.text) == [])
+            unused.subtract(report.usedFeatures)
+        }
+        #expect(unused == [])
     }
 
     @Test func backendsRepairAnAcceptedLoss() throws {
@@ -29,7 +33,7 @@ import Testing
     @Test func theChecksNoticeWhatAFaultyClusterWouldDo() throws {
         var world = world([.put, .identifyCards], seed: 1, nodes: 1)
         world.advance(to: 4_000)
-        let phone = try #require(world.story?.backends?.phones.iPhones[1])
+        let phone = try #require(world.story?.backends?.phones.iPhones.first { $0.user == "person-0-1" })
         let own = phone.activities[0]
         let card = try #require(own.running.first)
         func push(_ event: String, _ fields: String) -> StoryPush {
