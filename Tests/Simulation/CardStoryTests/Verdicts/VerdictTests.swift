@@ -20,6 +20,15 @@ extension CardStoryTests {
         #expect(outcome.failure == nil && outcome.tally.checked[.verdicts] == 1, "\(outcome.failure ?? "")")
     }
 
+    @Test(.enabled(if: given == nil)) func theSwitchIsNamedIfTheAppReportsItBeforeTheCardsEnd() async throws {
+        let opening =
+            "iOS 18, the backend polls, delays 1000000271120016; phone 0 signs in as alice; phone 0 taps Allow"
+        let steps =
+            "a4 starts anew for user alice; after 2 min, phone 0 turns Live Activities off and then opens the app"
+        let outcome = await StoryRun.play(try Story(text: "\(opening); \(steps)"))
+        #expect(outcome.failure == nil && outcome.tally.checked[.verdicts] == 1, "\(outcome.failure ?? "")")
+    }
+
     @Test(.enabled(if: given == nil)) func aStaleCardsMissingTokenIsNamedAfterItsRenewal() async throws {
         let opening = "iOS 17; phone 0 signs in as a guest; phone 0 follows blue"
         let steps = "a1 starts for topic blue; a1 updates; after 6 h 35 min, nothing happens"

@@ -82,6 +82,15 @@ package struct CardSuccession {
         return collector.facts(of: plan.ledger.device(at: ordinal), in: plan).rules.isOfOldCard(removal)
     }
 
+    /// Whether a removal names the device's latest card, which is already retired, as when Live Activities were turned
+    /// off. No successor has been sent, so the device's update token is still that card's.
+    package func namesRetiredCard(_ input: RegisterInput, in keyState: KeyState?) -> Bool {
+        guard let plan = keyState.flatMap({ records[$0] }), plan.instance == input.instance,
+            let card = ordinal(of: input.deviceName, in: plan).flatMap(plan.ledger.card)
+        else { return false }
+        return card.isRetired && card.generation > 0 && card.generation == input.generation
+    }
+
     /// The position of the record that has the phone's card. Around a guest's sign-in, a token can come under the
     /// user's name before the record has moved, or under the guest's afterwards.
     private func holder(ofCardOn name: DeviceName, in plan: StartPlan) -> Int? {

@@ -37,8 +37,12 @@ package final class TokenRemover {
         guard hasToken || !input.user.isEmpty || !input.device.isEmpty else {
             return context.outbox.refuse(input.origin, .badField, "name a token, a user or a device", at: "token")
         }
-        guard !cards.succession.isOfOldCard(input, end, in: events.keys.states[input.key]) else {
-            return context.buffer.respondAfterWrites(shard, input.origin, removeToken(input, nil))
+        let keyState: KeyState? = events.keys.states[input.key]
+        guard !cards.succession.isOfOldCard(input, end, in: keyState) else {
+            // No end is recorded. Without a token, the device's is removed only if it cannot be a newer card's.
+            let ownsToken: Bool = !hasToken && cards.succession.namesRetiredCard(input, in: keyState)
+            return context.buffer.respondAfterWrites(
+                shard, input.origin, ownsToken ? removeDevices(input, nil) : removeToken(input, nil))
         }
         context.buffer.respondAfterWrites(
             shard, input.origin, hasToken ? removeToken(input, end) : removeDevices(input, end))
