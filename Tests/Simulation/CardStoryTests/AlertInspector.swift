@@ -47,7 +47,13 @@
         guard let alert = push.alert else { return }
         timeline.trace("phone \(screen.index) sounds \(alert)")
         let mayBeFormers = alert.hasPrefix("start") && heardForFormerUser?.insert(alert).inserted == true
-        if !mayBeFormers, !heard.insert(alert).inserted { referee.fail("sounds \(alert) twice") }
+        if !mayBeFormers, !heard.insert(alert).inserted {
+            // On a full phone, a card that was swiped before the app saw it looks like a start that iOS has dropped.
+            let looksDropped =
+                push.content.event == nil && alert.hasPrefix("start") && starts.wasListedFull
+                && referee.excuse(for: .unwantedAlert, of: match) == .unobserved
+            if looksDropped { referee.count(.unobserved) } else { referee.fail("sounds \(alert) twice") }
+        }
         if match.starts.contains(where: { $0.alert == alert && $0.audience.isTopic }), !awaited.contains(alert) {
             referee.fail("sounds \(alert), although it joined later")
         }
