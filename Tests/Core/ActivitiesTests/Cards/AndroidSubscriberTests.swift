@@ -75,6 +75,20 @@ import Wire
         #expect(messages.last?.item.event == .end)
     }
 
+    @Test mutating func aStartThatTheNextRunOvertakesIsFollowedByARemoval() throws {
+        try sendStart(to: "ann/pixel")
+        let inFlight = stadium.inLanes
+        var next: PublishInput = Stadium.start("next", topics: ["blue"])
+        next.replaces = true
+        stadium.publish(next)
+        // The request has left, so the recall comes too late.
+        stadium.inLanes = inFlight
+        stadium.respond()
+        stadium.run(after: 2_000)
+        #expect(messages.map(\.item.event) == [.start, .end])
+        #expect(rows.isEmpty && buffer.reservedCount == 0)
+    }
+
     @Test mutating func aRefusedStartDeletesItsRow() throws {
         try sendStart(to: "ann/pixel")
         stadium.respond(.failed(status: 400, reason: "INVALID_ARGUMENT"))

@@ -250,7 +250,10 @@ final class StartSender {
             repeater.noteStart(in: plan, state: attempt.state, expiresAt: time, isLate: isLate)
         }
         defer { if provider.subscribesAtStart { subscriptions.release(report.destination, after: attempt) } }
-        guard plan.isCurrent else { return attempt.request }
+        guard plan.isCurrent else {
+            if mayArrive { subscriptions.removeCard(of: report.destination, afterOvertaken: attempt) }
+            return attempt.request
+        }
         record(report, attempt)
         if mayArrive, provider.subscribesAtStart { subscriptions.subscribe(report.destination, after: attempt) }
         return attempt.request

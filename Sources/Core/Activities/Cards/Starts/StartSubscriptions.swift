@@ -106,6 +106,22 @@ struct StartSubscriptions {
         events.settler.welcome(token)
     }
 
+    /// Takes an Android card away whose start was in flight when the next instance began. The end of its own instance
+    /// has found no subscriber, so the device is subscribed as replaced, which sends it a removal.
+    func removeCard(of device: Destination, afterOvertaken attempt: StartPlan.Attempt) {
+        let plan: StartPlan = attempt.request.plan
+        guard plan.keyState.isUsed, plan.instance < plan.keyState.instance,
+            let destination = attempt.card?.subscriber(of: device), events.tokens.active[destination] == nil,
+            let name = registry.table.owner(of: device)
+        else { return }
+        var row: TokenRow = row(of: name, in: plan, at: context.now.wall, isRegistered: true)
+        row.producer = attempt.request.storedEvent.record.producer
+        row.isReplaced = true
+        let token: TokenEntry = events.tokens.addToken(destination, plan.keyState, row)
+        token.setServed(true)
+        token.move(intoEqual: context.buffer.confirm(plan.keyState.shard, token.stored))
+    }
+
     /// Subscribes a device that may have its card already. It gets the newest event, which can also create the card.
     func resume(_ facts: CardFacts, at ordinal: Int, in plan: StartPlan) {
         guard let card = facts.sent.card, let device = facts.device?.token?.destination,
