@@ -47,8 +47,9 @@ struct CallLedger {
         if result == .unchanged, reading.number > newestNumber ?? -1 { unproven = reading.number }
         newestNumber = max(newestNumber ?? 0, reading.number)
         // After an automatic end, the next call opens the run in a new instance.
-        if interruptions.mayHaveIdled, result == .opened {
-            changes.remove(reading.number)
+        if interruptions.mayHaveIdled {
+            if result == .opened { changes.remove(reading.number) }
+            // The other replica's ack may come before the one that says so.
             instancesByRun[reading.run] = nil
         }
         if ![.unchanged, .refreshed].contains(result), !changes.insert(reading.number).inserted {
