@@ -77,12 +77,9 @@ import Wire
 
     @Test mutating func aStartThatTheNextRunOvertakesIsFollowedByARemoval() throws {
         try sendStart(to: "ann/pixel")
-        let inFlight = stadium.inLanes
         var next: PublishInput = Stadium.start("next", topics: ["blue"])
         next.replaces = true
         stadium.publish(next)
-        // The request has left, so the recall comes too late.
-        stadium.inLanes = inFlight
         stadium.respond()
         stadium.run(after: 2_000)
         #expect(messages.map(\.item.event) == [.start, .end])
