@@ -98,14 +98,16 @@ enum SimulateCommand {
 
     private static func features(_ text: String?, plan: NemesisPlan?) throws(Fault) -> FeatureSet? {
         guard let text else { return nil }
-        guard let features = FeatureSet(words: text.split(separator: ",").map { String($0) }) else {
+        let words: [String] = text.split(separator: ",", omittingEmptySubsequences: false).map { String($0) }
+        guard let features = FeatureSet(words: words) else {
+            let wrong: String = Printable.text(words.first { Feature(rawValue: $0) == nil } ?? "")
             let names: String = Feature.allCases.map(\.rawValue).joined(separator: ", ")
-            throw Fault(.badOptionValue, "--features expects a comma-separated list of: \(names)")
+            throw Fault(.badOptionValue, "--features has no '\(wrong)'. Use a comma-separated list of: \(names)")
         }
         if let plan, !NemesisPlan.ofFaults.contains(plan) {
             let names: String = NemesisPlan.ofFaults.map(\.rawValue).joined(separator: ", ")
             throw Fault(
-                .badOptionValue, "--plan \(plan.rawValue) has its own workload. With --features, use one of: \(names)",
+                .badOptionValue, "\(plan.rawValue) has its own workload. With --features, use one of: \(names)",
                 at: "--plan")
         }
         return features

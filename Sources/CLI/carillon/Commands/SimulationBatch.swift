@@ -1,5 +1,6 @@
 internal import CarillonSimulatedCluster
 internal import CarillonTerminal
+internal import Codes
 internal import LiveActivity
 internal import Loops
 
@@ -73,6 +74,14 @@ struct SimulationBatch {
 
     private func sum(_ value: (SimulationReport) -> Int) -> Int { reports.reduce(0) { $0 + value($1) } }
 
+    /// The command that repeats a failed run, with the options that its seed does not decide.
+    func repetition(of violation: Violation) -> String {
+        let faults: String =
+            options.faults.map { " --faults " + ShellWord.argument($0.words.joined(separator: ",")) } ?? ""
+        let isUsual: Bool = options.chaosMilliseconds == SimulationOptions().chaosMilliseconds
+        return violation.repetition + faults + (isUsual ? "" : " --chaos \(options.chaosMilliseconds)ms")
+    }
+
     func show(_ console: Console) {
         console.show(table, json: json)
         if console.format == .json { return }
@@ -84,8 +93,8 @@ struct SimulationBatch {
         for violation in violations {
             let node = violation.node.map { " n\($0 + 1)" } ?? ""
             console.say(
-                "\(violation.repetition)  \(violation.invariant.rawValue) at \(violation.atMilliseconds) ms\(node): "
-                    + violation.text)
+                "\(repetition(of: violation))  \(violation.invariant.rawValue) at \(violation.atMilliseconds) ms"
+                    + "\(node): \(violation.text)")
         }
     }
 
@@ -143,7 +152,7 @@ struct SimulationBatch {
                         .object([
                             .init("invariant", .string($0.invariant.rawValue)), .init("seed", .string("\($0.seed)")),
                             .init("at_ms", .integer($0.atMilliseconds)), .init("text", .string($0.text)),
-                            .init("repeat", .string($0.repetition)),
+                            .init("repeat", .string(repetition(of: $0))),
                         ])
                     })),
         ])
