@@ -1,6 +1,9 @@
 // What a team would build instead of Carillon: a Redis stream, and a worker that sends its entries to APNs.
 // `carillon-bench goals` builds and runs this program. One run is one round on fresh Redis servers, and prints
 // events per second, microseconds of CPU per event, and p50 and p99 in milliseconds.
+//
+// The lean mode does the least that delivers a push. The production mode does the work that Carillon does: it uses
+// TLS to Redis and between its servers, flushes before each ack, and keeps tokens and last revisions in Redis.
 package main
 
 import (
@@ -16,16 +19,17 @@ import (
 )
 
 var (
-	directory = flag.String("directory", "", "where Redis keeps its files")
-	servers   = flag.Int("servers", 3, "1: appendfsync everysec; more: appendfsync always and WAIT 1")
-	seconds   = flag.Int("seconds", 2, "how long to measure")
-	payload   = flag.String("payload", "{}", "the body of every event")
-	window    = flag.Int("window", 1, "acks: events in a batch")
-	rate      = flag.Int("rate", 1000, "push: events per second")
-	gather    = flag.Int("gather", 0, "push: least milliseconds between two batches")
-	apns      = flag.String("apns", "", "push: HOST:PORT of the stand-in for APNs")
-	authority = flag.String("authority", "", "push: file with its certificate authority")
-	primary   = flag.String("primary", "", "worker: HOST:PORT of Redis")
+	directory  = flag.String("directory", "", "where Redis keeps its files")
+	production = flag.Bool("production", false, "use TLS, flush before each ack, look up tokens and check revisions")
+	servers    = flag.Int("servers", 3, "with more than one, an ack waits for a replica")
+	seconds    = flag.Int("seconds", 2, "how long to measure")
+	payload    = flag.String("payload", "{}", "the body of every event")
+	window     = flag.Int("window", 1, "acks: events in a batch")
+	rate       = flag.Int("rate", 1000, "push: events per second")
+	gather     = flag.Int("gather", 0, "push: least milliseconds between two batches")
+	apns       = flag.String("apns", "", "push: HOST:PORT of the stand-in for APNs")
+	authority  = flag.String("authority", "", "push: file with its certificate authority")
+	primary    = flag.String("primary", "", "worker: HOST:PORT of Redis")
 )
 
 func main() {
@@ -55,23 +59,6 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// add queues an event on the connection, and commit waits until all queued events are acknowledged.
-func add(c redis.Conn, number int, due time.Time) {
-	check(c.Send("XADD", "events", "MAXLEN", "~", 100000, "*",
-		"token", fmt.Sprintf("%064x", number%10000), "due", due.UnixNano(), "payload", *payload))
-}
-
-func commit(c redis.Conn) {
-	if *servers > 1 {
-		check(c.Send("WAIT", 1, 0))
-	}
-	for _, reply := range must(redis.Values(c.Do(""))) {
-		if refusal, refused := reply.(redis.Error); refused {
-			log.Fatal(refusal)
-		}
-	}
-}
-
 func percentiles(times []time.Duration) string {
 	sort.Slice(times, func(a, b int) bool { return times[a] < times[b] })
 	return fmt.Sprint(times[len(times)/2].Seconds()*1000, times[len(times)*99/100].Seconds()*1000)
@@ -80,13 +67,14 @@ func percentiles(times []time.Duration) string {
 // acks sends one batch after the other, because WAIT blocks its connection.
 func acks(c redis.Conn) {
 	var times []time.Duration
+	events := newProducer(c)
 	count, cpu, start := 0, childrenCPU(), time.Now()
 	for time.Since(start).Seconds() < float64(*seconds) {
 		begun := time.Now()
 		for end := count + *window; count < end; count++ {
-			add(c, count, begun)
+			events.add(begun)
 		}
-		commit(c)
+		events.commit()
 		times = append(times, time.Since(begun))
 	}
 	fmt.Println(float64(count)/time.Since(start).Seconds(), (childrenCPU()-cpu)/float64(count), percentiles(times))
@@ -95,6 +83,7 @@ func acks(c redis.Conn) {
 // push publishes at a fixed rate. The worker is another process, so that the producer's CPU is not counted.
 func push(c redis.Conn) {
 	must(c.Do("XGROUP", "CREATE", "events", "workers", "$", "MKSTREAM"))
+	events := newProducer(c)
 	options := append([]string{"-primary", *primary}, os.Args[1:len(os.Args)-1]...)
 	worker := child(must(os.Executable()), append(options, "worker")...)
 	reports := bufio.NewReader(must(worker.StdoutPipe()))
@@ -112,9 +101,9 @@ func push(c redis.Conn) {
 			}
 			now := time.Now()
 			for ; sent < count && !now.Before(due(sent)); sent++ {
-				add(c, sent, due(sent))
+				events.add(due(sent))
 			}
-			commit(c)
+			events.commit()
 			time.Sleep(time.Until(now.Add(time.Duration(*gather) * time.Millisecond)))
 		}
 		latencies := must(reports.ReadString('\n'))

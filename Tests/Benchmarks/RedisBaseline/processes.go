@@ -48,6 +48,9 @@ func childrenCPU() (sum float64) {
 
 // startRedis returns a connection to the primary once every replica follows it and writes to its own disk.
 func startRedis() redis.Conn {
+	if *production {
+		writeIdentity()
+	}
 	port := startServer()
 	*primary = "127.0.0.1:" + port
 	await(port, "role:master")
@@ -55,7 +58,7 @@ func startRedis() redis.Conn {
 		await(startServer("--replicaof", "127.0.0.1", port),
 			"master_link_status:up", "aof_enabled:1", "aof_rewrite_in_progress:0", "aof_rewrite_scheduled:0")
 	}
-	c := must(redis.Dial("tcp", *primary))
+	c := must(dial(*primary))
 	must(c.Do("SET", "ready", 1))
 	must(c.Do("WAIT", *servers-1, 0))
 	return c
@@ -66,11 +69,12 @@ func startServer(options ...string) (port string) {
 	port = strconv.Itoa(listener.Addr().(*net.TCPAddr).Port)
 	listener.Close()
 	flush := "always"
-	if *servers == 1 {
+	if *servers == 1 && !*production {
 		flush = "everysec"
 	}
+	options = append(options, listenOptions(port)...)
 	check(child("redis-server", append(options,
-		"--bind", "127.0.0.1", "--port", port, "--dir", must(os.MkdirTemp(*directory, "redis")), "--save", "",
+		"--bind", "127.0.0.1", "--dir", must(os.MkdirTemp(*directory, "redis")), "--save", "",
 		"--appendonly", "yes", "--appendfsync", flush, "--auto-aof-rewrite-percentage", "0",
 		"--repl-diskless-sync", "no")...).Start())
 	return port
@@ -79,7 +83,7 @@ func startServer(options ...string) (port string) {
 // await waits until a server's INFO has each of these lines, in turn.
 func await(port string, lines ...string) {
 	for ; len(lines) > 0; time.Sleep(10 * time.Millisecond) {
-		if c, err := redis.Dial("tcp", "127.0.0.1:"+port); err == nil {
+		if c, err := dial("127.0.0.1:" + port); err == nil {
 			if info, _ := redis.String(c.Do("INFO")); strings.Contains(info, lines[0]) {
 				lines = lines[1:]
 			}

@@ -39,8 +39,8 @@ extension GoalsBenchmark {
         let redis = try RedisBaseline()
         report.notes = [
             "Carillon ×\(nodes), \(rate)/s to one node, 10000 names: CURVE, disk, order, token look-up, to the receipt",
-            "Redis with \(nodes > 1 ? "appendfsync always and WAIT 1" : "appendfsync everysec"): "
-                + "no encryption, order or look-up; to the worker's answer",
+            "Redis ×\(nodes), same work: TLS, appendfsync always, order, token look-up; to the worker's answer",
+            "lean: no encryption, order or look-up; \(nodes > 1 ? "appendfsync always" : "appendfsync everysec")",
         ]
         report.record(missing: redis.missing)
         let bench = try GoalCluster(
@@ -54,8 +54,7 @@ extension GoalsBenchmark {
             "-authority", bench.server.authorityFile, "push",
         ]
         var ours: [AckSample] = []
-        var theirs: [AckSample] = []
-        var gathering: [AckSample] = []
+        var theirs: [RedisBaseline.Mode: [AckSample]] = [:]
         var undelivered = 0
         for _ in 0..<rounds {
             let cpu = bench.cpuMicroseconds
@@ -67,26 +66,28 @@ extension GoalsBenchmark {
                 AckSample(
                     p50: NodeBench.percentile(times, 0.5) / 1e6, p99: NodeBench.percentile(times, 0.99) / 1e6,
                     nodeCPU: (bench.cpuMicroseconds - cpu) / Double(times.count)))
-            if let run = try redis.round(arguments, seconds: seconds) { theirs.append(run) }
-            // Carillon saves CPU by gathering, which the producers of a Redis could do too.
-            if let run = try redis.round(["-gather", "\(gather ?? 10)"] + arguments, seconds: seconds) {
-                gathering.append(run)
+            for mode in RedisBaseline.Mode.allCases {
+                let options = mode.options(gatherMilliseconds: gather ?? 10)
+                if let run = try redis.round(options + arguments, seconds: seconds) {
+                    theirs[mode, default: []].append(run)
+                }
             }
         }
-        func add(_ measured: String, _ goal: GoalReport.Goal?, _ value: (AckSample) -> Double) {
-            report.add(measured, ours.map(value), against: "Redis ×\(nodes), Go", theirs.map(value), goal: goal)
+        func add(_ measured: String, goals: [RedisBaseline.Mode: GoalReport.Goal], _ value: (AckSample) -> Double) {
+            for mode in RedisBaseline.Mode.allCases {
+                report.add(
+                    measured, ours.map(value), against: mode.rawValue, theirs[mode, default: []].map(value),
+                    goal: goals[mode])
+            }
         }
-        add("CPU µs/push", .ratioAtMost(cpuRatio), \.nodeCPU)
-        report.add(
-            "CPU µs/push", ours.map(\.nodeCPU), against: "the same, gathering", gathering.map(\.nodeCPU),
-            goal: .ratioAtMost(nodes > 1 && rate <= 1000 ? 1.2 : 1))
-        add("p50 ms above APNs' \(Int(delay))", nil) { $0.p50 - delay }
-        add("p99 ms above APNs' \(Int(delay))", lateness) { $0.p99 - delay }
-        for (name, time) in [("p50", \AckSample.p50), ("p99", \AckSample.p99)] {
-            report.add(
-                "\(name) ms above APNs' \(Int(delay))", ours.map { $0[keyPath: time] - delay },
-                against: "the same, gathering", gathering.map { $0[keyPath: time] - delay }, goal: nil)
-        }
+        let isLight = nodes > 1 && rate <= 1000
+        let cpuGoals: [RedisBaseline.Mode: GoalReport.Goal] = [
+            .sameWork: .ratioAtMost(isLight && weights == nil ? 1.2 : 0.85),
+            .lean: .ratioAtMost(isLight ? 1.2 : 1), .leanUnbatched: .ratioAtMost(cpuRatio),
+        ]
+        add("CPU µs/push", goals: cpuGoals, \.nodeCPU)
+        add("p50 ms above APNs' \(Int(delay))", goals: [:]) { $0.p50 - delay }
+        add("p99 ms above APNs' \(Int(delay))", goals: lateness.map { [.leanUnbatched: $0] } ?? [:]) { $0.p99 - delay }
         if undelivered > 0 { report.add("events not seen delivered", [Double(undelivered)], goal: .atMost(0)) }
     }
 

@@ -5,6 +5,23 @@ import Codes
 
 /// Builds and runs Tests/Benchmarks/RedisBaseline: Redis, and a worker in Go that sends to APNs.
 final class RedisBaseline {
+    /// How much the baseline does for a push. The raw value names it in the table.
+    enum Mode: String, CaseIterable {
+        /// With TLS, a flush before each ack, and tokens and revisions in Redis; batching.
+        case sameWork = "Redis, same work"
+        case lean = "Redis, lean"
+        case leanUnbatched = "Redis, lean, unbatched"
+
+        /// Carillon saves CPU by gathering events for a few milliseconds, which the producers of a Redis can do too.
+        func options(gatherMilliseconds: Int) -> [String] {
+            switch self {
+            case .sameWork: ["-production", "-gather", "\(gatherMilliseconds)"]
+            case .lean: ["-gather", "\(gatherMilliseconds)"]
+            case .leanUnbatched: []
+            }
+        }
+    }
+
     private static let libraries = "/usr/share/gocode"
 
     /// The Debian packages that it needs and that are not installed.
@@ -18,7 +35,9 @@ final class RedisBaseline {
 
     init() throws(Fault) {
         guard missing.isEmpty else { return }
-        let files = ["main", "processes", "worker"].map { "\(Bench.sources)/RedisBaseline/\($0).go" }
+        let files = ["main", "processes", "producer", "tls", "worker"].map {
+            "\(Bench.sources)/RedisBaseline/\($0).go"
+        }
         let go = ["env", "GO111MODULE=off", "GOPATH=" + Self.libraries, "CGO_ENABLED=0", "go"]
         guard commandOutput(go + ["build", "-o", program] + files) != nil else {
             throw Fault(.internalTrouble, "not compiled", at: files[0])
