@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { createContext, runInContext } from "node:vm";
 
-const FOUND_MIN = 17;
+const FOUND_MIN = 23;
 const browser = createContext({
   window: {},
   document: { getElementById: () => null },
