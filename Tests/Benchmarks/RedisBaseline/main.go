@@ -89,10 +89,10 @@ func push(c redis.Conn) {
 	reports := bufio.NewReader(must(worker.StdoutPipe()))
 	check(worker.Start())
 	var figures string
-	for _, count := range phases() {
-		cpu, start := childrenCPU(), time.Now()
+	for _, phase := range phases() {
+		count, cpu, start := phase.count, childrenCPU(), time.Now()
 		due := func(number int) time.Time {
-			return start.Add(time.Duration(number) * time.Second / time.Duration(*rate))
+			return start.Add(time.Duration(number) * time.Second / time.Duration(phase.rate))
 		}
 		for sent := 0; sent < count; {
 			if time.Now().Before(due(sent)) {
@@ -112,5 +112,14 @@ func push(c redis.Conn) {
 	fmt.Print(figures)
 }
 
-// phases gives the number of events of the warm-up and of the measurement.
-func phases() []int { return []int{*rate / 2, *rate * *seconds} }
+// A phase publishes so many events, at so many per second.
+type phase struct{ count, rate int }
+
+// phases gives the warm-up and the measurement. The production mode has Carillon's warm-up, to fill its larger heap.
+func phases() []phase {
+	warmUp := phase{*rate / 2, *rate}
+	if *production {
+		warmUp = phase{15000, 5000}
+	}
+	return []phase{warmUp, {*rate * *seconds, *rate}}
+}

@@ -1,10 +1,8 @@
 package main
 
 import (
-	"crypto/tls"
 	"fmt"
-	"log"
-	"net/http"
+	"runtime"
 	"runtime/debug"
 	"strconv"
 	"strings"
@@ -12,10 +10,12 @@ import (
 	"time"
 
 	"github.com/gomodule/redigo/redis"
-	"golang.org/x/net/http2"
 )
 
-type notification struct{ token, due, payload string }
+type notification struct {
+	entry               *entry
+	token, due, payload string
+}
 
 // An entry of the stream leaves the pending list when APNs has answered all its notifications.
 type entry struct {
@@ -29,72 +29,58 @@ type answer struct {
 	latency time.Duration
 }
 
-// This is as long as a provider token; the stand-in does not check it.
-var bearer = "bearer " + strings.Repeat("x", 184)
+// In production every XACK costs a flush on each server, so they are collected for this long.
+const acknowledgeInterval = 500 * time.Millisecond
 
-// In production every XACK costs a flush on each server, so they are collected for this long. A worker that crashes
-// meanwhile sends those pushes again.
-const acknowledgeInterval = 100 * time.Millisecond
-
-// work reads the stream as a member of a consumer group, and sends each notification in a goroutine of its own.
+// work reads the stream as a member of a consumer group, and sends its notifications. It retries nothing.
 func work() {
-	if *production {
-		debug.SetGCPercent(1000) // the heap is tiny, and would be collected many times a second
+	transport, answers := newTransport(), make(chan answer, 10000)
+	deliver := func(next notification) {
+		send(transport, next.token, next.payload)
+		due := time.Unix(0, must(strconv.ParseInt(next.due, 10, 64)))
+		answers <- answer{next.entry, next.entry.unanswered.Add(-1) == 0, time.Since(due)}
 	}
-	transport := &http2.Transport{TLSClientConfig: &tls.Config{RootCAs: trust(*authority)}, DisableCompression: true}
-	answers := make(chan answer, 10000)
+	submit := func(next notification) { go deliver(next) }
+	if *production {
+		runtime.GOMAXPROCS(1)   // one thread is enough, and idle ones would spin
+		debug.SetGCPercent(400) // the heap is tiny, and would be collected many times a second
+		submit = newOrderedSenders(deliver).submit
+	}
 	go acknowledge(answers)
 	c := must(dial(*primary))
 	for {
 		streams := must(redis.Values(
 			c.Do("XREADGROUP", "GROUP", "workers", "one", "COUNT", 1000, "BLOCK", 0, "STREAMS", "events", ">")))
 		for _, item := range streams[0].([]any)[1].([]any) {
-			notifications := parse(item.([]any)[1])
-			source := &entry{id: string(item.([]any)[0].([]byte))}
-			source.unanswered.Store(int32(len(notifications)))
-			for _, next := range notifications {
-				go func(next notification) {
-					send(transport, next.token, next.payload)
-					due := time.Unix(0, must(strconv.ParseInt(next.due, 10, 64)))
-					answers <- answer{source, source.unanswered.Add(-1) == 0, time.Since(due)}
-				}(next)
+			for _, next := range parse(item.([]any)) {
+				submit(next)
 			}
 		}
 	}
 }
 
-// parse reads the fields of an entry, as its producer wrote them.
-func parse(reply any) (notifications []notification) {
-	if !*production {
-		fields := must(redis.StringMap(reply, nil))
-		return []notification{{fields["token"], fields["due"], fields["payload"]}}
+// parse reads an entry, as its producer wrote it.
+func parse(item []any) (notifications []notification) {
+	source := &entry{id: string(item[0].([]byte))}
+	if *production {
+		for fields := must(redis.Strings(item[1], nil)); len(fields) > 0; fields = fields[2:] {
+			due, payload, _ := strings.Cut(fields[1], " ")
+			notifications = append(notifications, notification{source, fields[0], due, payload})
+		}
+	} else {
+		fields := must(redis.StringMap(item[1], nil))
+		notifications = []notification{{source, fields["token"], fields["due"], fields["payload"]}}
 	}
-	for fields := must(redis.Strings(reply, nil)); len(fields) > 0; fields = fields[2:] {
-		due, payload, _ := strings.Cut(fields[1], " ")
-		notifications = append(notifications, notification{fields[0], due, payload})
-	}
+	source.unanswered.Store(int32(len(notifications)))
 	return notifications
-}
-
-func send(transport *http2.Transport, token, body string) {
-	request := must(http.NewRequest("POST", "https://"+*apns+"/3/device/"+token, strings.NewReader(body)))
-	request.Header = http.Header{
-		"Authorization": {bearer}, "Apns-Topic": {"com.example.cricket.push-type.liveactivity"},
-		"Apns-Push-Type": {"liveactivity"}, "Apns-Priority": {"10"}, "Apns-Expiration": {"1767225600"},
-	}
-	response := must(transport.RoundTrip(request))
-	response.Body.Close()
-	if response.StatusCode != 200 {
-		log.Fatal(response.Status)
-	}
 }
 
 // acknowledge takes answered entries off the pending list in batches, and prints the latencies after each phase.
 func acknowledge(answers chan answer) {
 	c := must(dial(*primary))
-	for _, count := range phases() {
+	for _, phase := range phases() {
 		var times []time.Duration
-		for len(times) < count {
+		for len(times) < phase.count {
 			if *production {
 				time.Sleep(acknowledgeInterval)
 			}
