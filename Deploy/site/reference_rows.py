@@ -12,7 +12,8 @@ def _names(row: nodes.row) -> list[str]:
 
 
 def _index_rows(app: Sphinx, document: nodes.document) -> None:
-    if not app.env.docname.startswith("Docs/Reference/"):
+    # Someone who searches for a reason of APNs has met it in production, and not among the simulator's errors.
+    if not app.env.docname.startswith("Docs/Reference/") or app.env.docname.endswith("/SimulatorErrors"):
         return
     entries = []
     for number, row in enumerate(document.findall(nodes.row)):

@@ -8,14 +8,14 @@ ROWS = {
     "push-alone": "One node, 1,000/s", "push": "Three nodes, 1,000/s", "push-busy": "Three nodes, 5,000/s",
     "push-one-owner": "Three, one owner, 1,000/s",
 }
-COLORS = {"Carillon": "#1f6feb", "Redis, batching": "#6e7781", "Redis, unbatched": "#afb8c1"}
+COLORS = {"Carillon": "#1f6feb", "Redis, same work": "#6e7781", "Redis, lean": "#afb8c1"}
 LEFT, LONGEST, BAR = 200, 380, 20
 
 
 def costs(row):
     lines = json.loads((HERE / f"Results/{row}.json").read_text())["rows"]
-    unbatched, batching = (line for line in lines if line["figure"] == "CPU µs/push")
-    return [batching["Carillon"], batching["theirs"], unbatched["theirs"]]
+    same_work, lean, _ = (line for line in lines if line["figure"] == "CPU µs/push")
+    return [same_work["Carillon"], same_work["theirs"], lean["theirs"]]
 
 
 def draw():

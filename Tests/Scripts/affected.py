@@ -31,7 +31,7 @@ RULES: dict[str, tuple[str, ...]] = {
     "script Tests/Scripts/released-guides.sh": ("Tests/System/Compatibility/follow_guide.py",),
     "script Tests/Scripts/guides.sh {}": (
         "Docs/Guides/[!CDP]*.md", "Docs/Guides/Delivery.md", "Docs/Guides/P[ao]*.md", "Docs/Events.md",
-        "Docs/Recipes.md",
+        "Docs/Put.md", "Docs/Recipes.md",
     ),
     "script Tests/Scripts/guides.sh": ("Docs/Libraries.md", "Docs/Examples/phones.py", "Tests/System/Guides/*"),
     "script python3 Tests/Mobile/Kit/check.py": (

@@ -10,7 +10,7 @@ PATH="$(dirname "$carillon"):$PATH"
 export PATH
 source Tests/System/Clients/tools.sh
 use_clients_from_source
-if [ $# -eq 0 ]; then set -- tutorials Docs/{Guides/Cluster,Recipes,Troubleshooting,Backup}.md; fi
+if [ $# -eq 0 ]; then set -- tutorials Docs/{Guides/Cluster,Put,Recipes,Troubleshooting,Backup}.md; fi
 
 for page in "$@"; do
     stage "$page"
