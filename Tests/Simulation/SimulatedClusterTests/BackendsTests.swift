@@ -30,6 +30,20 @@ import Testing
         #expect(report.shardsRecovered > 0 && report.usedFeatures.contains(.forget))
     }
 
+    @Test func aPhoneWhoseOnlyCardAwaitsAFinishedRunReportsTheMissingOne() throws {
+        var world = world([.put, .identifyCards], seed: 1, nodes: 1)
+        world.advance(to: 4_000)
+        let phone = try #require(world.story?.backends?.phones.iPhones.first { $0.user == "person-0-1" })
+        let own = phone.activities[0]
+        for card in own.running { card.hasEnded = true }
+        let old = PhoneCards.Card(address: "old", isOnChannel: false, origin: nil, run: 0, startedAt: 0)
+        own.add(old)
+        #expect(!phone.reportMissingCards())
+        own.activity.interruptions.recordReset(of: [0], removesCards: true)
+        old.awaitsRun = true
+        #expect(phone.reportMissingCards())
+    }
+
     @Test func theChecksNoticeWhatAFaultyClusterWouldDo() throws {
         var world = world([.put, .identifyCards], seed: 1, nodes: 1)
         world.advance(to: 4_000)

@@ -51,7 +51,7 @@ final class BackendPhone {
     /// Returns whether it has something to report.
     func reportMissingCards() -> Bool {
         let isLacking: Bool = activities.contains {
-            $0.activity.style.cards != .startedByApp && $0.isOwed && $0.running.isEmpty
+            $0.activity.style.cards != .startedByApp && $0.isOwed && $0.running.allSatisfy($0.isLeftWaiting)
         }
         guard isLacking, !hasLeft, use.drawn.contains(.identifyCards) else { return false }
         needsList = true
