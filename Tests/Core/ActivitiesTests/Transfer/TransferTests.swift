@@ -130,6 +130,21 @@ import Wire
         #expect(target.arrived.map(\.address) == ["cc"])
     }
 
+    @Test mutating func aFailoverDuringAnImportKeepsEveryAudience() throws {
+        source.deliver(Stadium.start())
+        source.deliver(Stadium.start("more", topics: ["blue"]))
+        let lines = try export()
+        try target.restore(lines, resumes: true, opens: false)
+        target.crash()
+        target.run()
+        var options = ImportOptions()
+        options.resumes = true
+        try target.openAudiences(among: lines, options)
+        target.add([Stadium.fan("cc"), Stadium.fan("dd", topics: ["blue"])])
+        target.run()
+        #expect(target.started.sorted() == ["cc", "dd"])
+    }
+
     @Test(arguments: [false, true]) mutating func anUnsentAlertGoesOutOnlyWhenResuming(resumes: Bool) throws {
         source.register("0b", user: "bb")
         source.driver.core.maySend = false
@@ -331,9 +346,16 @@ extension Stadium {
         }
         let reply = send(.transfer(TransferInput(origin: 1, shard: 0, .restore(records, options)))).replies.last
         guard case .transfer(.restored(let result))? = reply else { throw Fault(.noAnswer) }
-        options.opensAudiences = true
-        records = records.filter { if case .audience = $0.record { opens } else { false } }
-        send(.transfer(TransferInput(origin: 1, shard: 0, .restore(records, options))))
+        try openAudiences(among: opens ? lines : [], options)
         return result
+    }
+
+    /// The last pass of an import.
+    fileprivate mutating func openAudiences(among lines: [[UInt8]], _ options: ImportOptions) throws {
+        var options = options
+        options.opensAudiences = true
+        let records = try lines.enumerated().map { (line: $0, record: try TransferRecord($1)) }
+        let audiences = records.filter { if case .audience = $0.record { true } else { false } }
+        send(.transfer(TransferInput(origin: 1, shard: 0, .restore(audiences, options))))
     }
 }

@@ -235,8 +235,10 @@ final class StartReconciler {
         switch conditions.verdict(on: request, for: provider) {
         case .send: return true
         case .close(let outcome):
+            // An import stores its audiences closed, and opens them last. A new owner must keep them meanwhile.
+            let wasLoadedClosed: Bool = request.storedEvent.isRetired && request.outcome.isFinal
             close(request, as: outcome)
-            if outcome == .expired { discard(request) }
+            if outcome == .expired, !wasLoadedClosed { discard(request) }
         case .wait(.budget(.notBefore)):
             request.wait = .timer(.budget(.notBefore))
             queue.setAlarm(for: request, at: conditions.prepare(request))
