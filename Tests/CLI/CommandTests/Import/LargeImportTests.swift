@@ -14,12 +14,13 @@ import Wire
         return CSVRecord(device: device)
     }
 
-    /// 13,000 rows come just after the hash tables have doubled, when they are emptiest.
-    @Test(arguments: [1, 2]) func aRowWithTwoTokensTakesLessThan160Bytes(usersPerToken: Int) throws {
+    /// 13,000 rows come just after the hash tables have doubled, when they are emptiest. How many have doubled depends
+    /// on the process's hash seed. If all have, a row takes 172 bytes.
+    @Test(arguments: [1, 2]) func aRowWithTwoTokensTakesLessThan175Bytes(usersPerToken: Int) throws {
         var conflicts = CSVConflicts()
         let rows = 0..<13_000
         for row in rows { conflicts.add(record(user: row, tokens: row / usersPerToken), line: row + 2) }
-        #expect((96 * rows.count..<160 * rows.count).contains(conflicts.byteCount))
+        #expect((96 * rows.count..<175 * rows.count).contains(conflicts.byteCount))
         for row in stride(from: 0, to: rows.count, by: 50) {
             conflicts.add(record(user: -1 - row, tokens: row / usersPerToken), line: 20_000 + row)
             var late = record(user: -1 - row, tokens: row / usersPerToken)
