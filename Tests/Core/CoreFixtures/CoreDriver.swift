@@ -56,10 +56,11 @@ package struct CoreDriver {
     }
 
     /// kill -9: what was not committed is lost.
-    package mutating func restart(afterMilliseconds pause: Int64 = 500) {
+    package mutating func restart(afterMilliseconds pause: Int64 = 500, hasLease: Bool = true) {
         now = now.advanced(byMilliseconds: pause)
         uncommitted = []
         core = OwnerCore(settings: settings)
+        core.maySend = hasLease
         open()
     }
 

@@ -260,6 +260,8 @@ package final class OwnerCore {
         TurnStep({ $0.waitingTokens.takeTurn() }, due: { $0.waitingTokens.deadline }),
         TurnStep({ $0.fullPhones.takeTurn() }, due: { $0.fullPhones.deadline }),
         TurnStep({ $0.cards.followRegistry() }, due: { $0.soon(if: $0.cards.isBehindRegistry) }),
+        // Before the steps that release, so that a new channel gets no state of a former one.
+        TurnStep { $0.retention.forgetFormerChannelsWithLaterDates() },
         TurnStep(releases: true, { $0.resumer.resumeKeys() }, due: { $0.resumer.deadline }),
         // Before `releaseDue` and `partitions.endTurn`, so that a due entry leaves in this turn.
         TurnStep(releases: true, { $0.publisher.publishDue() }, due: { $0.events.timers.deadline(now: $0.now) }),

@@ -33,8 +33,8 @@ import Wire
         #expect(driver.commit().receipts.map(\.outcome) == [.unknown, .failed(reason: "channel-deleted")])
     }
 
-    /// The owner sees no deletion if it was down, or catches up from a snapshot. A catalog that lags has an older time.
-    @Test(arguments: [false, true], [(3_000, 0), (2_000, 1), (1_000, 1)] as [(Int64, Int)])
+    /// The owner sees no deletion if it was down, or catches up from a snapshot. The coordinator's clock may be behind.
+    @Test(arguments: [false, true], [(3_000, 0), (2_000, 1), (1_000, 0)] as [(Int64, Int)])
     func aChannelThatWasCreatedAgainHasNoState(wasDown: Bool, channel: (createdAt: Int64, keyCount: Int)) {
         var driver = CoreDriver()
         driver.makeChannel(createdAt: 2_000)
@@ -45,6 +45,21 @@ import Wire
         #expect(driver.core.status.keyCount == channel.keyCount)
         driver.restart()
         #expect(driver.core.status.keyCount == channel.keyCount)
+    }
+
+    @Test(arguments: [false, true]) func anEarlierDateCountsOnlyOnceTheOwnerHasALease(onlyLags: Bool) {
+        var driver = CoreDriver()
+        driver.makeChannel(createdAt: 2_000)
+        driver.publishDurably(CoreDriver.event("e", CoreDriver.channel()))
+        driver.makeChannel(id: "CH0", createdAt: 1_000, isSeen: false)
+        driver.restart(hasLease: false)
+        driver.commit()
+        #expect(driver.core.status.keyCount == 1)
+        if onlyLags { driver.makeChannel(createdAt: 2_000) }
+        driver.core.maySend = true
+        driver.endTurn()
+        driver.commit()
+        #expect(driver.core.status.keyCount == (onlyLags ? 1 : 0))
     }
 
     @Test func anEventThatNoTokenCameForFailsWhenItsKeyIsForgotten() {

@@ -27,6 +27,8 @@ package final class Retention {
     /// The handles of keys that were forgotten in this turn, if lanes may have their offers.
     private var forgottenKeyHandles: [UInt64] = []
     private var unusedParts: [KeyState] = []
+    /// Keys whose state belongs to a channel with a later date than the one in the catalog.
+    private var aheadOfCatalog: [Key] = []
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -240,11 +242,23 @@ package final class Retention {
 
     /// Forgets a key whose channel was deleted and created again while no owner saw that. Returns whether it did.
     @discardableResult package func forgetIfOfFormerChannel(_ keyState: KeyState) -> Bool {
-        guard let origin = keyState.channelOrigin, let entry = events.keys.channels[keyState.key],
-            origin < entry.createdAt
-        else { return false }
+        guard let origin = keyState.channelOrigin, let entry = events.keys.channels[keyState.key] else { return false }
+        if origin > entry.createdAt { aheadOfCatalog.append(keyState.key) }
+        guard origin < entry.createdAt else { return false }
         forget(keyState, unoffered: .failed(reason: "channel-deleted"))
         return true
+    }
+
+    /// A catalog with an earlier date may only lag, as while the log is replayed. A lease shows that it is current. If
+    /// the date still differs then, a coordinator whose clock was behind has created the channel again.
+    package func forgetFormerChannelsWithLaterDates() {
+        guard !aheadOfCatalog.isEmpty, context.maySend else { return }
+        for key in exchange(&aheadOfCatalog, with: []) {
+            guard let keyState = events.keys.states[key], let origin = keyState.channelOrigin,
+                let entry = events.keys.channels[key], origin != entry.createdAt
+            else { continue }
+            forget(keyState, unoffered: .failed(reason: "channel-deleted"))
+        }
     }
 
     package func forgetDeletedChannels(of shard: UInt16) {
