@@ -94,7 +94,7 @@ struct MutantTrial {
         } catch { throw Fault(.internalTrouble, error.description) }
         switch child.wait() {
         case .exited(0): return .calm
-        case .exited(1): return broken(try CommandFiles.read(output, bytesMax: 1 << 20).get())
+        case .exited(1): return try broken(CommandFiles.read(output, bytesMax: 1 << 20).get())
         default: return .trap
         }
     }
@@ -108,10 +108,11 @@ struct MutantTrial {
         return String(decoding: template.dropLast().map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
     }
 
-    private func broken(_ bytes: [UInt8]) -> Outcome {
-        guard let first = (try? JSONValue(parsing: bytes.span))?["violations"]?[0],
+    private func broken(_ bytes: [UInt8]) throws(Fault) -> Outcome {
+        // The report has a field for each pair of features, which are more than the default limits allow.
+        guard let first = (try? JSONValue(parsing: bytes.span, limits: .nodeReport))?["violations"]?[0],
             let invariant = first["invariant"]?.string
-        else { return .trap }
+        else { throw Fault(.internalTrouble, "a seed has failed, but its report could not be read") }
         return .broken(invariant: invariant, text: first["text"]?.string ?? "")
     }
 
