@@ -58,6 +58,17 @@ import Wire
         #expect(phone.offeredGenerations == [1: 4])
     }
 
+    @Test func aListThatIsSentAgainHasTheCardsThatCameMeanwhile() throws {
+        var (world, story, _) = try run(.lifecycle)
+        let phone: StoryPhone = try #require(story.phones.first { $0.role == .missesStarts })
+        story.client.now += 10_000
+        phone.step(clockError: 0)
+        let start = push("start", to: phone.startToken, #""attributes":{"carillon":{"generation":9}}"#)
+        phone.start(start, apple: &world.apple)
+        let frames = story.client.takeDue(batches: false).flatMap(story.client.requests).flatMap { $0.message.frames() }
+        #expect(frames.contains { String(decoding: $0, as: UTF8.self).contains(#""generation":9"#) })
+    }
+
     @Test func datesIdleEndsAndFallbacksAreSent() throws {
         var (world, story, checks) = try run(.lifecycle)
         #expect(checks.lifecycle.dates.count > 10)

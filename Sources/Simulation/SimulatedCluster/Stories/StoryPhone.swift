@@ -216,6 +216,17 @@ final class StoryPhone {
 
     private func listCards() {
         (listedAt, firstListedAt) = (client.now, firstListedAt ?? client.now)
+        // As in CarillonKit, each attempt has the current list. An outdated one would report a new card as lost.
+        let message: StoryClient.Message = { [unowned self] sequence in
+            var lines = JSONLines()
+            lines.append(line(with: readList()))
+            return .devices(DeviceRequest(sequence: sequence, app: Story.app, .update(lines)))
+        }
+        send(message) {}
+    }
+
+    /// Returns the field `cards`, and notes which of them the app checks afterwards.
+    private func readList() -> String {
         let newest: [Int] = (firstCard..<cards.count).filter {
             cards[$0].generation == newestGeneration(of: cards[$0].activity)
         }
@@ -228,7 +239,7 @@ final class StoryPhone {
             return #"{"activity":"\#(StoryActivity.name(card.activity))","generation":\#(card.generation)"#
                 + (hasKit ? #","status":"\#(status)"}"# : "}")
         }
-        update(fields: #""cards":[\#(list.joined(separator: ","))]"#) {}
+        return #""cards":[\#(list.joined(separator: ","))]"#
     }
 
     private func check(_ index: Int) {
@@ -267,7 +278,11 @@ final class StoryPhone {
     }
 
     private func update(fields: String, completion: @escaping () -> Void) {
-        update(Array(#"{"user":"\#(user)","device":"\#(device)",\#(fields)}"#.utf8), completion: completion)
+        update(line(with: fields), completion: completion)
+    }
+
+    private func line(with fields: String) -> [UInt8] {
+        Array(#"{"user":"\#(user)","device":"\#(device)",\#(fields)}"#.utf8)
     }
 
     private func report(
