@@ -85,6 +85,21 @@ import Wire
         #expect(source.arrived.map(\.address) == ["Q0g=", "0b"] && source.unwantedChannels.isEmpty)
     }
 
+    @Test(arguments: [false, true]) mutating func aForgottenMatchLeavesNoChannelToTheNext(crashes: Bool) throws {
+        source.createsChannels = false
+        for event in [Stadium.start(), Stadium.event("over", .end), Stadium.start("again")] {
+            source.publish(event)
+            source.run(after: 15_000)
+        }
+        if crashes { source.crash() }
+        source.send(.forget(origin: 1, key: CoreDriver.activity()))
+        source.run()
+        let instances: [UInt32] = try source.export().compactMap {
+            if case .activityChannel(let link) = try TransferRecord($0) { link.instance } else { nil }
+        }
+        #expect(instances == [0, 0])
+    }
+
     @Test mutating func theChannelOfAForgottenPartitionIsImported() throws {
         let link = #"{"type":"activity_channel","app":"shop","activity":"order","partition":7,"instance":0,"#
         let line = link + #""channel":"auto/order/1","created_at_ms":1800000000000,"delete_at_ms":1900000000000}"#

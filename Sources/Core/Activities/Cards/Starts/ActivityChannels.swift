@@ -33,8 +33,8 @@ final class ActivityChannels {
     private static let retryMilliseconds: Int64 = 60_000
 
     private var bindings: [Key: Binding] = [:]
-    /// The channels of each activity's latest instance that had one.
-    private var latest: [KeyState: [Binding]] = [:]
+    /// The channels of each activity, in all its instances. One that APNs has not created is no subscriber.
+    private var linked: [KeyState: [Binding]] = [:]
     /// When each channel is due to be deleted.
     private var deletions = TimeLine<WallTime, Binding>()
 
@@ -197,11 +197,8 @@ final class ActivityChannels {
     }
 
     func forget(_ keyState: KeyState) {
-        guard !bindings.isEmpty else { return }
-        let subscribed = keyState.subscribers.channels.compactMap {
-            ($0 as? ChannelSubscriber).flatMap { bindings[$0.key] }
-        }
-        for binding in subscribed + (latest.removeValue(forKey: keyState) ?? []) {
+        guard !linked.isEmpty else { return }
+        for binding in linked.removeValue(forKey: keyState) ?? [] where binding.row.instance != 0 {
             // A later activity of the same name must not take the channel for its own.
             (binding.row.instance, binding.row.end) = (0, nil)
             let time: WallTime = binding.row.deleteAt ?? now.wall + Self.retryMilliseconds
@@ -231,7 +228,7 @@ final class ActivityChannels {
         let keyState = keyState(of: binding)
         if let keyState {
             keyState.restore(channels: subscribers(of: binding, keyState))
-            if row.instance == keyState.instance { latest[keyState] = current(of: keyState) + [binding] }
+            link(binding, to: keyState)
         }
         guard row.deleteAt != nil || row.instance != keyState?.instance else { return }
         let time = row.deleteAt ?? now.wall + keepMilliseconds
@@ -241,12 +238,18 @@ final class ActivityChannels {
     /// Drops the channels of shards that have moved away.
     func unloadMoved() {
         bindings = bindings.filter { context.shards.owns($0.value.shard) }
-        latest = latest.filter { $0.key.isUsed }
+        linked = linked.filter { $0.key.isUsed }
         deletions.keep { context.shards.owns($0.item.shard) }
     }
 
     private func current(of keyState: KeyState) -> [Binding] {
-        latest[keyState]?.filter { $0.row.instance == keyState.instance } ?? []
+        linked[keyState]?.filter { $0.row.instance == keyState.instance } ?? []
+    }
+
+    /// Also drops the deleted channels of former instances, so that a name which is used daily collects none.
+    private func link(_ binding: Binding, to keyState: KeyState) {
+        linked[keyState, default: []].removeAll { $0.row.instance != keyState.instance && bindings[$0.key] !== $0 }
+        linked[keyState, default: []].append(binding)
     }
 
     private func keyState(of binding: Binding) -> KeyState? {
@@ -263,7 +266,8 @@ final class ActivityChannels {
         let row = ActivityChannelRow(
             activity: keyState.rowKey, instance: plan.instance, createdAt: now.wall)
         let binding = Binding(key: key, shard: keyState.shard, row: row)
-        (bindings[key], latest[keyState]) = (binding, current(of: keyState) + [binding])
+        bindings[key] = binding
+        link(binding, to: keyState)
         write(binding)
         if let end = keyState.newest, end.isEnd { noteEnd(of: keyState, at: end.dueAtMilliseconds) }
         return binding
