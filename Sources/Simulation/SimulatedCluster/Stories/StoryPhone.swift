@@ -233,7 +233,9 @@ final class StoryPhone {
         if newest.count(where: { !cards[$0].hasEnded }) >= 5 { wasListedFull = true }
         // No push can remove a card on a channel.
         unchecked = newest.filter { hasKit && cards[$0].isOnChannel && !cards[$0].hasEnded }
-        let list: [String] = newest.map { index in
+        // A successor that came during the retries has not replaced the older card yet.
+        let listed: [Int] = (firstCard..<cards.count).filter { newest.contains($0) || hasKit && !cards[$0].hasEnded }
+        let list: [String] = listed.map { index in
             let card: Card = cards[index]
             let status: String = card.isRemoved ? "removed" : card.hasEnded ? "ended" : "running"
             return #"{"activity":"\#(StoryActivity.name(card.activity))","generation":\#(card.generation)"#
