@@ -69,6 +69,9 @@ import Foundation
         timeline.now < inBackgroundSince + (taskCount > 0 ? Self.backgroundTimes.1 : Self.backgroundTimes.0)
     }
 
+    /// Whether iOS suspends the app before the check that follows a list by two seconds.
+    var isOutOfTimeForCheck: Bool { timeline.now + 3 * Time.second > inBackgroundSince + Self.backgroundTimes.1 }
+
     func wake(foregroundTime: Int64 = 0) {
         let wasInForeground = timeline.now < inBackgroundSince
         inBackgroundSince = max(inBackgroundSince, timeline.now + foregroundTime)

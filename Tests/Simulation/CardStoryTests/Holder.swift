@@ -28,6 +28,7 @@
         handset.onEvent = { [weak self] in self?.hear($0) }
         app.onReport = { [weak self] in
             self?.inspector.starts.noteList(runningCount: $0, arrivedAt: $1)
+            if self?.app.process?.isOutOfTimeForCheck == true { self?.inspector.noteListWithoutCheck() }
             // A terminated app cannot act on the responses to its checks.
             if self?.app.process != nil { self?.noteReport() }
         }

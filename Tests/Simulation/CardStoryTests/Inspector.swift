@@ -14,6 +14,8 @@
     private var lastMutes: (topics: Set<String?>, since: Int64) = ([], 0)
     /// When the phone made the last report that has had time to take effect.
     private var settledReportAt: Int64 = 0
+    /// When the phone last sent a list so late in its background time that no check could follow.
+    private var uncheckedListAt: Int64?
 
     init(_ timeline: Timeline, _ screen: any Screen, _ person: Person, nodeCount: Int) {
         (self.timeline, self.screen, self.person) = (timeline, screen, person)
@@ -61,6 +63,8 @@
             starts.noteSettled(reportedAt: settledReportAt)
         }
     }
+
+    func noteListWithoutCheck() { uncheckedListAt = timeline.now }
 
     /// A crash loses the alerts and starts that are in flight.
     func noteCrash(_ matches: [Match]) {
@@ -189,6 +193,8 @@
 
     /// A card without a token learns of a change only from the check that follows a report.
     private func awaitsCheck(_ match: Match, _ card: ShownCard) -> Bool {
-        card.link == .missing && settledReportAt < match.lastChange(before: timeline.now) + 2 * Time.second
+        guard card.link == .missing else { return false }
+        return settledReportAt == uncheckedListAt
+            || settledReportAt < match.lastChange(before: timeline.now) + 2 * Time.second
     }
 }

@@ -333,6 +333,14 @@ struct PinnedStory {
             "\(aliceFollows); a1 starts for topic red;"
                 + String(repeating: "phone 0 mutes red; phone 0 unmutes red;", count: 6)),
         PinnedStory(
+            "a list at the end of the background time gets no check", on: ["iOS 18, delays 1000000271620101"],
+            """
+            phone 0 signs in as alice; after 0 s, phone 0 follows red; after 0 s, phone 0 follows blue
+            a1 starts for user alice; a2 starts for topic blue with fallback; a3 starts for user alice with fallback
+            a4 starts for topic red; a5 starts for user alice with fallback
+            after 20 s, a4 ends with an alert and fallback; after 0 s, a1 plans alerts every 230 min and an end
+            """),
+        PinnedStory(
             "an idle phone that joins late gets the newest state on each card", on: ["iOS 17, phones are idle"],
             """
             a1 starts for user alice; a2 starts for user alice; a1 updates; a2 updates; phone 0 taps Allow
