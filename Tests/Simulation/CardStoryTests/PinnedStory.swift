@@ -341,6 +341,15 @@ struct PinnedStory {
             after 20 s, a4 ends with an alert and fallback; after 0 s, a1 plans alerts every 230 min and an end
             """),
         PinnedStory(
+            "three idle nodes renew the cards of a full phone",
+            on: ["iOS 18, split at 1, three nodes, the backend polls, delays 1000000271120175"],
+            """
+            phone 0 signs in as alice; phone 0 follows red; a2 starts for topic red with fallback
+            after 1 s, a3 starts for user alice; after 2 s, a4 starts for user alice
+            after 1 s, a5 starts for user alice; after 1 s, a7 starts for user alice with fallback
+            after 17 min, a1 ends; after 9 h, nothing happens
+            """),
+        PinnedStory(
             "an idle phone that joins late gets the newest state on each card", on: ["iOS 17, phones are idle"],
             """
             a1 starts for user alice; a2 starts for user alice; a1 updates; a2 updates; phone 0 taps Allow

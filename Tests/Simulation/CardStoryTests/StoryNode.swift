@@ -256,7 +256,7 @@ import Wire
     /// Returns false if a round is needed.
     private func onlyPolls() -> Bool {
         guard members.count > 1, hasSettled, waiting.isEmpty, timeline.now - lastInputAt >= Time.minute,
-            timeline.now - lastRoundAt < 5 * Time.minute
+            timeline.now >= keepsPaceUntil, timeline.now - lastRoundAt < 5 * Time.minute
         else { return false }
         return members.allSatisfy { $0.pollsInVain(now: now) }
     }
