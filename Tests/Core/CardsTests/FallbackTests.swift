@@ -45,6 +45,10 @@ import Wire
         }
         row("not if its start may have reached the new one", false, given: crossed)
         row("unless the new one lists no card", true) { $0 = $0.with(crossed).with { $0.list([:]) } }
+        row("but that list may have crossed a recent start", false) {
+            $0.now = now - hour + 5 * second
+            $0 = $0.with(crossed).with { $0.list([:], ago: second) }
+        }
     }
 
     @Test func anEventForAPhoneThatWasStarted() {

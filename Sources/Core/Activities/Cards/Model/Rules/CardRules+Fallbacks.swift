@@ -91,9 +91,9 @@ extension CardRules {
 
     /// Whether a start on a channel for the app's former installation may have arrived at the new one.
     private func mayHaveFormerStart(on phone: PhoneState) -> Bool {
-        guard let card = sent.card, card.isOnChannel, card.isRetired, !seen.listsCards, !phone.isPastTimeLimit else {
-            return false
-        }
+        guard let card = sent.card, card.isOnChannel, card.isRetired, !phone.isPastTimeLimit else { return false }
+        // A list proves nothing while the start may still be on its way.
+        guard !seen.listsCards || now < card.sentAt + Tolerance.startArrival else { return false }
         return wanted.startToken.map { abs($0.registeredAt - card.sentAt) < Tolerance.startArrival } ?? false
     }
 
