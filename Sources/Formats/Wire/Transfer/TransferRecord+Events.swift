@@ -46,6 +46,8 @@ extension TransferRecord {
         package var important: Bool = false
         package var keepsAlert: Bool = false
         package var isUnstored: Bool = false
+        /// Whether another run has since taken over its instance.
+        package var isOfFormerRun: Bool = false
         /// The event's outcome, as receipts name it. `accepted` means that it was acknowledged and is still to be sent.
         package var outcome: String = "accepted"
         package var reason: String = ""
@@ -80,6 +82,7 @@ extension TransferRecord {
             coder.flag("important", &important)
             coder.flag("keeps_alert", &keepsAlert)
             coder.flag("unstored", &isUnstored)
+            coder.flag("former_run", &isOfFormerRun)
             coder.text("outcome", &outcome, 1...32)
             coder.text("reason", &reason)
             coder.flag("maybe_sent", &mayBeSent)

@@ -56,6 +56,15 @@ package struct ActivityChange: Hashable, Sendable {
         EventRecord.decode(RowContent(kind: StoredKind.record.rawValue, bytes: recordBytes, keyCount: 0))?.record
     }
 
+    /// Returns whether the change is an update of `instance` that was not marked yet.
+    package mutating func markAsOfFormerRun(in instance: UInt32) -> Bool {
+        guard var record, record.event == .update, record.instance == instance, !record.flags.contains(.ofFormerRun)
+        else { return false }
+        record.fields.flags.insert(.ofFormerRun)
+        recordBytes = ActivityChange(kind, record).recordBytes
+        return true
+    }
+
     package func schedule(for key: Key) -> ScheduleInput {
         ScheduleInput(
             origin: 0, kind == .move ? .move(notBeforeMilliseconds: notBeforeMilliseconds) : .cancel, key: key,

@@ -34,6 +34,8 @@ package import Wire
         @inlinable package static var fallback: Flags { Flags(rawValue: 8) }
         /// The event came from a timeline entry, or an earlier one of its instance did.
         @inlinable package static var followsEntry: Flags { Flags(rawValue: 16) }
+        /// Another run has since taken over the event's instance.
+        @inlinable package static var ofFormerRun: Flags { Flags(rawValue: 32) }
         /// The event belongs to an instance that a start with `replace` began.
         @inlinable package static var replacement: Flags { Flags(rawValue: 64) }
     }

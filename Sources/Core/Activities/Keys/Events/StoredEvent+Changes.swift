@@ -26,6 +26,10 @@ extension StoredEvent {
         record.fields = fields
     }
 
+    package var isOfFormerRun: Bool { record.flags.contains(.ofFormerRun) }
+
+    package func markAsOfFormerRun() { record.fields.flags.insert(.ofFormerRun) }
+
     // MARK: Counts
 
     package func enterLanes(_ count: Int) { inLanes += UInt32(count) }

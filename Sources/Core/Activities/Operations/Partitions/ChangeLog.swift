@@ -70,6 +70,14 @@ struct ChangeLog {
         changes.removeAll(where: isObsolete)
     }
 
+    /// Marks the newest instance's updates, because a partition may get them only together with the next run's.
+    mutating func markEventsAsOfFormerRun() {
+        for index in changes.indices where changes[index].markAsOfFormerRun(in: keyState.instance) {
+            var change: ActivityChange = changes[index]
+            context.buffer.write(.change, at: change.position, of: keyState) { change.code(&$0) }
+        }
+    }
+
     /// Drops the changes that `loss` affects. The activity itself has sent those that were due before its split.
     mutating func recover(from loss: DataLoss, splitAt: WallTime) {
         func isAffected(_ record: EventRecord) -> Bool {

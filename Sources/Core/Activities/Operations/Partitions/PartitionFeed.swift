@@ -81,6 +81,8 @@ final class PartitionFeed {
         for index in links.indices { links[index].hurry() }
     }
 
+    func markEventsAsOfFormerRun() { log.markEventsAsOfFormerRun() }
+
     /// Holds a response to a producer until all partitions have confirmed every change so far. It is dropped if that
     /// takes longer than `holdMilliseconds`.
     func respond(to origin: UInt64, with reply: Reply) {

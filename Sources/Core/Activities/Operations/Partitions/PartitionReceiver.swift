@@ -145,6 +145,11 @@ final class PartitionReceiver {
             let isReplaced: Bool = feed.changes[(index + 1)...].contains { $0.record?.hasAudience == false }
             guard apply(change, to: keyState, isReplaced: isReplaced) else { break }
             position = change.position
+            if let record = change.record, record.flags.contains(.ofFormerRun),
+                keyState.newest?.record.eventID == record.eventID
+            {
+                inspector.events.markEventsAsOfFormerRun(in: keyState, context: context)
+            }
         }
         keyState.noteToken(of: feed.instance)
         if keyState.newest?.record.instance == feed.instance {

@@ -1,5 +1,6 @@
 package import CarillonActivityTypes
 package import CarillonCards
+import CarillonCoreTypes
 package import CarillonDevices
 package import CarillonEvents
 package import CarillonKeys
@@ -55,6 +56,11 @@ package final class SplitActivities {
                 startsMax: event.limits.starts))
         feed.events.watch(stored, at: feed.position)
         deadline = .distantPast
+    }
+
+    /// Call it before the first event of a run that takes over its predecessor's instance.
+    func noteNextRun(in keyState: KeyState) {
+        if context.featureLevel.supports(.tokenRuns) { feeds[keyState]?.markEventsAsOfFormerRun() }
     }
 
     func noteToken(of keyState: KeyState) {

@@ -1,3 +1,4 @@
+import CarillonCoreTypes
 import CarillonDelivery
 import CarillonEvents
 import CarillonKeys
@@ -18,5 +19,18 @@ extension EventLayer {
             signOutEnds.begin(for: token)
         }
         if !named.isEmpty { settler.review(keyState) }
+        markEventsAsOfFormerRun(in: keyState, context: context)
+    }
+
+    /// Keeps the instance's events from the tokens that name a later run. Those that name none still get them.
+    func markEventsAsOfFormerRun(in keyState: KeyState, context: OwnerContext) {
+        guard context.featureLevel.supports(.tokenRuns) else { return }
+        if let protected = keyState.protected, !keyState.isApart(protected), !protected.isOfFormerRun {
+            protected.markAsOfFormerRun()
+            writer.writeProtected(keyState)
+        }
+        guard let newest = keyState.newest, !newest.isOfFormerRun else { return }
+        newest.markAsOfFormerRun()
+        writer.touchRecord(keyState)
     }
 }

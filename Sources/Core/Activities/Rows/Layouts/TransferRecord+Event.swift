@@ -17,6 +17,7 @@ extension TransferRecord.Event {
         (keepsAlert, isUnstored) = (record.flags.contains(.keepsAlert), record.flags.contains(.unstored))
         (self.outcome, reason, payload) = (outcome.name, outcome.reason, Array(record.payload))
         (fallback, lifecycle) = (record.flags.contains(.fallback), record.lifecycle)
+        isOfFormerRun = record.flags.contains(.ofFormerRun)
         guard let options = StartAudience(packed: record.audience) else { return }
         (user, device, fallback, isLasting) = (options.user, options.device, options.fallback, options.isLasting)
         isStaleFromEvent = options.isStaleFromEvent

@@ -25,6 +25,7 @@ struct ImportedEvent {
         else { throw Fault(.badField, "`payload` is not a Live Activity payload; see `carillon lint`", at: "payload") }
         var flags: EventRecordFields.Flags = event.keepsAlert ? .keepsAlert : []
         if event.isUnstored { flags.insert(.unstored) }
+        if event.isOfFormerRun { flags.insert(.ofFormerRun) }
         if event.fallback, kind != .start { flags.insert(.fallback) }
         fields = EventRecordFields(
             version: Version(epoch: epoch, sequence: event.version), originalSequence: event.version,

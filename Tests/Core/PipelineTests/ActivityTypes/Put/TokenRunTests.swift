@@ -164,6 +164,27 @@ import Wire
         #expect(pushes() == ["51 end"])
     }
 
+    /// Card 52 has waited for the run, 53 joins it later, and 61 names no run.
+    @Test(arguments: [false, true], [false, true])
+    func aHeldAlertOfTheFormerRunSkipsTheCardsOfTheNext(isSplit: Bool, moves: Bool) throws {
+        for updatesBetween in [false, true] {
+            let test = try TokenRunTests()
+            try test.open(isSplit: isSplit)
+            try test.forward(61, user: 61)
+            try test.poller.pause()
+            try test.poller.put(2, Self.a, Poller.alert("Old"))
+            if updatesBetween { try test.poller.put(3, Self.a) }
+            try test.forward(52, Self.b)
+            try test.poller.put(4, Self.b)
+            if moves { test.poller.cluster.moveAll() }
+            try test.forward(53, Self.b, user: 53)
+            _ = test.pushes()
+            try test.poller.resume()
+            test.poller.wait(seconds: 5)
+            #expect(test.pushes() == ["52 update 4", "53 update 4", "61 update 2 Old", "61 update 4"])
+        }
+    }
+
     // MARK: An unknown run
 
     @Test(arguments: [false, true], [false, true]) func aTokenWaitsForItsOwnRun(isSplit: Bool, moves: Bool) throws {
