@@ -54,7 +54,7 @@ package final class SignOutEnds {
         let keyState = token.keyState
         // A scheduled state must not show before its time.
         let state = [keyState.newest, keyState.protected].compactMap { $0 }.first {
-            $0.record.instance == token.instance && $0.isDue(now: now) && !hasOtherRun(inInstanceOf: token)
+            $0.record.instance == token.instance && $0.isDue(now: now) && !mayHaveOtherRun(inInstanceOf: token)
         }
         let last: [UInt8]? =
             state.map { Array($0.record.payload) }
@@ -77,9 +77,11 @@ package final class SignOutEnds {
         check(end)
     }
 
-    /// Whether the next run has taken over the token's instance, as when a failover has come before its end was sent.
-    private func hasOtherRun(inInstanceOf token: TokenEntry) -> Bool {
-        guard let run = token.row.run, token.instance == token.keyState.instance else { return false }
+    /// Whether the next run may have taken over the token's instance, as when a failover has come before its end was
+    /// sent. Nothing says which run an earlier instance ended with, but a takeover has marked the token as replaced.
+    private func mayHaveOtherRun(inInstanceOf token: TokenEntry) -> Bool {
+        guard let run = token.row.run else { return false }
+        guard token.instance == token.keyState.instance else { return token.row.isReplaced }
         return token.keyState.knownRuns(now: now).finished.contains(run)
     }
 

@@ -152,11 +152,15 @@ import Wire
         #expect(try forward(53, Self.a) == "ended" && pushes() == ["53 end 1"])
     }
 
-    @Test func aRemovalThatOutlastsAFailoverHasNoOtherRunsState() throws {
+    @Test(arguments: [false, true]) func aRemovalThatOutlastsAFailoverHasNoOtherRunsState(instanceEnds: Bool) throws {
         try open(isSplit: false)
         try forward(51, Self.a)
         try poller.pause()
         try poller.put(2, Self.b)
+        if instanceEnds {
+            try poller.end(Self.b)
+            try poller.put(3, Self.c)
+        }
         poller.cluster.moveAll()
         _ = pushes()
         try poller.resume()
