@@ -42,6 +42,25 @@ import Wire
         #expect(checks.problemAtRest()?.0 == .cardsAreRenewed)
     }
 
+    @Test func onlyAnErasureExcusesAFallbackBesideACardWithAToken() throws {
+        let (_, story, _) = try run(.erasure)
+        let activity = story.activities[1]
+        let last = activity.events.count - 1
+        var excused: Set<Bool> = []
+        for phone in story.phones where [.isErased, .plain].contains(phone.role) {
+            let hasToken = phone.cards.contains {
+                $0.activity == 1 && !$0.hasEnded && !$0.isOnChannel
+                    && $0.registeredAt ?? .max < activity.events[last].sentAt
+            }
+            guard hasToken else { continue }
+            var checks = LifecycleChecks(story: story)
+            let isExcused = checks.problem(withFallback: last, of: activity, on: phone) == nil
+            #expect(isExcused == (phone.role == .isErased))
+            excused.insert(isExcused)
+        }
+        #expect(excused == [false, true])
+    }
+
     @Test func onlyThreeRepeatsExcuseAMissingCard() throws {
         var world = World(seed: 1, options: SimulationOptions())
         let story = Story(.renewal, seed: 1, chaosMilliseconds: 15_000, apple: &world.apple)

@@ -27,10 +27,12 @@ struct LifecycleChecks {
             return "has a fallback for a start that has sounded on its card"
         }
         let sentAt: Int64 = activity.events[number].sentAt
+        // A failover may take back an unconfirmed erasure after it has removed the user's update tokens.
+        let mayBeErased: Bool = phone.role == .isErased && phone.hasAsked
         let hasCard: Bool = phone.cards.contains { card in
             guard card.activity == activity.index, card.startedAt < sentAt else { return false }
             let hasToken: Bool = card.registeredAt ?? .max < sentAt && !phone.mayBeEndedForSuccessor(card)
-            return !card.hasEnded && (card.isOnChannel || hasToken)
+            return !card.hasEnded && (card.isOnChannel || hasToken && !mayBeErased)
         }
         return hasCard && phone.role != .usesOtherEnvironment
             ? "has a fallback for event \(number) beside its card" : nil
