@@ -95,6 +95,13 @@ struct DeliveryChecks: Sendable {
         return versions[name]?.compactMap { check((mark, item.timestampSeconds), $0.mark, $0.timestamp) }.first
     }
 
+    /// Takes back one written start. APNs has refused it, so no phone has its timestamp.
+    mutating func refusedStart(carrying mark: EventMark, _ item: PushItem, in partition: UInt16? = nil) {
+        let name = Name(producer: mark.producer, instance: mark.instance, partition: partition)
+        guard let index = starts[name]?.firstIndex(where: { $0 == (mark, item.timestampSeconds) }) else { return }
+        starts[name]?.remove(at: index)
+    }
+
     private func ordered(_ known: [Version], _ at: Int) -> Checks.Problem? {
         let new = known[at]
         for (older, newer) in [(at - 1, at), (at, at + 1)] where older >= 0 && newer < known.count {

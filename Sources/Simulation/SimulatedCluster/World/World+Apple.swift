@@ -89,6 +89,7 @@ extension World {
                 sinceMilliseconds: response.sinceMilliseconds.map(WallTime.init(milliseconds:)))
             plan(.apple(node.index, run: run, .answered(push.id, read)), after: back)
         case .reset(_, _, let isRefused):
+            if isRefused { takeBackIfStart(push) }
             plan(.apple(node.index, run: run, .reset(push.id, isRefused: isRefused)), after: back)
         case .streams(_, let count): plan(.apple(node.index, run: run, .streams(push.connection, count)), after: back)
         case .cut(let number): cutApple(node, number)
@@ -99,7 +100,14 @@ extension World {
         }
     }
 
+    private mutating func takeBackIfStart(_ refused: PushUnderWay) {
+        guard refused.item.event == .start, let state = EventMark(in: refused.body) else { return }
+        let partition: UInt16? = nodes[refused.node].partitions[refused.item.keyHandle]
+        checks.deliveries.refusedStart(carrying: half(state, isChannel: false), refused.item, in: partition)
+    }
+
     private mutating func noteRefused(_ push: PushUnderWay, _ response: AppleResponse) {
+        takeBackIfStart(push)
         guard let mark = EventMark(of: push.item) else { return }
         checks.receipts.refused(half(mark, isChannel: push.destination.kind == .channel), response.reason ?? "")
     }
