@@ -64,5 +64,7 @@ import Testing
         #expect(start(generation: 1) == "has generation 1 of instance 1 twice")
         #expect(start(generation: 2) == "gets a second card of run 1")
         #expect(phone.problemAtRest(mayHaveLostStarts: true)?.contains("shows the states [0, 0, 0]") == true)
+        world.story?.client.clockError = 25 * 3_600_000
+        #expect(start(generation: 3) == nil)
     }
 }

@@ -52,6 +52,8 @@ final class PhoneCards {
 
     /// Further repeats of a start wait for 15 minutes (Docs/Renewal.md).
     private static let quickRepeatsMax: Int = 3
+    /// When the cards of `put` are renewed without a setting. A world gets there only if most clocks are hours ahead.
+    private static let defaultRenewalMilliseconds: Int64 = 27_000_000
 
     let activity: BackendActivity
     let subject: String
@@ -112,7 +114,7 @@ final class PhoneCards {
         }
         let isRepeat: Bool = push.generation > 1 && lackingRuns.contains(reading.run)
         if isRenewal(push, of: earlier, reading) {
-            if !isRepeat { activity.context.use.record(.renewal) }
+            if !isRepeat, features.contains(.renewal) { activity.context.use.record(.renewal) }
         } else if !isRepeat, startCount(of: earlier) > restartsAllowed(in: reading.run) {
             return "gets a second card of run \(reading.run)"
         }
@@ -120,11 +122,12 @@ final class PhoneCards {
     }
 
     private func isRenewal(_ push: StoryPush, of earlier: [Card], _ reading: Feed.Reading) -> Bool {
-        guard features.contains(.renewal), let last = earlier.last else { return false }
+        guard let last = earlier.last else { return false }
         // A start can arrive long after the cluster has sent it, but was not sent before its run began.
         let age: Int64 = now - min(reading.runBeganAt, earlier[0].startedAt) + activity.context.requests.clockError
+        let limit: Int64 = features.contains(.renewal) ? Backends.renewalMilliseconds : Self.defaultRenewalMilliseconds
         // A card that the app has started is generation 0.
-        return age >= Backends.renewalMilliseconds && (push.generation > 1 || last.origin == nil)
+        return age >= limit && (push.generation > 1 || last.origin == nil)
     }
 
     /// How often these cards of a run were started, apart from repeats and renewals.
