@@ -117,6 +117,20 @@ import Wire
         #expect(notified(stadium) == ["b"])
     }
 
+    @Test func aNewOwnerNotifiesOnlyOnceItKnowsWhatTheFormerOneKnew() {
+        var stadium = started([fan("a")])
+        let before = stadium.driver.now.wall - 1_000
+        stadium.driver.restart()
+        stadium.driver.core.devicesKnownUntil = before
+        stadium.deliver(alert("goal"))
+        stadium.wait(1_500)
+        stadium.respond()
+        #expect(notified(stadium).isEmpty)
+        stadium.driver.core.devicesKnownUntil = .distantFuture
+        stadium.run()
+        #expect(notified(stadium) == ["a"])
+    }
+
     @Test func anEventThatNotifiesNobodyWaitsForASubscriber() {
         var stadium = started([Stadium.fan("a", os: "17.4")])
         stadium.publish(alert("goal"))

@@ -59,7 +59,7 @@ package final class CardLayer {
             context: context, registry: registry, records: records, editor: editor, settler: events.settler)
         eventFallbacks = EventFallbacks(
             context: context, registry: registry, events: events, records: records, sender: fallbacks,
-            collector: collector)
+            collector: collector, conditions: conditions)
         let subscriptions = StartSubscriptions(
             context: context, registry: registry, events: events, records: records, editor: editor)
         sender = StartSender(

@@ -53,12 +53,14 @@ final class EventFallbacks {
     private let records: StartRecords
     private let sender: FallbackSender
     private let collector: FactCollector
+    private let conditions: StartConditions
 
     init(
         context: OwnerContext, registry: DeviceRegistry, events: EventLayer, records: StartRecords,
-        sender: FallbackSender, collector: FactCollector
+        sender: FallbackSender, collector: FactCollector, conditions: StartConditions
     ) {
         self.collector = collector
+        self.conditions = conditions
         self.context = context
         self.registry = registry
         self.events = events
@@ -155,7 +157,7 @@ final class EventFallbacks {
         let cardless: [DeviceName] = checked.filter { ordinaryToken(ifCardless: $0, pass) != nil }
         if !cardless.isEmpty { pass.found.append(cardless) }
         // Only the sending waits. A later walk would miss the cards that have shown the alert and gone since.
-        guard context.hasCurrentDevices, !awaitsBroadcast(pass), !context.isAppPaused(keyState),
+        guard !awaitsRegistry(pass), !awaitsBroadcast(pass), !context.isAppPaused(keyState),
             let found = pass.found.removeFirst()
         else {
             resume(pass, after: pass.walk.isFinished && !pass.found.isEmpty ? Self.pauseMilliseconds : 0)
@@ -166,6 +168,12 @@ final class EventFallbacks {
         chunks[keyHandle] = (pass, found)
         events.scheduler.request(keyHandle: keyHandle, for: keyState, cost: found.count, isUrgent: false)
         return checked.count
+    }
+
+    /// Like a start, a notification needs all that a former owner may have known. That owner may have moved a card to
+    /// a reinstalled app's new device ID, and an older registry would show only the former ID, without a card.
+    private func awaitsRegistry(_ pass: Pass) -> Bool {
+        pass.plan.anchor.map(conditions.hasStaleRegistry) ?? !context.hasCurrentDevices
     }
 
     /// Whether the event has yet to reach its channel. A card that starts until then shows its alert.
