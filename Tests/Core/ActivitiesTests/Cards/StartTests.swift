@@ -321,6 +321,20 @@ import Wire
         #expect(offers.allSatisfy { $0.item.event != .start })
     }
 
+    @Test func aClockThatIsBehindDoesNotMakeAnUnsentStartLookScheduled() {
+        func outcomesOfEnd(clockLag: Int64) -> [String] {
+            var stadium = Stadium()
+            stadium.add([Stadium.fan("a", os: "17.4")])
+            stadium.driver.core.devicesKnownUntil = .zero
+            stadium.publish(Stadium.start("s", user: "a"))
+            stadium.driver.now.wall -= clockLag
+            stadium.publish(Stadium.event("end", .end))
+            stadium.wait(3_000)
+            return stadium.effects.receipts.filter { $0.eventID == Array("end".utf8) }.map(\.outcome.name)
+        }
+        #expect(outcomesOfEnd(clockLag: 1_500) == outcomesOfEnd(clockLag: 0))
+    }
+
     @Test func instancesThatNobodyFollowsEndOneAfterTheOther() {
         var driver = CoreDriver()
         driver.registerStart("phone", "s1")
