@@ -116,7 +116,7 @@ package final class OwnerCore {
             partitions: partitions, handoff: handoff)
         sharing = TokenSharing(context: context, registry: registry, tokens: events.tokens)
         let served = Exporter(context: context, registry: registry, events: events, cards: cards)
-        replicaExport = ReplicaExport(context: context, registry: registry, served: served)
+        replicaExport = ReplicaExport(context: context, registry: registry, keys: events.keys, served: served)
     }
 
     private var now: Moment { context.now }

@@ -3,6 +3,7 @@ import CarillonCards
 import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
+import CarillonKeys
 import CarillonOperations
 import CarillonPrimitives
 import CarillonRows
@@ -22,11 +23,13 @@ struct ReplicaExport {
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
+    private let keys: KeyStore
     private let served: Exporter
 
-    init(context: OwnerContext, registry: DeviceRegistry, served: Exporter) {
+    init(context: OwnerContext, registry: DeviceRegistry, keys: KeyStore, served: Exporter) {
         self.context = context
         self.registry = registry
+        self.keys = keys
         self.served = served
     }
 
@@ -71,6 +74,8 @@ struct ReplicaExport {
         scratch.maySend = false
         let empty = DeviceRegistry(context: scratch)
         let events = EventLayer(context: scratch, registry: empty, admission: AdmissionSettings())
+        // The catalog tells whether a channel's state is still its own, and which channels lack a state.
+        events.keys.copyChannels(of: keys)
         let cards = CardLayer(context: scratch, registry: empty, events: events)
         let retention = Retention(context: scratch, registry: empty, events: events, cards: cards)
         let splits = SplitActivities(

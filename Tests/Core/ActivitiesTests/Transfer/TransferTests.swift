@@ -130,6 +130,22 @@ import Wire
         #expect(target.driver.core.status.keyCount == 0)
     }
 
+    @Test mutating func aReplicaExportsChannelsAsTheirOwnerDoes() throws {
+        source.driver.makeChannel(createdAt: 2_000)
+        source.publish(CoreDriver.event("last", CoreDriver.channel()))
+        play()
+        source.publish(Stadium.goal("unsent", revision: 8))
+        source.driver.commit()
+        func aboutChannels(_ lines: [[UInt8]]) -> [String] {
+            lines.map { String(decoding: $0, as: UTF8.self) }.filter { $0.contains(#""channel":""#) }.sorted()
+        }
+        let owners = aboutChannels(try source.export())
+        try #require(owners.contains { $0.hasPrefix(#"{"type":"state""#) })
+        try #require(owners.contains { $0.contains(#""behind":true"#) })
+        let replicas = aboutChannels(try source.exportFromDisk())
+        #expect(replicas == owners)
+    }
+
     @Test mutating func anInterruptedImportStartsNobody() throws {
         source.publish(Stadium.start())
         source.run()
@@ -339,6 +355,19 @@ extension Stadium {
         return try page.lines.split(separator: 0x0A).map(Array.init) + export(from: page.next)
     }
 
+    /// Gives up all shards, as when the disks fail, and exports their rows.
+    fileprivate mutating func exportFromDisk() throws -> [[UInt8]] {
+        driver.core.handoff.relinquish(Array(0..<Shard.count))
+        let replicas = DiskReplicas(disk: Dictionary(grouping: driver.disk, by: \.key.shard))
+        var (cursor, lines) = (ExportCursor(), [UInt8]())
+        while cursor.phase != .finished {
+            driver.core.export(at: cursor, of: replicas, origin: 1, now: driver.now)
+            guard case .transfer(.page(let page))? = driver.endTurn().replies.last else { throw Fault(.noAnswer) }
+            (cursor, lines) = (page.next, lines + page.lines)
+        }
+        return lines.split(separator: 0x0A).map(Array.init)
+    }
+
     /// Does what the command does. The result leaves out channels.
     @discardableResult mutating func restore(
         _ lines: [[UInt8]], resumes: Bool = false, isDryRun: Bool = false, opens: Bool = true
@@ -372,5 +401,16 @@ extension Stadium {
         let records = try lines.enumerated().map { (line: $0, record: try TransferRecord($1)) }
         let audiences = records.filter { if case .audience = $0.record { true } else { false } }
         send(.transfer(TransferInput(origin: 1, shard: 0, .restore(audiences, options))))
+    }
+}
+
+private struct DiskReplicas: UnservedReplicas {
+    let disk: [UInt16: [(key: CoreDriver.Row, value: [UInt8])]]
+
+    func isComplete(_ shard: UInt16) -> Bool { true }
+    func claim(_ cursor: inout ExportCursor, isLoaded: Bool) -> UInt64? { 1 }
+    func rows(of shard: UInt16) -> [RowContent] {
+        (disk[shard] ?? []).sorted { $0.key.kind < $1.key.kind }
+            .map { RowContent(kind: $0.key.kind, key: $0.key.key, value: $0.value) }
     }
 }

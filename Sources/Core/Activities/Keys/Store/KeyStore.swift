@@ -135,6 +135,9 @@ package final class KeyStore {
         states.setCreator(producer, of: keyState)
     }
 
+    /// Copies the channel catalog of another store. Call it before any key is loaded.
+    package func copyChannels(of other: KeyStore) { channels = other.channels }
+
     package func setChannel(_ key: Key, to entry: ChannelEntry?) {
         channels.set(key, to: entry, now: now.boot)
     }
