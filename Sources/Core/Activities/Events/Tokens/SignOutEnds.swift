@@ -82,7 +82,8 @@ package final class SignOutEnds {
     private func mayHaveOtherRun(inInstanceOf token: TokenEntry) -> Bool {
         guard let run = token.row.run else { return false }
         guard token.instance == token.keyState.instance else { return token.row.isReplaced }
-        return token.keyState.knownRuns(now: now).finished.contains(run)
+        // The finished runs do not tell, because a reset forgets them.
+        return token.keyState.knownRuns(now: now).latest.run != run
     }
 
     /// Offers the ends that lanes have given back or that waited for a lease.

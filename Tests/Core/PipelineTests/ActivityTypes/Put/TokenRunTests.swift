@@ -152,11 +152,13 @@ import Wire
         #expect(try forward(53, Self.a) == "ended" && pushes() == ["53 end 1"])
     }
 
-    @Test(arguments: [false, true]) func aRemovalThatOutlastsAFailoverHasNoOtherRunsState(instanceEnds: Bool) throws {
+    @Test(arguments: [false, true], [false, true])
+    func aRemovalThatOutlastsAFailoverHasNoOtherRunsState(instanceEnds: Bool, isReset: Bool) throws {
         try open(isSplit: false)
         try forward(51, Self.a)
         try poller.pause()
         try poller.put(2, Self.b)
+        if isReset { try poller.reset() }
         if instanceEnds {
             try poller.end(Self.b)
             try poller.put(3, Self.c)
