@@ -49,13 +49,15 @@ final class TurnScheduler {
     /// Ends a turn: runs the timers, releases the keys that are due, sends changes to replicas and closes the turn's
     /// batch. Call it after the inputs of every turn, and when `nextDeadline` passes.
     func endTurn(now: Moment) {
-        let now = lease.look(at: now)
+        var now: Moment = lease.look(at: now)
         outbox.retryWrites(now: now.boot)
         health.watchDisk(now: now)
         timers.advance(now: now)
         loop.settle(now: now)
         lease.pausedApps = owner.pauses.pausedApps
         if lease.announce(now: now) { applier.noteMembers() }
+        // A lease in this turn may have accepted a jump of the clock. Shards must not be served by the time before it.
+        now = lease.clock.corrected(now)
         failover.adoptActivated(now: now)
         channels.respondToOverdue(now: now)
         serve(now: now)

@@ -1,4 +1,6 @@
+import CarillonActivityTypes
 import CarillonClockLiterals
+import CarillonDelivery
 import CarillonPrimitives
 import Testing
 
@@ -42,6 +44,25 @@ import Testing
         net.start(name)
         net.advance(3_000)
         #expect(net.nodes[name]?.core.counters.failovers == 0)
+    }
+
+    /// The turn in which it gets its lease began with the wrong time, by which the scheduled event is due.
+    @Test func aNodeWhoseClockIsCorrectedAfterItsStartAdoptsByTheNewTime() throws {
+        var net = running(["n1"])
+        #expect(net.until(20_000) { $0.isWhole })
+        let key = try #require(net.key(ownedBy: "n1"))
+        let token = Destination(kind: .token, app: 0, address: Array("0a0b".utf8))
+        net.give("n1", .request(.register(RegisterInput(origin: 1, key: key, destination: token))))
+        net.acceptsOffers = false
+        net.give("n1", NodeNet.event(2, key, "unsent"))
+        net.give("n1", NodeNet.event(3, key, "scheduled", notBefore: net.now.wall + Self.hour))
+        net.advance(100)
+        (net.acceptsOffers, net.offers) = (true, [])
+        net.clocksSet["n1"] = 25 * Self.hour
+        net.start("n1")
+        net.clocksSet["n1"] = 0
+        net.advance(10_000)
+        #expect(net.offers.map(\.sequence) == [1])
     }
 
     @Test func whenAllClocksAreSetTheNewTimeIsRight() {

@@ -242,14 +242,17 @@ struct NodeNet {
         return keys.first { nodes[name]!.core.route($0, now: now) == .here }
     }
 
-    static func event(_ origin: UInt64, _ key: Key, _ id: String, _ event: EventKind = .update) -> NodeInput {
+    static func event(
+        _ origin: UInt64, _ key: Key, _ id: String, _ event: EventKind = .update, notBefore: WallTime? = nil
+    ) -> NodeInput {
         let payload = Array(#"{"aps":{"timestamp":1,"event":"update","content-state":{}}}"#.utf8)
         return .request(
             .publish(
                 PublishInput(
                     origin: origin, producer: Array("scores".utf8), app: 0, key: key, instance: nil,
                     eventID: Array(id.utf8), event: event, important: false, priority: 5, revision: nil,
-                    notBeforeMilliseconds: nil, expiresAtMilliseconds: nil, audience: nil, payload: payload,
+                    notBeforeMilliseconds: notBefore?.milliseconds, expiresAtMilliseconds: nil, audience: nil,
+                    payload: payload,
                     layout: PayloadLayout(
                         stampOffset: 20, stampLength: 1, stampInsertion: .replace, alertOffset: 0, alertLength: 0))))
     }
