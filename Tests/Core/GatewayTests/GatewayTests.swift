@@ -1,4 +1,6 @@
 import CarillonClockLiterals
+import CarillonCluster
+import CarillonCoordination
 import CarillonPrimitives
 import Codes
 import LiveActivity
@@ -43,6 +45,19 @@ import Wire
         let inspection = Inspection(event: .update, layout: try #require(report.layout))
         node.hand(content: .event(publish, inspection), of: "scores", heldMilliseconds: held)
         #expect(node.newestEventID(of: target.name) == stored)
+    }
+
+    @Test(arguments: [(0, false), (2_501, true)])
+    func aLateResumeDoesNotUndoAPause(held: Int, staysPaused: Bool) {
+        let node = LoneNode()
+        func hand(_ action: PlacementRequest.Action, held: Int) {
+            let request = ProducerMessage.placement(PlacementRequest(action, app: "shop"))
+            node.hand(content: .frames(request.frames()), of: "ops", heldMilliseconds: held)
+            for _ in 0..<5 { node.turn() }
+        }
+        hand(.pauseApp, held: 0)
+        hand(.resumeApp, held: held)
+        #expect(node.core.state.pause(of: "shop").isPaused == staysPaused)
     }
 
     @Test func anEventWhoseKeyMovesGetsOneFinalReceipt() throws {

@@ -87,7 +87,7 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         // The weight is high because the coordinator looks through all channels of the app.
         return RequestTraits(
             "channel \(action.rawValue)", right: right, scope: .channels(self), weight: 500,
-            dependsOnOrder: action == .create || action == .delete, audit: audit)
+            dependsOnOrder: [.create, .delete, .discard, .restore].contains(action), audit: audit)
     }
 
     init(_ header: inout HeaderReader) throws(WireFault) {

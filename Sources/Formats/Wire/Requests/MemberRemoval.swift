@@ -18,7 +18,8 @@ public struct MemberRemoval: Hashable, Sendable, HeaderCoded {
     }
 
     var traits: RequestTraits {
-        RequestTraits("node remove", right: .administer, scope: .cluster, audit: .always, subject: node)
+        RequestTraits(
+            "node remove", right: .administer, scope: .cluster, dependsOnOrder: true, audit: .always, subject: node)
     }
 
     init(_ header: inout HeaderReader) throws(WireFault) {

@@ -54,7 +54,7 @@ public struct PlacementRequest: Hashable, Sendable, HeaderCoded {
         return RequestTraits(
             command, right: action == .status ? .look : .administer,
             scope: action.isAboutApp && !isDryRun ? .app(app) : .cluster, weight: 2_500,
-            audit: isReadOnly ? .never : .always, subject: subject)
+            dependsOnOrder: !isReadOnly, audit: isReadOnly ? .never : .always, subject: subject)
     }
 
     init(_ header: inout HeaderReader) throws(WireFault) {

@@ -40,8 +40,8 @@ package struct RequestTraits: Sendable {
     /// How many publishes the request counts as in the rate limit, by its cost on the core thread. Admins' requests
     /// are not weighted, since admins need them when something is wrong.
     package let weight: Int
-    /// Whether the request changes keys, tokens, devices or channels, so that its order among its caller's requests
-    /// matters.
+    /// Whether the request changes keys, tokens, devices, channels or the cluster, so that its order among its
+    /// caller's requests matters.
     package let dependsOnOrder: Bool
     private let audit: Audit
     private let subject: String?

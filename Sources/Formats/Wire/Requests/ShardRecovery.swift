@@ -16,7 +16,7 @@ public struct ShardRecovery: Hashable, Sendable, HeaderCoded {
 
     var traits: RequestTraits {
         RequestTraits(
-            "shard recover", right: .administer, scope: .cluster, audit: .always,
+            "shard recover", right: .administer, scope: .cluster, dependsOnOrder: true, audit: .always,
             subject: shard.map { "shard \($0)" } ?? "all stuck shards")
     }
 

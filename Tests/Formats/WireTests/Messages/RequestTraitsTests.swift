@@ -27,7 +27,7 @@ import Wire
         ("node-status", "status [] look 2500 - never"),
         ("node-status-trace", "status [] look 1000 - never"),
         ("node-status-name", "status [] look 100 - never"),
-        ("shard-recover-all", "shard recover [all stuck shards] administer 1 - always"),
+        ("shard-recover-all", "shard recover [all stuck shards] administer 1 - always ordered"),
         ("reload", "reload [check] administer 1 - always"),
     ])
     func samplesHaveTheirTraits(name: String, expected: String) throws {
@@ -40,7 +40,7 @@ import Wire
         let drain = PlacementRequest(.drain, nodes: ["n1", "n2"], isDryRun: true)
         #expect(summary(.placement(drain)) == "node drain [n1 n2] administer 2500 - never")
         let reset = PlacementRequest(.resetWeight, nodes: ["n1"])
-        #expect(summary(.placement(reset)) == "node weight [n1 default] administer 2500 - always")
+        #expect(summary(.placement(reset)) == "node weight [n1 default] administer 2500 - always ordered")
     }
 
     @Test func aDeviceRequestNamesNoUser() throws {
