@@ -8,9 +8,10 @@ struct MembershipChecks: Sendable {
     /// The latest generation under which each node has sent anything. A run that died before may have left no trace.
     private var spoken: [NodeID: UInt64] = [:]
 
-    /// A node that starts from a backup cannot know of later runs, whose clock may have been ahead.
+    /// A node that starts from a backup cannot know of later runs, whose clock may have been ahead. If the
+    /// backup's own generation is ahead of the clock, each start from it takes the same one.
     mutating func started(_ member: Member, isFromBackup: Bool) -> Checks.Problem? {
-        if isFromBackup, let known = own[member.id], known.generation > member.incarnation.generation { return nil }
+        if isFromBackup, let known = own[member.id], known.generation >= member.incarnation.generation { return nil }
         own[member.id] = member.incarnation
         guard member.incarnation.generation <= spoken[member.id] ?? 0 else { return nil }
         return (.incarnationIsOwn, "it started with generation \(member.incarnation.generation) again")
