@@ -44,6 +44,30 @@ import Testing
         #expect(phone.reportMissingCards())
     }
 
+    @Test(arguments: [false, true]) func aListThatIsSentAgainMayRepeatALaterRunsStart(isSentAgain: Bool) throws {
+        var world = world([.put, .identifyCards], seed: 1, nodes: 1)
+        world.advance(to: 4_000)
+        let client = try #require(world.story?.client)
+        let phone = try #require(world.story?.backends?.phones.iPhones.first { $0.user == "person-0-1" })
+        let own = phone.activities[0]
+        for card in own.running { card.hasEnded = true }
+        try #require(phone.reportMissingCards())
+        phone.step(isChanging: false, apple: &world.apple)
+        var dice = Dice(seed: 1)
+        for _ in 0..<100 where own.activity.feed.readings.last?.run == 1 {
+            client.now += 1_000
+            own.activity.step(isChanging: true, isHeld: false, &dice)
+        }
+        let reading = try #require(own.activity.feed.readings.first { $0.run == 2 })
+        if isSentAgain { for sequence in client.takeDue(batches: false) { _ = client.requests(sequence) } }
+        let problems = (1...2).compactMap { generation in
+            let label = #""attributes":{"carillon":{"instance":2,"generation":\#(generation)}}"#
+            let body = #"{"aps":{"event":"start","content-state":{"a":0,"n":\#(reading.number)},\#(label)}}"#
+            return own.start(StoryPush(to: "start", body: Array(body.utf8)), address: "card")
+        }
+        #expect(problems == (isSentAgain ? [] : ["gets a second card of run 2"]))
+    }
+
     @Test func theChecksNoticeWhatAFaultyClusterWouldDo() throws {
         var world = world([.put, .identifyCards], seed: 1, nodes: 1)
         world.advance(to: 4_000)

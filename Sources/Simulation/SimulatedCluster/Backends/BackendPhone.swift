@@ -170,17 +170,19 @@ final class BackendPhone {
         let listed: [(PhoneCards, PhoneCards.Card?)] = activities.map { ($0, $0.running.last) }
         let noteList: () -> Void = { for (own, card) in listed { own.noteList(of: card) } }
         noteList()
-        update(
-            Array(#"{"user":"\#(user)","device":"d","cards":[\#(list.joined(separator: ","))]}"#.utf8), then: noteList)
+        let line: String = #"{"user":"\#(user)","device":"d","cards":[\#(list.joined(separator: ","))]}"#
+        update(Array(line.utf8), mayApply: noteList)
     }
 
-    private func update(_ line: [UInt8], then done: @escaping () -> Void = {}) {
+    /// Calls `mayApply` at each attempt, since one can take effect without its ack, and again at the ack.
+    private func update(_ line: [UInt8], mayApply: @escaping () -> Void = {}) {
         var lines = JSONLines()
         lines.append(line)
         requests.send { [lines] in
-            .devices(DeviceRequest(sequence: $0, app: Story.app, .update(lines)))
+            mayApply()
+            return .devices(DeviceRequest(sequence: $0, app: Story.app, .update(lines)))
         } completion: { _ in
-            done()
+            mayApply()
         }
     }
 

@@ -82,7 +82,7 @@ final class PhoneCards {
         unansweredOffers[run, default: 0] += 1
     }
 
-    /// Call it when a list is sent, and again when it is acknowledged. `listed` is the running card that it has.
+    /// Call it at each attempt to send a list, and when it is acknowledged. `listed` is the running card that it has.
     func noteList(of listed: Card?) {
         let run: Int = activity.feed.openOrNextRun
         if listed?.run != run || restartsAllowed(in: run) > 0 {
