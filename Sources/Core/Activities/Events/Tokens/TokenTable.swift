@@ -100,10 +100,10 @@ package final class TokenTable {
         return found.sorted { $0.stored.bytes.lexicographicallyPrecedes($1.stored.bytes) }
     }
 
-    /// The tokens that name a run and that a device has for one instance, oldest first.
+    /// The tokens that a device has for one instance, oldest first.
     package func tokens(of owner: TokenOwner, app: UInt16) -> [TokenEntry] {
         let own: [TokenEntry] = byUser.candidates(for: DeviceName(app: app, user: owner.user, device: owner.device))
-            .filter { $0.keyState == owner.keyState && $0.owner == owner && $0.row.run != nil && !$0.row.isReplaced }
+            .filter { $0.keyState == owner.keyState && $0.owner == owner && !$0.row.isReplaced }
         return own.sorted {
             guard $0.registeredAtMilliseconds == $1.registeredAtMilliseconds else {
                 return $0.registeredAtMilliseconds < $1.registeredAtMilliseconds

@@ -125,10 +125,13 @@ package final class Registrar {
         var input = RegisterInput(
             origin: 0, key: keyState.key, instance: instance, destination: token.destination, user: row.user,
             device: row.device)
-        (input.run, input.producer) = (row.run, row.producer)
+        (input.run, input.generation, input.producer) = (row.run, row.label?.generation, row.producer)
+        // Without a label, it may be older than any of the device's cards.
+        let role: CardSuccession.Role =
+            row.label == nil ? .ordinary : cards.succession.role(of: input, in: keyState, instance: instance)
         // It keeps its time, so that a sign-out which this node has yet to hear of still covers it.
         let joining = NewToken(
-            input: input, placement: .join(instance), role: .ordinary, mayBeLate: true,
+            input: input, placement: .join(instance), role: role, mayBeLate: true,
             registeredAt: row.registeredAtMilliseconds)
         add(joining, to: keyState)
         splits.noteToken(of: keyState)
@@ -298,6 +301,9 @@ package final class Registrar {
             registeredAtMilliseconds: new.registeredAt ?? registry.timeAfterSignOut(of: input.deviceName),
             user: input.user, device: input.device)
         (row.producer, row.run) = (input.producer, input.run)
+        if new.placement.wait != nil, let instance = input.instance, let generation = input.generation {
+            row.label = TokenRow.Label(instance: instance, generation: generation)
+        }
         row.environment = environment
         row.isReplaced = role == .outdated
         if role != .givenUp { row.formerTokens = events.tokens.predecessors(of: destination, on: owner) }
@@ -321,15 +327,17 @@ package final class Registrar {
     /// Ends the card that a renewal has replaced, by each token that its device has for that run.
     private func endRenewedCard(_ old: TokenEntry) {
         let (row, keyState): (TokenRow, KeyState) = (old.row, old.keyState)
+        // A token with a `run` may stand beside one without, which was registered before an upgrade was complete.
+        let named: TokenEntry? = events.tokens.active.tokens(of: old.owner, app: old.destination.app)
+            .last { $0.row.run != nil && $0 !== old }
         old.markReplaced()
         context.buffer.recall(from: old, of: keyState)
         events.tokens.remove(old.destination)
         events.signOutEnds.begin(for: old)
         let device: DeviceName = row.deviceName(app: old.destination.app)
-        guard row.run != nil, let next = events.tokens.tokenToEnd(of: device, instance: row.instance, keyState) else {
-            return
-        }
-        endRenewedCard(next)
+        let next: TokenEntry? =
+            row.run == nil ? named : events.tokens.tokenToEnd(of: device, instance: row.instance, keyState)
+        if let next { endRenewedCard(next) }
     }
 
     /// Explains the mistake if the supposed update token is a known token of another kind. APNs accepts updates for a
@@ -449,6 +457,7 @@ package final class Registrar {
     private func limitTokens(of owner: TokenOwner) {
         guard !owner.device.isEmpty, events.tokens.active[owner] != nil else { return }
         let own: [TokenEntry] = events.tokens.active.tokens(of: owner, app: owner.keyState.account.app)
+            .filter { $0.row.run != nil }
         for old in own.dropLast(Self.tokensPerDeviceMax - 1) { events.tokens.remove(old.destination) }
     }
 

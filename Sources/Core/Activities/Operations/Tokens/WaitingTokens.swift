@@ -84,7 +84,8 @@ package final class WaitingTokens {
     private func place(_ token: TokenEntry) {
         signOuts.stopIfSignedOut(token)
         guard isWaiting(token), mayChange(token), let run = token.row.run else { return }
-        switch token.keyState.tokenRunRules(now: now).place(tokenOf: run, .unknown) {
+        let origin: TokenRunRules.Origin = token.row.label.map { .labeled($0.instance) } ?? .unknown
+        switch token.keyState.tokenRunRules(now: now).place(tokenOf: run, origin) {
         case .join(let instance): registrar.move(waiting: token, to: instance)
         case .end: end(token)
         case .wait: break

@@ -6,6 +6,14 @@ package import Wire
 
 /// The stored form of a registered update token.
 package struct TokenRow: Hashable {
+    /// Which start a token's card is of, by the card's attributes.
+    package struct Label: Hashable {
+        package var instance: UInt32
+        package var generation: UInt16
+
+        package init(instance: UInt32, generation: UInt16) { (self.instance, self.generation) = (instance, generation) }
+    }
+
     static let layoutVersion: UInt8 = 2
     /// Longest token in characters.
     package static let addressBytesMax = 512
@@ -18,6 +26,8 @@ package struct TokenRow: Hashable {
     package var instance: UInt32
     /// The hash of the `run` that the token was registered for.
     package var run: UInt64?
+    /// Kept while the token waits for its `run`, so that it still ends the card that its own has renewed.
+    package var label: Label?
     package var registeredAtMilliseconds: WallTime
     package var user: [UInt8]
     package var device: [UInt8]
@@ -104,6 +114,8 @@ package struct TokenRow: Hashable {
         guard coder.isReading ? coder.remaining > 0 : run != nil else { return coder.require(!formerTokens.isEmpty) }
         run = coder.coded(run ?? 0)
         coder.require(run != 0)
+        guard coder.isReading ? coder.remaining > 0 : label != nil else { return }
+        label = Label(instance: coder.coded(label?.instance ?? 0), generation: coder.coded(label?.generation ?? 0))
     }
 
     package init(

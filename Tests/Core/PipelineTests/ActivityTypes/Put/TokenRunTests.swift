@@ -79,6 +79,21 @@ import Wire
         #expect(pushes().filter { $0.contains(" end") } == ["51 end 2", "52 end 2"])
     }
 
+    @Test(arguments: [false, true]) func aRestartEndsATokenThatNamesNoRunAndOneBesideIt(isNamedFirst: Bool) throws {
+        try open(isSplit: false, Self.audience)
+        try forward(53, Self.a)
+        try poller.reset(removes: true)
+        try poller.put(2, Self.a, Self.audience)
+        if isNamedFirst { try forward(52, Self.a) }
+        try forward(51)
+        try forward(52, Self.a)
+        _ = pushes()
+        try poller.cluster.ask(#""cards","action":"restart","activity":"match","user":"u50""#)
+        poller.wait(seconds: 5)
+        try forward(54, Self.a)
+        #expect(pushes().filter { $0.contains(" end") } == ["51 end 2", "52 end 2"])
+    }
+
     @Test func aLateTokenOfARestartedCardDoesNotDisplaceItsSuccessor() throws {
         try open(isSplit: false, Self.audience)
         try poller.cluster.ask(#""cards","action":"restart","activity":"match","user":"u50""#)
@@ -236,6 +251,20 @@ import Wire
         #expect(try forward(51, Self.a) == "waits open-run-unnamed" && pushes() == [])
         try poller.put(1, Self.a)
         #expect(pushes() == ["51 update 1"])
+    }
+
+    /// A partition hears its run's name only some seconds after an upgrade is complete.
+    @Test(arguments: [false, true]) func aSuccessorThatHasWaitedEndsTheOldCard(moves: Bool) throws {
+        try poller.cluster.addFollowers(50..<51)
+        try poller.put(1, Self.audience)
+        try forward(51, #""instance":1,"generation":1"#)
+        try poller.cluster.ask(#""cards","action":"restart","activity":"match","user":"u50""#)
+        poller.wait(seconds: 5)
+        #expect(try forward(52, Self.a, #""instance":1,"generation":2"#) == "waits open-run-unnamed")
+        if moves { poller.cluster.moveAll() }
+        _ = pushes()
+        try poller.put(1, Self.a, Self.audience)
+        #expect(pushes() == ["51 end 1", "52 update 1"])
     }
 
     @Test(arguments: [
