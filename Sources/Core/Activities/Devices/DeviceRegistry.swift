@@ -191,6 +191,13 @@ package final class DeviceRegistry {
         return committedRow(row).flatMap { SignOut.decode($0) }?.stopsUpTo == time
     }
 
+    /// Whether the device's links to its former names survive a failover.
+    package func areFormerNamesCommitted(of name: DeviceName) -> Bool {
+        let row: RowContent = DeviceProfile().row(of: name, app: app(of: name))
+        guard let committed = committedRow(row).flatMap({ DeviceProfile.decode($0) }) else { return false }
+        return StartTargets(recipients: committed.formerNames).names(app: name.app) == table.formerNames(of: name)
+    }
+
     package func takeNewSignOut() -> DeviceName? { signOuts.takeNew() }
 
     /// Quarantines a device token, or removes it if `fault` is nil. If another node owns the device registry, that node

@@ -1,6 +1,7 @@
 import CarillonActivityTypes
 import CarillonCoreFixtures
 import CarillonDelivery
+import CarillonOwner
 import LiveActivity
 import Testing
 import Wire
@@ -32,5 +33,22 @@ import Wire
         stadium.add([reinstalled])
         stadium.run(after: Stadium.renewalAge + Stadium.hour / 6)
         #expect(stadium.cards == ["ann1", "ann2", "ann3", "ann4"])
+    }
+
+    @Test(arguments: ["17.4", "18.2"]) func aFirstStartUnderTheNewNameIsNotSentAgain(os: String) {
+        var stadium = Stadium(renewAfter: Stadium.renewalAge, fans: [Stadium.fan("ann", os: os)])
+        let committed = registryRows(stadium)
+        stadium.driver.core.confirmRegistryRows { _ in nil }
+        var reinstalled = Stadium.fan("ann", os: os)
+        reinstalled.name.device = Array("next".utf8)
+        stadium.add([reinstalled])
+        stadium.deliver(Stadium.start())
+        #expect(stadium.cards == ["ann1"])
+
+        stadium.driver.core.handoff.relinquish([Shard.registry])
+        let rows = committed.map { RowContent(kind: $0.key.kind, key: $0.key.key, value: $0.value) }
+        stadium.driver.core.observe(registry: rows.sorted { $0.kind < $1.kind }, isWhole: true)
+        stadium.run(after: 180_000)
+        #expect(stadium.cards == ["ann1", "ann2"])
     }
 }

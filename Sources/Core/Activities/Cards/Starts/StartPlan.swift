@@ -55,6 +55,7 @@ final class StartPlan {
         var pages = StartPages()
         var missingSince = LargeMap<Int, WallTime>()
         var moves = LargeMap<Int, CardHolders.Move>()
+        var uncommittedMoves = UncommittedMoves()
         var requests = LargeMap<UInt64, StartRequest>()
         var attempts = LargeMap<Token, Attempt>()
         var attemptCounts: ByProvider<Int> = ByProvider { _ in 0 }
@@ -64,6 +65,7 @@ final class StartPlan {
         /// Whether the ledger's few records and the first start are all that they hold.
         var areSmall: Bool {
             requests.count == 1 && pages.all.isEmpty && attempts.isEmpty && missingSince.isEmpty && moves.isEmpty
+                && uncommittedMoves.isEmpty
         }
     }
 
@@ -134,6 +136,10 @@ final class StartPlan {
     var moves: LargeMap<Int, CardHolders.Move> {
         @inline(__always) _read { yield tables.moves }
         @inline(__always) _modify { yield &tables.moves }
+    }
+    var uncommittedMoves: UncommittedMoves {
+        @inline(__always) _read { yield tables.uncommittedMoves }
+        @inline(__always) _modify { yield &tables.uncommittedMoves }
     }
     /// The instance's starts, by the hash of their event ID (`EventID.mark`). Each refers back to this `StartPlan`, a
     /// cycle that `StartRecords.remove` breaks.

@@ -146,6 +146,7 @@ struct StartSelector {
         if token.isOfOtherProject { collector.projects.noteTrial(of: request) }
         if !facts.isCounted { limits.count(facts.name, for: request, after: facts.sent.card) }
         let generation: UInt16 = nextGeneration(facts, in: request.plan)
+        noteIfMoveIsUncommitted(facts, at: ordinal, in: request.plan)
         var notes: Card.Notes = collector.isReturningGuest(facts.name) ? .afterSignOut : []
         if isQuiet, generation == 1, facts.wanted.hasFallback { notes.insert(.quiet) }
         return StartChoice(
@@ -169,6 +170,23 @@ struct StartSelector {
         let next: UInt16 = min(highest, .max - 2) + 1
         for former in formers { editor.apply(.heirStarted(generation: next), at: former, in: plan) }
         return next
+    }
+
+    private func noteIfMoveIsUncommitted(_ facts: CardFacts, at ordinal: Int, in plan: StartPlan) {
+        guard !facts.formerNames.isEmpty, !registry.areFormerNamesCommitted(of: facts.name) else { return }
+        for former in StartTargets(recipients: facts.formerNames).names(app: facts.name.app)
+        where plan.ledger.ordinal(of: former) == nil {
+            plan.uncommittedMoves.note(from: former, toRecord: ordinal)
+        }
+    }
+
+    /// The name under which the device was started, if the registry has since taken back its move to that name.
+    private func undoneName(of name: DeviceName, in plan: StartPlan) -> [StartTargets.Recipient] {
+        guard let ordinal = plan.uncommittedMoves.record(movedFrom: name) else { return [] }
+        let undone: DeviceName = plan.ledger.device(at: ordinal)
+        // After a sign-out the move has happened, and the phone may be another person's.
+        guard registry.table.slot(of: undone) == nil, !registry.hasSignedOut(undone, since: .zero) else { return [] }
+        return [StartTargets.Recipient(user: undone.user, device: undone.device)]
     }
 
     private func apply(_ decision: CardDecision, _ facts: CardFacts, at known: Int?, of request: StartRequest)
@@ -217,8 +235,9 @@ struct StartSelector {
     /// Moves the `CardRecord` that the phone had under a former user or device ID to its present one. Returns the new
     /// record's position in `plan.ledger`; nil if there is nothing to inherit.
     @discardableResult func inherit(_ facts: CardFacts, at known: Int?, in plan: StartPlan) -> Int? {
-        guard plan.ledger.hasAnonymous || !facts.formerNames.isEmpty,
-            let former = plan.holders.predecessor(of: facts.name, formerNames: facts.formerNames, in: registry),
+        let formerNames: [StartTargets.Recipient] = facts.formerNames + undoneName(of: facts.name, in: plan)
+        guard plan.ledger.hasAnonymous || !formerNames.isEmpty,
+            let former = plan.holders.predecessor(of: facts.name, formerNames: formerNames, in: registry),
             let event = facts.rules.decideInheritance(
                 from: plan.ledger.record(at: former),
                 hasSameDeviceID: plan.ledger.device(at: former).device == facts.name.device, hasRecord: known != nil)
