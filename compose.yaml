@@ -27,7 +27,7 @@ x-logging: &logging
 
 x-container: &container
   # Compose builds only a missing image, so the tag changes with each release.
-  image: localhost/carillon:0.9.0
+  image: localhost/carillon:0.10.0
   working_dir: /var/lib/carillon/single
   read_only: true
   tmpfs: [/tmp]

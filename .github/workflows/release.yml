@@ -1,4 +1,4 @@
-# Tests and builds a tag such as v0.9.0, publishes its image, and attaches its files to a draft release.
+# Tests and builds a tag such as v0.10.0, publishes its image, and attaches its files to a draft release.
 # Started by hand, it is a rehearsal: the image goes to a throwaway registry, and the files stay with the run.
 # This workflow is checked with actionlint, but it has never run.
 name: Release

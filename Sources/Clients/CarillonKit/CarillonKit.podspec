@@ -3,7 +3,7 @@ repository = "."
 
 Pod::Spec.new do |spec|
   spec.name = "CarillonKit"
-  spec.version = "0.9.0"
+  spec.version = "0.10.0"
   spec.summary = "Registers an app's Live Activities with a Carillon server."
   spec.homepage = repository
   spec.license = { type: "Apache-2.0" }

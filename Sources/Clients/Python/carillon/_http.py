@@ -14,7 +14,7 @@ from ._encoding import encode
 from ._errors import RefusedError, UnavailableError, read_error, temporary_line_error, unsupported
 from ._transport import Attempt, Request, Response
 
-_USER_AGENT: str = "carillon-client/0.9.0 (Python)"
+_USER_AGENT: str = "carillon-client/0.10.0 (Python)"
 _CONNECT_S: float = 3
 _MISMATCH: str = "it sent the response to another request. Check proxies and caches."
 _ECHOED_FIELDS: tuple[str, ...] = ("id", "activity", "channel", "topic")

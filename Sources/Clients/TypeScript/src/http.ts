@@ -15,7 +15,7 @@ type Echo = { id?: string; activity?: string; channel?: string; topic?: string; 
 
 export type ExtraHeaders = Readonly<Record<string, string>> | Iterable<readonly [string, string]>;
 
-const USER_AGENT = "carillon-client/0.9.0 (TypeScript)";
+const USER_AGENT = "carillon-client/0.10.0 (TypeScript)";
 const UNKNOWN_BEFORE_0_8 = /^\S+ bad-field: (?:Unknown field '(put|end)'|`timeline\[\d+]\.(alert_id)` is not a field)/;
 
 /** The refused lines of a device batch. */

@@ -1,7 +1,7 @@
-/// A Carillon release number, such as 0.9.0.
+/// A Carillon release number, such as 0.10.0.
 public struct ProgramVersion: Hashable, Sendable, CustomStringConvertible {
     /// The release of this build.
-    public static let current = ProgramVersion(0, 9, 0)
+    public static let current = ProgramVersion(0, 10, 0)
 
     var major: UInt8
     var minor: UInt8
