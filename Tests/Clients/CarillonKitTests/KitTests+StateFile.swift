@@ -23,7 +23,7 @@ extension KitTests {
     }
 
     /// With CARILLON_WRITE_GOLDEN=1 this first records the file if it is missing.
-    @Test(arguments: ["0.4", "0.5", "0.6", "0.7", "0.8", "0.9"])
+    @Test(arguments: ["0.4", "0.5", "0.6", "0.7", "0.8", "0.9", "0.10"])
     func aReleasedStateFileOpensWhole(release: String) async throws {
         let tests = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
             .deletingLastPathComponent()

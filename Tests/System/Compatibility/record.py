@@ -11,6 +11,7 @@ from pathlib import Path
 
 import phone_surface
 import put_data
+import run_data
 import stored_data
 import surface
 import swift_api
@@ -29,7 +30,7 @@ def record_data(binary: Path, release: Path, nodes: int) -> None:
     archive = release / f"stored-{nodes}.tar.xz"
     with Cluster(binary, release, nodes) as cluster:
         cluster.start()
-        requests = [*stored_data.write(cluster, int(time.time())), put_data.pause(cluster)]
+        requests = [*stored_data.write(cluster, int(time.time())), *run_data.write(cluster), put_data.pause(cluster)]
         time.sleep(EVENT_LOG_SECONDS)
         cluster.stop(cluster.names, kill=nodes > 1)
         options = ["--owner=0", "--group=0", "--numeric-owner", "-C", str(cluster.directory / "data")]

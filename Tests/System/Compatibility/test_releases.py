@@ -128,6 +128,10 @@ class Release09(Release08):
     release: Path = RELEASES / "0.9"
 
 
+class Release010(Release09):
+    release: Path = RELEASES / "0.10"
+
+
 class Release01(unittest.TestCase):
     def test_deprecated_fields(self) -> None:
         cluster = self.enterContext(Cluster(BINARY, RELEASES / "0.2", 3))

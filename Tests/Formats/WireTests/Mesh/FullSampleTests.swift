@@ -59,7 +59,7 @@ import Testing
         }
     }
 
-    @Test func thereAreRecordings() { #expect(Set(Self.recorded).isSuperset(of: ["0.8", "0.9"])) }
+    @Test func thereAreRecordings() { #expect(Set(Self.recorded).isSuperset(of: ["0.8", "0.9", "0.10"])) }
 
     @Test(arguments: recorded) func aReleaseIsReadAndWrittenInItsOwnLayout(release: String) throws {
         let (minor, frames) = try recording(of: release)

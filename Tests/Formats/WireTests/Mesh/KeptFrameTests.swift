@@ -34,8 +34,10 @@ import Wire
     }
 
     @Test(
-        arguments: [("0.2", 1), ("0.3", 2), ("0.4", 4), ("0.5", 5), ("0.6", 6), ("0.7", 7), ("0.8", 8), ("0.9", 9)]
-            as [(String, UInt8)])
+        arguments: [
+            ("0.2", 1), ("0.3", 2), ("0.4", 4), ("0.5", 5), ("0.6", 6), ("0.7", 7), ("0.8", 8), ("0.9", 9),
+            ("0.10", 10),
+        ] as [(String, UInt8)])
     func everyReleasedFrameIsReadAndWrittenAsItWas(release: String, minor: UInt8) throws {
         for (name, frame) in try frames(of: release) {
             let (header, write) = try read(frame, as: MeshHeader.minor)

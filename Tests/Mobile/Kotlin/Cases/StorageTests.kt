@@ -42,6 +42,8 @@ class StorageTests {
 
     fun aStateOfRelease09Opens() = expectOpens("0.9")
 
+    fun aStateOfRelease010Opens() = expectOpens("0.10")
+
     /** With CARILLON_WRITE_GOLDEN=1 this first records the file if it is missing. */
     private fun expectOpens(release: String) {
         val fixture = File("Tests/Fixtures/releases/$release/android-state.json")
