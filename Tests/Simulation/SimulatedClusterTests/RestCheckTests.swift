@@ -19,6 +19,14 @@ import Testing
         #expect(check.restlessTurns == 1)
     }
 
+    @Test func adoptingShardsIsNoSpin() {
+        var check = RestCheck()
+        for adopted in Array(1...100) + [100, 100] as [UInt64] {
+            check.countTurn(isNextDue: true, tokens: 0, waiting: 0, unread: 0, adopted: adopted)
+        }
+        #expect(check.restlessTurns == 2)
+    }
+
     @Test func aQueueThatStaysOrRefillsIsOne() {
         #expect(restlessTurns(waiting: Array(repeating: 5, count: 30)) == 30)
         #expect(restlessTurns(waiting: (0..<60).map { 5 - $0 % 2 }) == 30)

@@ -163,7 +163,9 @@ final class SimulatedNode {
 
     func countTurn(isNextDue: Bool) {
         let (tokens, waiting): (Int, Int) = (core.owner.status.tokenCount, core.owner.status.waitingCount)
-        rest.countTurn(isNextDue: isNextDue, tokens: tokens, waiting: waiting, unread: inbox.requests.count)
+        rest.countTurn(
+            isNextDue: isNextDue, tokens: tokens, waiting: waiting, unread: inbox.requests.count,
+            adopted: core.counters.failovers)
     }
 
     func announce(_ lease: SendingLease, at time: Int64) {
