@@ -68,6 +68,24 @@ import Testing
         #expect(problems == (isSentAgain ? [] : ["gets a second card of run 2"]))
     }
 
+    @Test func aLateTokenThatNamesNothingMayAwaitTheNextRun() throws {
+        var world = world([.put], seed: 1, nodes: 1)
+        world.advance(to: 4_000)
+        let phone = try #require(world.story?.backends?.phones.iPhones.first { $0.user == "person-0-1" })
+        let own = phone.activities[0]
+        let ledger = { (own.activity.caller as? PutCaller)?.ledger }
+        while own.activity.feed.readings.last?.isEnd == false || !own.running.isEmpty {
+            try #require(world.time < 60_000)
+            world.advance(to: world.time + 100)
+        }
+        let late = PhoneCards.Card(address: "late", isOnChannel: false, origin: nil, run: 1, startedAt: 0)
+        (late.number, late.joinedInstance) = (0, ledger()?.latestInstance)
+        own.add(late)
+        #expect(own.problemAtRest(mayHaveLostStarts: false)?.hasPrefix("shows the states [0], not []") == true)
+        late.joinedInstance? += 1
+        #expect(own.problemAtRest(mayHaveLostStarts: false) == nil)
+    }
+
     @Test func theChecksNoticeWhatAFaultyClusterWouldDo() throws {
         var world = world([.put, .identifyCards], seed: 1, nodes: 1)
         world.advance(to: 4_000)

@@ -228,6 +228,7 @@ final class BackendPhone {
                 card.awaitsRun = result.awaitsRun
                 if result.awaitsRun { untimelyTokens.early += 1 }
                 if result.ended { untimelyTokens.late += 1 }
+            case .registered(let result) where card.binding == .none: card.joinedInstance = result.instance
             default: break
             }
             card.needsRegistration = false

@@ -17,6 +17,8 @@ struct CallLedger {
     private var changes: Set<Int> = []
     private var numbersByEvent: [EventID: Int] = [:]
     private var instancesByRun: [Int: UInt32] = [:]
+    /// The highest instance in an ack.
+    private(set) var latestInstance: UInt32?
 
     /// An admin has reset the name, so the calls before no longer limit the later ones.
     mutating func restart() {
@@ -24,6 +26,7 @@ struct CallLedger {
         changes = []
         numbersByEvent = [:]
         instancesByRun = [:]
+        latestInstance = nil
     }
 
     mutating func recordSending(_ call: PollingReplica.Call) { sentRevision = max(sentRevision, call.revision) }
@@ -40,6 +43,7 @@ struct CallLedger {
         let text: String = "is \(result.rawValue) by state \(reading.number) of run \(reading.run)"
         results[result, default: 0] += 1
         revision = max(revision, call.revision)
+        latestInstance = max(latestInstance ?? 0, ack.instance)
         // Another run, an admin or the automatic end has come first, so this end has no card left for its state.
         let id: String = report.id.description
         let isPreempted: Bool = id == "carillon-replaced" || id.hasPrefix("carillon-") && interruptions.mayHaveCutShort

@@ -27,6 +27,8 @@ final class PhoneCards {
         var timestamp: Int64 = 0
         /// Whether the cluster did not know the run that its token names.
         var awaitsRun: Bool = false
+        /// The instance that its token has joined, if that named neither instance nor run.
+        var joinedInstance: UInt32?
         /// Whether it may stay beside another card (Docs/Put.md). Its token has named neither instance nor run, or only
         /// a run whose cards may have been removed before.
         var mayBeSurplus: Bool = false
@@ -197,7 +199,8 @@ final class PhoneCards {
 
     func problemAtRest(mayHaveLostStarts: Bool) -> String? {
         guard let latest = activity.feed.readings.last else { return "has not begun" }
-        let shown: [Card] = withoutPredecessors(running.filter { $0.number != nil && !isLeftWaiting($0) })
+        let shown: [Card] = withoutPredecessors(
+            running.filter { $0.number != nil && !isLeftWaiting($0) && !(latest.isEnd && awaitsNextRun($0)) })
         let (states, wanted): ([Int], [Int]) = (shown.compactMap(\.number), isOwed ? [latest.number] : [])
         guard states != wanted else { return nil }
         if shown.isEmpty, mayLackCard(of: latest.run, mayHaveLostStarts: mayHaveLostStarts) { return nil }
@@ -210,6 +213,14 @@ final class PhoneCards {
     /// After a reset, the late token of a finished run looks like an early one, and is removed only after an hour.
     func isLeftWaiting(_ card: Card) -> Bool {
         card.awaitsRun && card.run < activity.feed.readings.last?.run ?? 0 && activity.interruptions.wasReset
+    }
+
+    /// A late token that names nothing looks like that of a card which the app has started after the end. It waits for
+    /// the next run for ten minutes, which is longer than a story.
+    private func awaitsNextRun(_ card: Card) -> Bool {
+        guard let joined = card.joinedInstance, let latest = (activity.caller as? PutCaller)?.ledger.latestInstance
+        else { return false }
+        return joined > latest
     }
 
     /// Only a list shows that a start was lost, and only identified cards are listed.
