@@ -176,7 +176,7 @@ struct StartSelector {
         guard !facts.formerNames.isEmpty, !registry.areFormerNamesCommitted(of: facts.name) else { return }
         for former in StartTargets(recipients: facts.formerNames).names(app: facts.name.app)
         where plan.ledger.ordinal(of: former) == nil {
-            plan.uncommittedMoves.note(from: former, toRecord: ordinal)
+            plan.uncommittedMoves.link(former, toRecord: ordinal)
         }
     }
 

@@ -11,7 +11,7 @@ struct UncommittedMoves {
 
     var isEmpty: Bool { started.isEmpty }
 
-    mutating func note(from former: DeviceName, toRecord ordinal: Int) { started[former.hashValue] = ordinal }
+    mutating func link(_ former: DeviceName, toRecord ordinal: Int) { started[former.hashValue] = ordinal }
 
     func record(movedFrom former: DeviceName) -> Int? { isEmpty ? nil : started[former.hashValue] }
 }
