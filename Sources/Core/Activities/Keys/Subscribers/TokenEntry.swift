@@ -91,10 +91,11 @@ package final class TokenEntry: Subscriber {
 
     package func setServed(_ wasServed: Bool) { registrant = wasServed ? 0 : StartTime.number(of: producer) }
 
-    /// Sets the token's registration time to now, and its environment and run if they are given. Reports from APNs that
-    /// the token was dead at an earlier time then no longer apply.
-    package func renew(now: Moment, environment: Destination.Environment? = nil, run: UInt64? = nil) {
+    /// Sets the token's registration time to now, and its environment, run and label if they are given. Reports from
+    /// APNs that the token was dead at an earlier time then no longer apply.
+    package func renew(now: Moment, environment: Destination.Environment?, run: UInt64?, label: TokenRow.Label?) {
         var row = row
+        if row.awaitsRun { row.label = run ?? row.run == row.run ? label ?? row.label : label }
         updateNotes { ($0.followsSinceMilliseconds, $0.disputedSequence) = (followsSinceMilliseconds, 0) }
         row.registeredAtMilliseconds = max(row.registeredAtMilliseconds, now.wall)
         (row.environment, row.run) = (environment ?? row.environment, run ?? row.run)

@@ -121,7 +121,6 @@ package final class Registrar {
     /// Lets a token join the instance of the run that it has waited for. It stays as it is if that has no room.
     func move(waiting token: TokenEntry, to instance: UInt32) {
         let (row, keyState): (TokenRow, KeyState) = (token.row, token.keyState)
-        guard keyState.wholeTokenCount(of: instance) < context.settings.tokensPerActivityMax else { return }
         var input = RegisterInput(
             origin: 0, key: keyState.key, instance: instance, destination: token.destination, user: row.user,
             device: row.device)
@@ -129,6 +128,8 @@ package final class Registrar {
         // Without a label, it may be older than any of the device's cards.
         let role: CardSuccession.Role =
             row.label == nil ? .ordinary : cards.succession.role(of: input, in: keyState, instance: instance)
+        let hasRoom: Bool = keyState.wholeTokenCount(of: instance) < context.settings.tokensPerActivityMax
+        guard hasRoom || role == .successor && events.tokens.replaces(input, keyState, instance) else { return }
         // It keeps its time, so that a sign-out which this node has yet to hear of still covers it.
         let joining = NewToken(
             input: input, placement: .join(instance), role: role, mayBeLate: true,
@@ -301,9 +302,7 @@ package final class Registrar {
             registeredAtMilliseconds: new.registeredAt ?? registry.timeAfterSignOut(of: input.deviceName),
             user: input.user, device: input.device)
         (row.producer, row.run) = (input.producer, input.run)
-        if new.placement.wait != nil, let instance = input.instance, let generation = input.generation {
-            row.label = TokenRow.Label(instance: instance, generation: generation)
-        }
+        if new.placement.wait != nil { row.label = TokenRow.Label(of: input) }
         row.environment = environment
         row.isReplaced = role == .outdated
         if role != .givenUp { row.formerTokens = events.tokens.predecessors(of: destination, on: owner) }
@@ -335,9 +334,9 @@ package final class Registrar {
         events.tokens.remove(old.destination)
         events.signOutEnds.begin(for: old)
         let device: DeviceName = row.deviceName(app: old.destination.app)
-        let next: TokenEntry? =
-            row.run == nil ? named : events.tokens.tokenToEnd(of: device, instance: row.instance, keyState)
-        if let next { endRenewedCard(next) }
+        let latest: TokenEntry? =
+            row.run == nil ? nil : events.tokens.tokenToEnd(of: device, instance: row.instance, keyState)
+        if let next = latest ?? named { endRenewedCard(next) }
     }
 
     /// Explains the mistake if the supposed update token is a known token of another kind. APNs accepts updates for a
@@ -364,7 +363,9 @@ package final class Registrar {
     private func registerAgain(_ known: TokenEntry, as input: RegisterInput, isOwn: Bool) {
         let keyState = known.keyState
         let former: Destination = known.destination
-        known.renew(now: now, environment: isOwn ? input.destination.environment : nil, run: isOwn ? input.run : nil)
+        known.renew(
+            now: now, environment: isOwn ? input.destination.environment : nil, run: isOwn ? input.run : nil,
+            label: isOwn ? TokenRow.Label(of: input) : nil)
         let changesHost: Bool =
             context.settings.isInOtherEnvironment(former) != context.settings.isInOtherEnvironment(known.destination)
         retention.noteUse(keyState)

@@ -11,7 +11,13 @@ package struct TokenRow: Hashable {
         package var instance: UInt32
         package var generation: UInt16
 
-        package init(instance: UInt32, generation: UInt16) { (self.instance, self.generation) = (instance, generation) }
+        /// Nil unless the registration names both.
+        package init?(of input: RegisterInput) {
+            guard let instance = input.instance, let generation = input.generation else { return nil }
+            self.init(instance: instance, generation: generation)
+        }
+
+        init(instance: UInt32, generation: UInt16) { (self.instance, self.generation) = (instance, generation) }
     }
 
     static let layoutVersion: UInt8 = 2

@@ -14,6 +14,8 @@ import Wire
 
     init() throws { poller = try Poller() }
 
+    private init(tokensMax: Int) throws { poller = try Poller { $0.tokensPerActivityMax = tokensMax } }
+
     /// Opens run `a`.
     private func open(isSplit: Bool, _ fields: String...) throws {
         if isSplit {
@@ -254,12 +256,19 @@ import Wire
     }
 
     /// A partition hears its run's name only some seconds after an upgrade is complete.
-    @Test(arguments: [false, true]) func aSuccessorThatHasWaitedEndsTheOldCard(moves: Bool) throws {
+    @Test(arguments: [false, true], [false, true])
+    func aSuccessorThatHasWaitedEndsTheOldCard(moves: Bool, isLabeledLater: Bool) throws {
+        let test = try Self(tokensMax: moves ? 100 : 1)
+        try test.waitAsSuccessor(moves: moves, isLabeledLater: isLabeledLater)
+    }
+
+    private func waitAsSuccessor(moves: Bool, isLabeledLater: Bool) throws {
         try poller.cluster.addFollowers(50..<51)
         try poller.put(1, Self.audience)
         try forward(51, #""instance":1,"generation":1"#)
         try poller.cluster.ask(#""cards","action":"restart","activity":"match","user":"u50""#)
         poller.wait(seconds: 5)
+        if isLabeledLater { try forward(52, Self.a) }
         #expect(try forward(52, Self.a, #""instance":1,"generation":2"#) == "waits open-run-unnamed")
         if moves { poller.cluster.moveAll() }
         _ = pushes()
