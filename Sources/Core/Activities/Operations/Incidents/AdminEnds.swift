@@ -52,7 +52,7 @@ package struct AdminEnds {
     }
 
     private func respond(to input: AdminEndInput, after change: (KeyState) throws(Fault) -> Void) {
-        guard context.writableShard(of: input.key, input.origin) != nil else { return }
+        guard let shard = context.writableShard(of: input.key, input.origin) else { return }
         guard let keyState = keys.states[input.key] else { return context.outbox.refuse(input.origin, .unknownKey) }
         let count: Int = cards.census(of: keyState).cards
         do throws(Fault) {
@@ -61,6 +61,7 @@ package struct AdminEnds {
             keys.lockouts.review(keyState, now: context.now)
             splits.respond(to: input.origin, with: .cards(.changed(devices: count)), for: keyState)
         } catch {
+            guard !error.mayMeanDone else { return context.buffer.refuseAsDone(input.origin, error, in: shard) }
             context.outbox.refuse(input.origin, error.code, error.detail, at: error.place)
         }
     }

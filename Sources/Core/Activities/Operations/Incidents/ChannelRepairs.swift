@@ -53,6 +53,7 @@ package struct ChannelRepairs {
             try change(entry.app)
             context.buffer.respondAfterWrites(shard, input.origin, .cards(.changed(devices: 0)))
         } catch {
+            guard !error.mayMeanDone else { return context.buffer.refuseAsDone(input.origin, error, in: shard) }
             context.outbox.refuse(input.origin, error.code, error.detail, at: error.place)
         }
     }

@@ -95,6 +95,7 @@ package final class SplitActivities {
             feed.respond(to: input.origin, with: reply)
             deadline = .distantPast
         } catch {
+            guard !error.mayMeanDone else { return context.buffer.refuseAsDone(input.origin, error, in: shard) }
             context.outbox.refuseWithoutRetry(input.origin, error)
         }
     }

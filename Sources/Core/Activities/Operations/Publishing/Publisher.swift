@@ -70,6 +70,9 @@ package final class Publisher {
         switch checks.admit(&event, key, keyState) {
         case .failure(let fault):
             noteRefusal(fault, of: event, keyState)
+            if let keyState, event.event != .update, fault.mayMeanDone {
+                return context.buffer.refuseAsDone(event.origin, fault, in: keyState.shard)
+            }
             context.outbox.refuse(event.origin, fault.code, fault.detail, at: fault.place)
         case .success(let instance):
             guard let keyState = keyState ?? events.keys.makeKeyState(key, app: event.app, by: event.producer) else {
@@ -166,7 +169,12 @@ package final class Publisher {
             case .failure(let fault):
                 noteRefusal(fault, of: event, keyState)
                 let place = fault.place.isEmpty ? key.kind.name : fault.place
-                return context.outbox.refuse(channel.origin, fault.code, fault.detail, at: place)
+                guard event.event != .update, fault.mayMeanDone else {
+                    return context.outbox.refuse(channel.origin, fault.code, fault.detail, at: place)
+                }
+                return context.buffer.refuseAsDone(
+                    channel.origin, Fault(fault.code, fault.detail, at: place),
+                    in: context.shards.shard(of: channel.key), and: context.shards.shard(of: activity.key))
             case .success(let instance): halves.append((event, keyState, instance))
             }
         }

@@ -1,7 +1,7 @@
 package import CarillonActivityTypes
 package import CarillonCoreTypes
 package import CarillonPrimitives
-import Codes
+package import Codes
 package import Wire
 
 /// Collects writes into batches, and holds effects back until their batch is committed.
@@ -54,6 +54,18 @@ package final class WriteBuffer {
     /// Responds once all of the shard's writes so far are committed.
     package func respondAfterWrites(_ shard: UInt16, _ origin: UInt64, _ reply: Reply) {
         afterWrites(shard, .reply(origin: origin, reply))
+    }
+
+    /// Refuses a request whose own first attempt may be the reason, such as an end that finds its activity ended. The
+    /// caller then stops retrying, so that attempt must be committed first, or a failover could lose it unnoticed.
+    package func refuseAsDone(_ origin: UInt64, _ fault: Fault, in shard: UInt16, and other: UInt16? = nil) {
+        assert(fault.mayMeanDone, "\(fault) need not wait")
+        let second: UInt16 = other ?? shard
+        guard !storeIsFailing || shards.isCommitted(shard) && shards.isCommitted(second) else {
+            return outbox.refuseNotStored(origin)
+        }
+        outbox.counters.refused += 1
+        afterWrites(shard, and: second, .reply(origin: origin, .refused(fault, retryMilliseconds: nil)))
     }
 
     package func isCommitted(_ batch: UInt64, in shard: UInt16) -> Bool { batch <= shards[shard].committed }
@@ -179,7 +191,7 @@ package final class WriteBuffer {
         outbox.emit(.notice(.storeFailed(batch: batch)))
         let refused = gate.removeEffects(from: batch) { effect in
             switch effect {
-            case .reply(_, .acknowledged), .reply(_, .acknowledgedBoth), .reply(_, .put): true
+            case .reply(_, .acknowledged), .reply(_, .acknowledgedBoth), .reply(_, .put), .reply(_, .refused): true
             default: false
             }
         }
@@ -202,4 +214,9 @@ package final class WriteBuffer {
         writes.removeAll { relinquished.contains($0.shard) }
         reserved.removeAll(in: relinquished)
     }
+}
+
+extension Fault {
+    /// Whether the retry of a start, an end or a move can get this because its first attempt has taken effect.
+    package var mayMeanDone: Bool { code == .ended || code == .superseded || code == .dismissed }
 }
