@@ -15,7 +15,7 @@ SEEDS_FOR_ALL_PAIRS: int = 1000
 
 def print_violations(file: Path) -> None:
     for violation in json.loads(file.read_text())["violations"]:
-        print(f"{violation['repeat']}  {violation['invariant']} at {violation['at_ms']} ms: {violation['text']}")
+        print(f"{violation['repeat']}  # {violation['invariant']} at {violation['at_ms']} ms: {violation['text']}")
 
 
 def check_pairs(folder: Path) -> bool:

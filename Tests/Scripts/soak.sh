@@ -35,15 +35,16 @@ if [[ $* =~ ^--incidents\ [1-9][0-9]*$ ]]; then
         exec .build/stories/release/carillonPackageTests.xctest --testing-library swift-testing --filter IncidentTests
 fi
 while [ $# -gt 0 ]; do
-    case "$1 ${2:-}" in
-    "--minutes "[1-9]*) minutes=$2 ;;
-    "--seeds "[1-9]*) seeds=$2 ;;
-    "--first "[0-9]*) first=$2 ;;
-    *)
+    # Bash would read a leading zero as octal, and a range as an error that skips the loop below.
+    if [[ ! "$1 ${2:-}" =~ ^(--(minutes|seeds|first)\ [1-9][0-9]{0,17}|--first\ 0)$ ]]; then
         echo "usage: Tests/Scripts/soak.sh [--minutes N] [--seeds N] [--first N]" \
             "| --stories N | --incidents N | --scenarios [PART...]" >&2
         exit 64
-        ;;
+    fi
+    case $1 in
+    --minutes) minutes=$2 ;;
+    --seeds) seeds=$2 ;;
+    --first) first=$2 ;;
     esac
     shift 2
 done
@@ -52,6 +53,9 @@ done
 if [ -z "${CARILLON_BINARY:-}" ]; then
     build_asserting carillon
     CARILLON_BINARY=.build/stories/release/carillon
+elif ! command -v "$CARILLON_BINARY" >/dev/null; then
+    echo "CARILLON_BINARY is not a program: $CARILLON_BINARY. A relative path counts from the repository's root." >&2
+    exit 66
 fi
 
 reports=$(mktemp -d)

@@ -11,8 +11,8 @@ enum SimulateCommand {
         details: """
             Each seed simulates a cluster with its network, disks, clocks, APNs, devices and producers, and injects \
             random faults. Most seeds also run a plan, a scripted sequence of faults. Half of them draw a set of \
-            features, which their backends, admins and phones use together. A run stops at the first invariant \
-            violation and prints the command that reproduces it.
+            features, which their backends, admins and phones use together. After the first invariant \
+            violation, no further seed begins. Each failed seed is printed with the command that reproduces it.
 
             With --mutants, each deliberate bug is enabled in turn to verify that an invariant detects it: first with \
             the seed that last found it, then with --seeds. Exits with status 1 if an invariant is violated or a \
@@ -31,7 +31,8 @@ enum SimulateCommand {
             .text(
                 "features", "LIST",
                 "Comma-separated features: any of \(Feature.allCases.map(\.rawValue).joined(separator: ", ")). By "
-                    + "default the seed selects them, unless --plan is given."),
+                    + "default the seed selects them, unless --plan or --mutant is given. A plan with its own workload "
+                    + "takes none."),
             .flag("trace", "Print every simulation event. Use with a single seed."),
             .flag("mutants", "Verify that every deliberate bug is detected within --seeds."),
             .text("mutant", "NAME", "Enable one deliberate bug."),
@@ -80,7 +81,7 @@ enum SimulateCommand {
         let parts = text.split(separator: ".", omittingEmptySubsequences: true).map { UInt64($0) }
         if parts.count == 1, let only = parts[0] { return only...only }
         guard parts.count == 2, let first = parts[0], let last = parts[1], first <= last, last - first < 1 << 32 else {
-            throw Fault(.badOptionValue, "--seeds expects a range A..B, got '\(Printable.text(text))'")
+            throw Fault(.badOptionValue, "--seeds expects a range A..B with A at most B, got '\(Printable.text(text))'")
         }
         return first...last
     }

@@ -5,6 +5,7 @@ package enum Feature: String, CaseIterable, Sendable {
     case events
     /// Two replicas poll their data and call `put` and `end`, sometimes late.
     case put
+    /// A backend creates broadcast channels itself, and publishes to them.
     case ownChannels = "own-channels"
     case topics
     case timelines
@@ -29,7 +30,9 @@ package enum Feature: String, CaseIterable, Sendable {
     /// `priority_10_per_hour`, with backends that exceed it.
     case priorityLimit = "priority-limit"
     case repeatPriority5 = "repeat-priority-5"
+    /// `reserve_channels`: the last channels are kept for large audiences.
     case reserveChannels = "reserve-channels"
+    /// `makes_channels`: a producer's first event creates its channel.
     case makesChannels = "makes-channels"
 
     // Phones.
