@@ -45,6 +45,9 @@ struct LeaseChecks: Sendable {
         askedBy[node][other] >= start && askedBy[node][other] < end
     }
 
+    /// `node` has read the request of one that was no member yet, and so has not noted its clock.
+    mutating func discountRequest(to node: Int, by other: Int) { askedBy[node][other] = .min / 2 }
+
     mutating func arrived(_ message: ControlMessage, from: Int, to node: Int, at time: Int64) {
         switch message {
         case .coordination(.lease(let request, _, let milliseconds, _, _)):

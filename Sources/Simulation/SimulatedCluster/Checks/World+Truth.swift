@@ -275,6 +275,15 @@ extension World {
         fail(.restartIsSeen, coordinator, "gives a lease to a run of \(node.name) that the log does not know")
     }
 
+    /// Notes if the request is one whose clock the coordinator does not count.
+    mutating func noteLeaseRequest(from sender: NodeID, to coordinator: SimulatedNode, _ now: Moment) {
+        if !coordinator.core.hasQuorum(now: now) { coordinator.turnedAwayAt = time }
+        guard coordinator.core.state.members[sender] == nil,
+            let stranger = nodes.first(where: { $0.isUp && $0.core.identity?.id == sender })
+        else { return }
+        checks.leases.discountRequest(to: coordinator.index, by: stranger.index)
+    }
+
     /// I23: a node gets no lease if more of the nodes in contact with the coordinator agree on another time than on the
     /// node's.
     private mutating func checkClock(of node: SimulatedNode, grantedBy coordinator: SimulatedNode) {

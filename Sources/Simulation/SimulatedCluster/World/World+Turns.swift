@@ -86,7 +86,7 @@ extension World: PipelineIO {
         let node: SimulatedNode = node
         guard !node.inbox.control.isEmpty else { return false }
         while let (message, header) = node.inbox.control.removeFirst() {
-            if case .coordination(.leaseRequest) = message, !node.core.hasQuorum(now: now) { node.turnedAwayAt = time }
+            if case .coordination(.leaseRequest) = message { noteLeaseRequest(from: header.sender, to: node, now) }
             node.core.handle(.control(message, header), now: now)
         }
         return true
