@@ -31,6 +31,9 @@ extension NodeCore {
     /// A summary of what `OwnerCore` found in all the shards that it has loaded since the node started.
     package var adopted: RecoverySummary { run?.failover.adopted ?? RecoverySummary() }
 
+    /// How many shards wait to be loaded, plus the requests that wait for them.
+    package var loadBacklog: Int { run?.loader.activated.count ?? 0 }
+
     /// Whether the coordinator sent a snapshot or entry that needs a newer release. The node then stops taking part.
     package var isLeftBehind: Bool { log.isLeftBehind }
 

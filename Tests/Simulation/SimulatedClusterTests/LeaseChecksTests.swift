@@ -1,3 +1,4 @@
+import CarillonCluster
 import Testing
 import Wire
 
@@ -24,6 +25,20 @@ import Wire
         #expect(leader(heardFrom: [1]).excess(0, voters: 3, at: 14_000) == nil)
         #expect(leader(heardFrom: []).excess(0, voters: 3, at: 14_000) ?? 0 > 0)
         #expect(leader(heardFrom: []).excess(0, voters: 1, at: 14_000) == nil)
+    }
+
+    @Test(arguments: [false, true]) func onlyAMembersRequestShowsItsClock(isMember: Bool) throws {
+        var options = SimulationOptions()
+        (options.nodes, options.plan, options.faults) = (3, NemesisPlan.none, [])
+        var world = World(seed: 1, options: options)
+        world.advance(to: 5_000)
+        let pairs = (0..<3).flatMap { node in (0..<3).map { (node, $0) } }
+        let (leader, asker) = try #require(pairs.first { world.checks.leases.asked($0, by: $1, from: 0, until: .max) })
+        // A node of a cluster that has not formed knows no member.
+        let reader = isMember ? world.nodes[leader] : World(seed: 1, options: options).nodes[leader]
+        let id = try #require(world.nodes[asker].core.identity?.id)
+        world.noteLeaseRequest(from: id, to: reader, reader.now(world.time))
+        #expect(world.checks.leases.asked(leader, by: asker, from: 0, until: .max) == isMember)
     }
 
     @Test func aLeaseCountsFromItsRequest() {

@@ -19,10 +19,10 @@ import Testing
         #expect(check.restlessTurns == 1)
     }
 
-    @Test func adoptingShardsIsNoSpin() {
+    @Test func loadingShardsAndServingTheirRequestsIsNoSpin() {
         var check = RestCheck()
-        for adopted in Array(1...100) + [100, 100] as [UInt64] {
-            check.countTurn(isNextDue: true, tokens: 0, waiting: 0, unread: 0, adopted: adopted)
+        for unloaded in (1...100).reversed() + [1] {
+            check.countTurn(isNextDue: true, tokens: 0, waiting: 0, unread: 0, unloaded: unloaded)
         }
         #expect(check.restlessTurns == 2)
     }

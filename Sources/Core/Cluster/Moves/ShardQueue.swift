@@ -22,6 +22,7 @@ struct ShardQueue {
     private var requestCounts: [UInt16: Int] = [:]
 
     var isEmpty: Bool { unread.isEmpty && requests.isEmpty }
+    var count: Int { unread.count + requests.count }
     var isFull: Bool { requests.count >= Self.requestsMax }
 
     mutating func add(_ shard: UInt16) {

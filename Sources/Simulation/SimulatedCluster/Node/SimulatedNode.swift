@@ -165,7 +165,7 @@ final class SimulatedNode {
         let (tokens, waiting): (Int, Int) = (core.owner.status.tokenCount, core.owner.status.waitingCount)
         rest.countTurn(
             isNextDue: isNextDue, tokens: tokens, waiting: waiting, unread: inbox.requests.count,
-            adopted: core.counters.failovers)
+            unloaded: core.loadBacklog)
     }
 
     func announce(_ lease: SendingLease, at time: Int64) {
