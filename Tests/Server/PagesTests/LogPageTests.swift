@@ -49,7 +49,7 @@ import Wire
     /// The refusal is from the time 100,000.
     @Test(arguments: [
         (99_999, "", true), (100_000, "", false), (99_990, "before-accepted", false), (100_000, "after-accepted", true),
-        (100_001, "after-accepted", false),
+        (100_001, "after-accepted", true), (100_050, "after-accepted", true), (100_051, "after-accepted", false),
     ])
     func aLaterAcceptedCallSettlesARefusal(calledAt: Int, order: String, isVerdict: Bool) {
         var (report, entry): (LogReport, LoggedEvent) = (LogReport(), LoggedEvent())

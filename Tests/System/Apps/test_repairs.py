@@ -2,6 +2,7 @@
 
 import json
 import re
+import time
 import unittest
 
 from harness import APP, BINARY, wait_for
@@ -90,6 +91,7 @@ class RepairTests(unittest.TestCase):
         expect(1, is_verdict=False)
         bench.call(f"POST {APP}/batch", {"events": [good, bad]})
         expect(2, is_verdict=True)
+        time.sleep(0.1)  # `why` takes a call within 50 ms of the batch for the batch's own.
         self.assertEqual(bench.call(f"PUT {ORDER}", call)["result"], "unchanged")
         expect(2, is_verdict=False)
 

@@ -9,6 +9,9 @@ struct RefusedEvents {
     private static let nameBytesMax: Int = 1_600
     private static let groupsMax: Int = 4
     private static let retryMilliseconds: Int64 = 60_000
+    /// How far the owner's clock may be ahead of the one that timed a refusal. Even on one node they differ, because
+    /// the core does not follow the wall clock's small changes.
+    private static let skewMilliseconds: Int64 = 50
 
     private let text: String
     private let keys: [KeyListRow]
@@ -76,11 +79,11 @@ struct RefusedEvents {
     }
 
     /// Whether a later event or call was accepted. Within one millisecond it counts as later, unless the node that
-    /// refused the event knows the order.
+    /// refused the event knows the order. If it knows of an earlier call, a time just after the refusal is that call's.
     private static func isOvertaken(_ refusal: LoggedEvent, by key: KeyListRow) -> Bool {
         switch refusal.order {
         case .beforeAccepted: true
-        case .afterAccepted: acceptance(of: key) > refusal.time
+        case .afterAccepted: acceptance(of: key) - skewMilliseconds > refusal.time
         case nil: acceptance(of: key) >= refusal.time
         }
     }
