@@ -169,8 +169,8 @@ def add_cpu_ratio(report: Report, name: str, cost: Cost, reference: Cost, limit:
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="Deploy/bench.sh polling", description=__doc__)
     parser.add_argument(
-        "--baseline", type=Path, metavar="BINARY", required=True,
-        help="the build that gets the plain updates; the targets are relative to 0.7",
+        "--baseline", type=Path, metavar="BINARY",
+        help="the build that gets the plain updates (default: the measured one); the targets are relative to 0.7",
     )
     parser.add_argument(
         "--scale", type=float, default=100, metavar="PERCENT",
@@ -180,6 +180,7 @@ def parse() -> argparse.Namespace:
     if not SCALE_MIN <= arguments.scale <= 100:
         parser.error(f"--scale must be {SCALE_MIN:g} to 100")
     arguments.binary = Path(os.environ.get("CARILLON_BINARY", ""))
+    arguments.baseline = arguments.baseline or arguments.binary
     for name, binary in (("CARILLON_BINARY", arguments.binary), ("--baseline", arguments.baseline)):
         if not (binary.is_file() and os.access(binary, os.X_OK)):
             parser.error(f"{name} must name an executable")
