@@ -10,8 +10,8 @@ python="$PWD/.build/python-api/bin/python"
 if ! "$python" -c 'import schemathesis, openapi_spec_validator, openapi_python_client' 2>/dev/null; then
     echo "Python packages to install into .build/python-api: schemathesis openapi-spec-validator openapi-python-client"
     /usr/bin/python3 -m venv .build/python-api
-    "$python" -m pip install --quiet --disable-pip-version-check 'schemathesis>=4,<5' 'openapi-spec-validator>=0.7,<1' \
-        'openapi-python-client>=0.28,<1'
+    "$python" -m pip install --quiet --disable-pip-version-check 'schemathesis>=4.32,<5' \
+        'openapi-spec-validator>=0.7,<1' 'openapi-python-client>=0.28,<1'
 fi
 carillon=${CARILLON_BINARY:-}
 if [ -z "$carillon" ]; then build_release; fi
@@ -76,7 +76,8 @@ END
 if [ -n "${CI:-}" ]; then set -- --seed 1 "$@"; fi
 # Streams have no end, and lines no form that schemathesis can write. What is well-formed may still be refused: lengths
 # count bytes, and some members go together.
-env -C "$home" "$python" -m schemathesis.cli run "$home/openapi.json" --url "$address" \
+env -C "$home" SCHEMATHESIS_HOOKS="$PWD/Tests/System/Clients/schemathesis_hooks.py" \
+    "$python" -m schemathesis.cli run "$home/openapi.json" --url "$address" \
     --header "Authorization: Bearer $token" \
     --exclude-path /v1/receipts --exclude-path '/v1/apps/{app}/events' \
     --exclude-path-regex '/changes$' \
