@@ -95,7 +95,7 @@ def status_of(address: str, port: int, path: str, token: str, body: object = Non
 
 
 def balance(addresses: list[str], attempt: Callable[[str], int]) -> None:
-    """Like a load balancer, it tries another node only if one is unreachable or unavailable."""
+    """Tries another node only after what callers must retry during a roll: 503, 504 and broken connections."""
     deadline = time.monotonic() + 30
     for address in itertools.cycle(random.sample(addresses, len(addresses))):
         try:
@@ -104,6 +104,6 @@ def balance(addresses: list[str], attempt: Callable[[str], int]) -> None:
             status = 503
         if status == 200:
             return
-        if status != 503 or time.monotonic() > deadline:
+        if status not in (503, 504) or time.monotonic() > deadline:
             raise OSError(f"status {status} from {address}")
         time.sleep(0.1)
