@@ -30,6 +30,17 @@ import Testing
         #expect(report.shardsRecovered > 0 && report.usedFeatures.contains(.forget))
     }
 
+    /// An owner records its starts while it hears no replica, and then loses the shard.
+    @Test func aFailoverWithoutACrashMayLoseTheStartsOfUnidentifiedCards() {
+        var options = SimulationOptions()
+        (options.nodes, options.plan) = (3, .links)
+        options.features = FeatureSet([.events, .batch, .resets, .ios17, .ios18, .forwardedTokens])
+        var world = World(seed: 179_940_980_914_039, options: options)
+        let report = world.live()
+        #expect(report.violations.map(\.text) == [])
+        #expect(report.crashes == 0 && report.failovers > 0)
+    }
+
     @Test func aPhoneWhoseOnlyCardAwaitsAFinishedRunReportsTheMissingOne() throws {
         var world = world([.put, .identifyCards], seed: 1, nodes: 1)
         world.advance(to: 4_000)

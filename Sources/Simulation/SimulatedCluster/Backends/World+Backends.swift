@@ -40,7 +40,7 @@ extension World {
         while violation == nil, time <= min(story.calmAt, backoffEnd) { advance(to: time + 1_000) }
         advance(to: time + Story.latencyMilliseconds)
         repeatLostStarts(backends)
-        let mayHaveLostStarts: Bool = report.crashes + report.failovers > 0
+        let mayHaveLostStarts: Bool = report.crashes + nemesis.failovers > 0
         if let text = backends.phones.problemAtRest(mayHaveLostStarts: mayHaveLostStarts) {
             fail(.putsAreIdempotent, nil, text)
         }
