@@ -11,6 +11,7 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
     case release08 = 8
     case release09 = 9
     case release010 = 10
+    case release011 = 11
 
     /// The level of a cluster whose log has no `upgrade` command.
     package static let oldest: FeatureLevel = allCases[0]
@@ -29,6 +30,7 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
         case .release08: 8
         case .release09: 9
         case .release010: 10
+        case .release011: 11
         }
     }
 

@@ -29,6 +29,7 @@ package enum StoredLayout {
         case .release08: max(number, 9)
         case .release09: max(number, 10)
         case .release010: max(number, 11)
+        case .release011: max(number, 12)
         }
     }
 

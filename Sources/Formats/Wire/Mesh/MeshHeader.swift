@@ -3,7 +3,7 @@ public struct MeshHeader: Hashable, Sendable {
     /// Major version of the mesh protocol; frames of another one are refused.
     public static let major: UInt8 = 2
     /// The highest minor version that this program speaks; fields of higher ones are skipped.
-    public static let minor: UInt8 = 10
+    public static let minor: UInt8 = 11
     /// The minor version of release 0.2, which a node can be configured to speak. A cluster then stores nothing that
     /// 0.2 cannot read.
     public static let previousMinor: UInt8 = 1

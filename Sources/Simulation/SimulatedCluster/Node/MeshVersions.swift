@@ -4,7 +4,7 @@ internal import Wire
 /// quarter of the seeds without features, all start on that of an earlier release. A node is upgraded when it restarts.
 struct MeshVersions {
     /// The versions from which a rolling upgrade is supported.
-    static let earlier: [UInt8] = [8, 9]
+    static let earlier: [UInt8] = [9, 10]
 
     private var minors: [UInt8]
     private var dice: Dice
