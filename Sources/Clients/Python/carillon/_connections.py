@@ -9,6 +9,7 @@ import contextlib
 import importlib
 import time
 from collections.abc import AsyncGenerator, Iterable
+from typing import TypeVar
 
 import httpx
 
@@ -17,6 +18,7 @@ from ._transport import Attempt, Response
 
 _LAZY_MODULES: tuple[str, ...] = ("httpcore", "encodings.idna")
 _LAZY_ASYNC_MODULES: tuple[str, ...] = ("sniffio", "anyio._backends._asyncio")
+_Transport = TypeVar("_Transport", httpx.HTTPTransport, httpx.AsyncHTTPTransport)
 
 
 class HTTPTransport:
@@ -30,7 +32,7 @@ class HTTPTransport:
         if self._is_closed:
             raise RuntimeError("The client is closed")
         request = self._endpoints.request(attempt)
-        client = self._pop_idle() or httpx.Client(verify=self._endpoints.verify)
+        client = self._pop_idle() or _new_client(self._endpoints)
         try:
             responses = self._endpoints.responses(attempt, *_exchange(client, request, attempt.total_s))
         except BaseException as error:
@@ -67,7 +69,7 @@ class AsyncHTTPTransport:
         if self._is_closed:
             raise RuntimeError("The client is closed")
         request, pool = self._endpoints.request(attempt), await self._pool()
-        client = pool.pop_idle() or httpx.AsyncClient(verify=self._endpoints.verify)
+        client = pool.pop_idle() or _new_async_client(self._endpoints)
         try:
             async with asyncio.timeout(attempt.total_s):
                 result = await client.send(request)
@@ -127,6 +129,24 @@ class _Pool:
             self._is_closed = True
             while client := self.pop_idle():
                 await client.aclose()
+
+
+def _new_client(endpoints: Endpoints) -> httpx.Client:
+    mounts = _mounts(endpoints, httpx.HTTPTransport)
+    return httpx.Client(verify=endpoints.verify, mounts=mounts, trust_env=False)
+
+
+def _new_async_client(endpoints: Endpoints) -> httpx.AsyncClient:
+    mounts = _mounts(endpoints, httpx.AsyncHTTPTransport)
+    return httpx.AsyncClient(verify=endpoints.verify, mounts=mounts, trust_env=False)
+
+
+def _mounts(endpoints: Endpoints, kind: type[_Transport]) -> dict[str, _Transport | None]:
+    """Direct nodes are listed too, because httpx takes an origin with the default port for all ports of its host."""
+    return {
+        origin: kind(verify=endpoints.verify, proxy=proxy) if proxy else None
+        for origin, proxy in endpoints.proxies.items()
+    }
 
 
 def _import_early(names: Iterable[str]) -> None:

@@ -12,6 +12,7 @@ import httpx
 
 from ._encoding import encode
 from ._errors import RefusedError, UnavailableError, read_error, temporary_line_error, unsupported
+from ._proxies import choose_proxies
 from ._transport import Attempt, Request, Response
 
 _USER_AGENT: str = "carillon-client/0.10.0 (Python)"
@@ -61,6 +62,7 @@ class Endpoints:
             if "Authorization" in self._headers:
                 raise ValueError("headers cannot set Authorization, which carries the token. Use another header.")
             self._headers["Authorization"] = f"Bearer {token.strip()}"
+        self.proxies: dict[str, str | None] = choose_proxies(self._urls)
         self.verify: ssl.SSLContext
         if ca_file is not None:
             self.verify = ssl.create_default_context(cafile=ca_file)
