@@ -33,7 +33,7 @@ _JWT_HEADER = _base64(workload.encode({"alg": "HS256", "typ": "JWT"}))
 def jwt(number: int) -> str:
     claims = {
         "app": "football", "sub": f"user-{number}", "device": f"phone-{number}", "exp": int(time.time()) + 3600,
-        "topics": ["team."], "activities": ["match-"],
+        "topics": ["team."], "activities": ["match-", "match-*"],
     }
     signed = f"{_JWT_HEADER}.{_base64(workload.encode(claims))}"
     return f"{signed}.{_base64(hmac.digest(PHONE_SECRET.encode(), signed.encode(), 'sha256'))}"

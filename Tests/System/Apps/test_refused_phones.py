@@ -45,7 +45,7 @@ class RefusedPhoneTests(unittest.TestCase):
         bench.send("order/9", "start", {"step": 1}, "user=anna")
         wait_for("the refusal", lambda: self.why("anna").startswith("Carillon refused the update token for order/9"))
         for text in ("anna", "order/9"):
-            self.assertIn("No prefix in the claim activities matches 'order/9'", self.why(text).splitlines()[0])
+            self.assertIn("No entry in the claim activities matches 'order/9'", self.why(text).splitlines()[0])
         self.assertNotIn("Allow", self.why("anna"))
         for number in range(20):
             self.assertEqual(self.post(self.sign("flood"), f"activities/{number}/tokens", {"token": "ab" * 32}), 403)

@@ -27,7 +27,7 @@ def start(cluster: Cluster) -> None:
 
 def response(cluster: Cluster, case: str, line: str, body: Any = None, **changes: Any) -> Iterator[str]:
     claims = {"app": "cricket", "sub": "ann", "device": "phone", "exp": time.time() + 600}
-    token = sign(claims | {"topics": ["team."], "activities": ["match"]} | changes, SECRET)
+    token = sign(claims | {"topics": ["team."], "activities": ["match", "match*"]} | changes, SECRET)
     method, path = line.split()
     with contextlib.closing(http.client.HTTPConnection(*cluster.address("n1", "PHONES"), timeout=60)) as connection:
         connection.request(method, f"{APP}/{path}", body and json.dumps(body), {"Authorization": f"Bearer {token}"})

@@ -14,14 +14,17 @@ def sign_phone_jwt(
     key: str, *, app: str, user: str, device: str, topics: Sequence[str] = (), activities: Sequence[str] = (),
     ttl_s: Seconds = 3600, algorithm: Literal["HS256", "ES256", "EdDSA", "RS256"] = "HS256",
 ) -> str:
-    """Lets one device register itself, and use the topics and activities that have these prefixes.
+    """Lets one device register itself, and use these topics and activities.
+
+    An entry covers that name and those below it after a `/`. It is a prefix if it is empty or ends in `/`, `.`, `:` or
+    `*`, where `match*` is the prefix `match`.
 
     `key` is the text of the HS256 secret, or a PEM private key. The latter needs the extra `crypto`.
     """
     import jwt  # It loads the cryptography package, which most callers never need.
 
     if isinstance(topics, str) or isinstance(activities, str):
-        raise TypeError("topics and activities must be lists of prefixes")
+        raise TypeError("topics and activities must be lists of names or prefixes")
     if not isinstance(user, str) or not isinstance(device, str) or not device:
         raise TypeError("user and device must be strings, and device must not be empty")
     if not 0 < seconds(ttl_s) <= _TTL_S_MAX:

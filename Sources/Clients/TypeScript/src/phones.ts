@@ -4,9 +4,12 @@ export interface PhoneJwtOptions {
   app: string;
   user: string;
   device: string;
-  /** Prefixes of the topics that the device may follow. */
+  /**
+   * The topics that the device may follow. An entry covers that name and those below it after a `/`. It is a prefix if
+   * it is empty or ends in `/`, `.`, `:` or `*`, where `match*` is the prefix `match`.
+   */
   topics?: readonly string[];
-  /** Prefixes of the activities and channels that it may use. */
+  /** The activities and channels that it may use, written like `topics`. */
   activities?: readonly string[];
   /** Default: 3600. */
   ttl_s?: number;
@@ -27,7 +30,7 @@ const ALGORITHMS = new Map([
 export async function signPhoneJwt(key: string, options: PhoneJwtOptions): Promise<string> {
   const { app, user, device, topics = [], activities = [], ttl_s = 3600, algorithm = "HS256" } = options;
   if (!Array.isArray(topics) || !Array.isArray(activities)) {
-    throw new TypeError("topics and activities must be lists of prefixes");
+    throw new TypeError("topics and activities must be lists of names or prefixes");
   }
   if (typeof user !== "string" || typeof device !== "string" || !device) {
     throw new TypeError("user and device must be strings, and device must not be empty");

@@ -18,6 +18,7 @@ package struct PhoneRequest {
     }
 
     package static let bodyBytesMax: Int = 65_536
+    private static let scopeField: String = "topic_prefixes"
 
     package let app: String
     private let call: APIRequest
@@ -55,8 +56,8 @@ package struct PhoneRequest {
     /// Converts the request to the `ProducerMessage` that the core handles. Throws if the body is invalid, or names a
     /// user, device, activity or topic that the JWT's `claims` do not allow.
     func message(body: JSONValue, _ claims: PhoneClaims, sequence: Int64) throws(Refused) -> ProducerMessage {
-        for (kind, name) in call.members.dropFirst() {
-            try Self.require(Array(name.utf8), in: claims.activities, claim: "activities", field: kind)
+        for (kind, name) in call.members.dropFirst() where !claims.activities.covers(Array(name.utf8)) {
+            throw Self.refusal(of: Array(name.utf8), by: claims.activities, field: kind)
         }
         let fields: [JSONValue.Member] = try Self.fields(of: body, claims)
         if action == .updateDevice { return try deviceUpdate(fields, claims, sequence: sequence) }
@@ -86,27 +87,44 @@ package struct PhoneRequest {
         if let name = call.query.first?.name {
             throw Refused(HTTPResponse(unknownMember: name, among: [], kind: "query parameter"))
         }
-        let scope = JSONValue.Member("topic_prefixes", .array(claims.topics.map(JSONValue.string)))
-        let given: [JSONValue.Member] = fields.filter { $0.name != scope.name || $0.value.array != nil }
-        let bytes: [UInt8] = Self.encode(given.contains { $0.name == scope.name } ? given : given + [scope])
+        let bytes: [UInt8] = Self.encode(Self.confine(fields, to: claims.topics))
         let line: DeviceLine
         do throws(WireFault) { line = try DeviceLine(bytes) } catch {
             throw Self.refusal(error.code, error.detail, field: error.field)
         }
-        let foreign = line.firstTopic { topic in claims.topics.contains { topic.starts(with: $0.utf8) } }
-        if let foreign { try Self.require(foreign.topic, in: claims.topics, claim: "topics", field: foreign.field) }
-        for prefix in line.topicPrefixes ?? [] {
-            try Self.require(prefix, in: claims.topics, claim: "topics", field: scope.name)
+        if let foreign = line.firstTopic(failing: claims.topics.covers(_:)) {
+            throw Self.refusal(of: foreign.topic, by: claims.topics, field: foreign.field)
+        }
+        if let foreign = line.topicPrefixes?.first(where: { !claims.topics.covers(allBeginningWith: $0) }) {
+            throw Self.refusal(of: foreign, by: claims.topics, field: Self.scopeField)
         }
         var lines = JSONLines()
         lines.append(bytes)
         return .devices(DeviceRequest(sequence: sequence, app: app, .update(lines)))
     }
 
-    private static func require(_ name: [UInt8], in prefixes: [String], claim: String, field: String) throws(Refused) {
-        guard !prefixes.contains(where: { name.starts(with: $0.utf8) }) else { return }
-        let text = String(decoding: name.prefix(Key.nameBytesMax), as: UTF8.self)
-        throw refusal(.phoneNotAllowed, "No prefix in the claim `\(claim)` matches '\(text)'", field: field)
+    /// Makes a device update's `topics` replace just the topics that the claim permits, unless the phone has chosen
+    /// its own `topic_prefixes`.
+    private static func confine(_ fields: [JSONValue.Member], to claim: NameClaim) -> [JSONValue.Member] {
+        let body: JSONValue = .object(fields)
+        guard body[scopeField]?.array == nil else { return fields }
+        var confined: [JSONValue.Member] = fields.filter { $0.name != scopeField }
+        // No topic lies below a name of the greatest length.
+        let prefixes: [String] = claim.prefixes.filter { $0.utf8.count <= DeviceRequest.topicBytesMax }
+        confined.append(JSONValue.Member(scopeField, .array(prefixes.map(JSONValue.string))))
+        guard let listed = body["topics"]?.array else { return confined }
+        // No prefix selects a single topic, so those that the claim names are removed one by one.
+        let followed: [JSONValue] = listed + (body["add_topics"]?.array ?? [])
+        let kept = Set<[UInt8]>(followed.compactMap(\.string).map { Array($0.utf8) })
+        let dropped: [JSONValue] = claim.names.filter { !kept.contains(Array($0.utf8)) }.map(JSONValue.string)
+        let given: JSONValue = body["remove_topics"] ?? .null
+        guard !dropped.isEmpty, let removed = given == .null ? [] : given.array else { return confined }
+        confined.removeAll { $0.name == "remove_topics" }
+        return confined + [JSONValue.Member("remove_topics", .array(removed + dropped))]
+    }
+
+    private static func refusal(of name: [UInt8], by claim: NameClaim, field: String) -> Refused {
+        refusal(.phoneNotAllowed, claim.reason(toRefuse: name.prefix(Key.nameBytesMax)), field: field)
     }
 
     private static func encode(_ fields: [JSONValue.Member]) -> [UInt8] { Array(JSONValue.object(fields).line.utf8) }

@@ -57,10 +57,10 @@ package struct PhoneClaims {
     /// The user's ID, from the claim `sub`. Empty for a device without a user.
     let user: String
     let device: String
-    /// The phone may follow only topics that begin with one of these prefixes.
-    let topics: [String]
-    /// The phone may use only activities and channels whose names begin with one of these prefixes.
-    let activities: [String]
+    /// The topics that the phone may follow.
+    let topics: NameClaim
+    /// The activities and channels that the phone may use.
+    let activities: NameClaim
 
     package var sender: PhoneSender { PhoneSender(app: app, user: user, device: device) }
 
@@ -80,8 +80,8 @@ package struct PhoneClaims {
         self.app = app
         user = try Self.identifier("sub", in: json, bytesMin: 0)
         device = try Self.identifier("device", in: json, bytesMin: 1)
-        topics = try Self.prefixes("topics", in: json, bytesMax: DeviceRequest.topicBytesMax)
-        activities = try Self.prefixes("activities", in: json, bytesMax: Key.nameBytesMax)
+        topics = try Self.names("topics", in: json, bytesMax: DeviceRequest.topicBytesMax)
+        activities = try Self.names("activities", in: json, bytesMax: Key.nameBytesMax)
     }
 
     private static func identifier(_ name: String, in json: JSONValue, bytesMin: Int) throws(Fault) -> String {
@@ -92,13 +92,13 @@ package struct PhoneClaims {
         return text
     }
 
-    private static func prefixes(_ name: String, in json: JSONValue, bytesMax: Int) throws(Fault) -> [String] {
-        guard let value = json[name], value != .null else { return [] }
+    private static func names(_ name: String, in json: JSONValue, bytesMax: Int) throws(Fault) -> NameClaim {
+        guard let value = json[name], value != .null else { return NameClaim(name, entries: []) }
         let texts: [String] = (value.array ?? []).compactMap(\.string).filter { $0.utf8.count <= bytesMax }
         guard texts.count == value.array?.count else {
-            throw fault(name, "must be an array of prefixes of up to \(bytesMax) bytes")
+            throw fault(name, "must be an array of names or prefixes of up to \(bytesMax) bytes")
         }
-        return texts
+        return NameClaim(name, entries: texts)
     }
 
     private static func fault(_ claim: String, _ rule: String) -> Fault {
