@@ -36,7 +36,6 @@ team_id = "SIMTEAM001"
 key_id = "SIMKEY0001"
 key_file = "data/simulator/AuthKey_SIMKEY0001.p8"
 phone_keys = ["HS256=phone.secret"]
-identify_cards = true
 renew_after_ms = {renewal}
 """
 

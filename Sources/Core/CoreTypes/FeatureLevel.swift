@@ -47,6 +47,8 @@ extension FeatureLevel {
         case android
         /// Starts with topics, several recipients or localized alerts, and the rows of start requests.
         case audiences
+        /// Comparing the nodes' hashes of their settings, which cover the defaults that 0.11 has turned on.
+        case builtInDefaults
         /// Keeping a `CardRecord` for each card on a device, and renewing cards before the eight-hour limit.
         case cards
         /// Pages of start records that say which of its activity's channels each card follows.
@@ -130,6 +132,7 @@ extension FeatureLevel {
                 .placementCommands, .raisedLimits, .tokenEnvironments, .transfer:
                 .release03
             case .android, .cardControl, .partitions: .release04
+            case .builtInDefaults: .release011
             case .channelMarks, .channelRepairs: .release010
             case .formerTokens: .release08
             case .successorCounts, .tokenRuns: .release010

@@ -9,7 +9,6 @@ environment = "simulator"
 team_id = "SIMTEAM001"
 key_id = "SIMKEY0001"
 key_file = "provider.p8"
-identify_cards = true
 [environment.simulator]
 send_host = "127.0.0.1"
 send_port = {APNS_PORT}

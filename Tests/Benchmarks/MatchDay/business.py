@@ -1,18 +1,17 @@
-"""A new installation whose clocks can be moved, and what a backend and its phones do with it."""
+"""A cluster whose clocks can be moved, and what a backend and its phones do with it."""
 
 import argparse
 import contextlib
 import json
 import struct
 import time
-import tomllib
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
 import workload
 from cpu_shares import memory_group
-from harness import ROOT, Processes, wait_for
+from harness import ROOT, wait_for
 from http_load import HTTPLoad, post
 from mock_apns import Record
 from mock_fcm import MockFCM
@@ -26,19 +25,6 @@ NODE_BYTES = 4 << 30
 class SlowProviders(MockFCM):
     STREAMS: int = 1000
     DELAY_MS: int = 200
-
-
-def recommended(binary: Path) -> dict[str, str]:
-    """The numbers and switches that `carillon init` writes, as variables."""
-    with Processes(binary) as processes:
-        processes.run("init")
-        settings = tomllib.loads((processes.directory / "cluster.toml").read_text())
-    [app], [producer] = settings["app"].values(), settings["producer"].values()
-    sections = {"APP_FOOTBALL": app, "PRODUCER_SCORES": producer, "BUDGET_APP": settings["budget"]["app"]}
-    return {
-        f"CARILLON_{name}_{key.upper()}": json.dumps(value)
-        for name, section in sections.items() for key, value in section.items() if isinstance(value, int)
-    }
 
 
 def event(activity: str, kind: str, serial: int, **fields: Any) -> str:
@@ -57,7 +43,8 @@ class Business:
         self._clock.write_bytes(bytes(24))
         self._skipped: int = 0
         self._memory: list[int] = []
-        variables = recommended(arguments.binary) | {
+        variables = {
+            "CARILLON_PRODUCER_SCORES_MAKES_CHANNELS": "true",
             "LD_PRELOAD": self._providers.library(ROOT / "Tests/Tools/faulty-machine.c"),
             "CARILLON_MACHINE_FILE": str(self._clock),
             "CARILLON_APP_FOOTBALL_FCM_KEY_FILE": str(self._providers.key_file),

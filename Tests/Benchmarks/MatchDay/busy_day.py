@@ -1,4 +1,4 @@
-"""Plays the busiest day of three businesses on a new installation's settings (Docs/Performance.md). Run it as root.
+"""Plays the busiest day of three businesses on the default settings (Docs/Performance.md). Run it as root.
 
 CARILLON_BINARY names the build to measure. --devices is the shop's orders a day, and scales the others alike.
 """

@@ -138,7 +138,7 @@ class Nodes(Processes):
 
     def _configure(self, apns: MockAPNs, phones: str) -> None:
         (self.directory / "phone.secret").write_text(PHONE_SECRET)
-        phone_settings = 'identify_cards = true\nphone_keys = ["HS256=phone.secret"]' if phones else ""
+        phone_settings = 'phone_keys = ["HS256=phone.secret"]' if phones else ""
         text = CONFIGURATION.format(directory=apns.directory, port=apns.port, phone_settings=phone_settings)
         ports = free_ports()
         for name in self._names:

@@ -158,7 +158,7 @@ class PhoneListenerTests(unittest.TestCase):
         (bench.directory / "data/token").unlink()
         config = bench.directory / "cluster.toml"
         settings = 'phone_keys = ["HS256=secret"]\ncard_attribute = "link"'
-        config.write_text(config.read_text().replace("identify_cards = true", settings))
+        config.write_text(config.read_text().replace("[app.cricket]", f"[app.cricket]\n{settings}"))
         bench.override("NODE_N1_PHONES", f"tcp://127.0.0.1:{next(free_ports())}")
         bench.start()
         phone = bench.add_phone("ann")

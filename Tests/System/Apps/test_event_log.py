@@ -64,7 +64,6 @@ class EventLogTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.cluster = cls.enterClassContext(LoggingCluster(BINARY, RELEASES / "0.7", 3))
-        cls.cluster.override("CLUSTER_EVENT_LOG", "auto")
         cls.cluster.start()
 
     def refuse_everywhere(self, name):
@@ -177,11 +176,11 @@ class EventLogTests(unittest.TestCase):
 
 
 class MemoryTests(unittest.TestCase):
-    def test_an_existing_installation_uses_the_disk_only_when_told(self):
+    def test_the_disk_is_used_unless_memory_is_chosen(self):
         cluster = self.enterContext(LoggingCluster(BINARY, RELEASES / "0.7", 1))
         cluster.start()
-        self.assertEqual((cluster.report()["nodes"][0]["is_on_disk"], cluster.files()), (False, []))
-        for storage, is_on_disk in (("auto", False), ("disk", True), ("memory", False)):
+        self.assertTrue(cluster.report()["nodes"][0]["is_on_disk"])
+        for storage, is_on_disk in (("memory", False), ("auto", True)):
             cluster.override("CLUSTER_EVENT_LOG", storage)
             cluster.restart("n1")
             self.assertEqual(cluster.report()["nodes"][0]["is_on_disk"], is_on_disk)

@@ -86,7 +86,6 @@ class OneNodeTests(unittest.TestCase):
     def setUpClass(cls) -> None:
         cls.nodes = cls.enterClassContext(Nodes(1))
         cls.nodes.use_tls()
-        cls.nodes.override("APP_CRICKET_IDENTIFY_CARDS", "true")
         cls.nodes.override("LIMITS_PHONE_REQUESTS_PER_MINUTE", "20")
         cls.nodes.override("LIMITS_PHONE_TOKENS_PER_DAY", "3")
         cls.nodes.override("NETWORK_TRUSTED_PROXIES", "127.0.0.1")

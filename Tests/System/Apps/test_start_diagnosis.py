@@ -12,7 +12,7 @@ START = {"aps": {"event": "start", "content-state": {}, "attributes-type": "Matc
 
 
 class StartDiagnosisTests(unittest.TestCase):
-    def begin(self, setting):
+    def begin(self, setting=""):
         self.cluster = self.enterContext(Cluster(BINARY, RELEASES / "0.2", nodes=1))
         file = self.cluster.directory / "cluster.toml"
         file.write_text(file.read_text().replace("[app.cricket]", f"[app.cricket]\n{setting}"))
@@ -40,7 +40,7 @@ class StartDiagnosisTests(unittest.TestCase):
         self.assertRegex(self.cluster.run(f"why {text}", statuses=(status,)).splitlines()[0], pattern)
 
     def test_the_reason_comes_first(self):
-        self.begin("identify_cards = true")
+        self.begin()
         for user, token in zip(("on", "quits", "leaves", "two"), self.tokens(4), strict=True):
             self.follow(user, ["mixed"], token, os_version="18.2")
         self.follow("off", ["mixed", "alone"], "ab" * 32, activities_enabled=False)
@@ -77,13 +77,13 @@ class StartDiagnosisTests(unittest.TestCase):
         # A new simulator lacks the channel, so the import leaves it out.
         backup = self.cluster.directory / "backup.ndjson"
         self.cluster.run(f"export {backup}")
-        self.begin("identify_cards = true")
+        self.begin()
         self.cluster.run(f"import {backup}")
         for text in ("on", "mixed"):
             self.expect(text, 1, "of mixed no longer changes?, because (its|their) broadcast channel was lost")
 
     def test_an_id_of_an_earlier_run_is_named(self):
-        self.begin("identify_cards = true")
+        self.begin()
         self.follow("ann", [], self.tokens(1)[0])
         path, update = f"POST {APP}/activities/order/events", {"aps": {"event": "update", "content-state": {"n": 1}}}
         for run in ("first", "second"):
@@ -106,7 +106,7 @@ class StartDiagnosisTests(unittest.TestCase):
         return self.cluster.run(command, statuses=(0, 1))
 
     def test_everyday_causes_are_named(self):
-        self.begin("identify_cards = true")
+        self.begin()
         topics = {"idle": [], "typo": [], "ends": ["u2"], "stays": ["u2"], "gone": ["u2"], "booked": [], "fan": ["cup"]}
         for (user, followed), token in zip(topics.items(), self.tokens(len(topics)), strict=True):
             self.follow(user, followed, token, os_version="17.4" if user == "ends" else "18.2")
@@ -139,7 +139,7 @@ class StartDiagnosisTests(unittest.TestCase):
         self.says("stays", "no longer follows a topic of u2. Its card still gets updates")
 
     def test_a_restarted_simulator_has_forgotten_its_tokens(self):
-        self.begin("")
+        self.begin()
         self.follow("ann", [], self.tokens(1)[0])
         self.cluster.stop(["simulator"], kill=False)
         self.cluster.start_simulator([])
@@ -150,7 +150,7 @@ class StartDiagnosisTests(unittest.TestCase):
             self.assertNotIn("Xcode", answer)
 
     def test_null_fields_do_not_refuse_an_event(self):
-        self.begin("")
+        self.begin()
         self.follow("ann", [], self.tokens(1)[0])
         nulls = {"stale-date": None, "dismissal-date": None, "relevance-score": None}
         body = {"aps": nulls | START["aps"] | {"alert": ALERT | {"sound": None}}}

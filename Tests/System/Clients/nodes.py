@@ -64,7 +64,6 @@ class Nodes(Cluster):
         self._variables |= {
             "CARILLON_APP_CRICKET_SCHEMA_FILE": "schema.json",
             "CARILLON_APP_CRICKET_PHONE_KEYS": ",".join(f"{name}={name}.key" for name in self.phone_keys),
-            "CARILLON_APP_CRICKET_IDENTIFY_CARDS": "true",
             "CARILLON_APP_CRICKET_FCM_KEY_FILE": "data/simulator/service-account.json",
             "CARILLON_LIMITS_CREDIT": str(CREDIT),
             "CARILLON_DELIVERY_KEY_INTERVAL_MS": "100",

@@ -105,7 +105,6 @@ class Bench(Cluster):
     def __init__(self):
         super().__init__(BINARY, RELEASES / "0.2", 1)
         self._ahead = timedelta()
-        self.override("APP_CRICKET_IDENTIFY_CARDS", "true")
         self.override("DELIVERY_KEY_INTERVAL_MS", "100")
         self.override("SIMULATOR_ANSWER_DELAY_MS", "0")
         self.set_clock(int(time.time()))

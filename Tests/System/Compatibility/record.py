@@ -61,8 +61,8 @@ def main() -> None:
     release.mkdir(exist_ok=True)
     for nodes, read in ((1, surface.one_node), (3, surface.three_nodes)):
         text = subprocess.check_output([binary, "config", "default", "--nodes", str(nodes)], text=True)
-        text = text.replace('fcm_key_file = ""', 'fcm_key_file = "data/simulator/service-account.json"')
-        text = text.replace('event_log = "memory"', 'event_log = "disk"')
+        text = text.replace('# fcm_key_file = ""', 'fcm_key_file = "data/simulator/service-account.json"')
+        text = text.replace('# event_log = "disk"', 'event_log = "disk"')
         (release / f"cluster-{nodes}.toml").write_text(re.sub(r"(?m)^(#.*)?\n", "", text))
         with Cluster(binary, release, nodes) as cluster:
             cluster.start()

@@ -28,6 +28,12 @@ RAISED_DEFAULTS = (
     "limits.tokens_per_activity", "limits.update_tokens", "producer.scores.device_tokens",
     "producer.scores.requests_per_second", "producer.scores.update_tokens",
 )
+# Defaults that 0.11 has changed, with an upgrade step in the changelog.
+CHANGED_DEFAULTS = (
+    "app.cricket.end_after_idle_s", "app.cricket.identify_cards", "app.cricket.reserve_channels",
+    "app.cricket.stale_after_s", "app.cricket.start_expiration_s", "budget.app.priority_10_per_hour",
+    "budget.app.repeat_priority_5", "cluster.event_log", "network.proxy_from_environment",
+)
 
 
 def default(setting: str, lines: set[str]) -> str:
@@ -66,6 +72,7 @@ class Release02(unittest.TestCase):
             old = default(setting, recorded)
             self.assertGreaterEqual(float(default(setting, found)), float(old), setting)
             recorded.remove(f"setting {setting} {old}")
+        recorded -= {f"setting {name} {old}" for name in CHANGED_DEFAULTS for old in ("0", "false", '"memory"')}
         self.assert_no_breaks(recorded - found)
 
     def test_data_of_one_node(self) -> None:

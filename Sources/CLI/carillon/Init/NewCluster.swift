@@ -65,7 +65,6 @@ struct NewCluster {
 
             [cluster]
             voters = ["\(node)"]   # list three once you have three nodes; further nodes need not vote
-            event_log = "auto"   # a new cluster keeps `carillon log` on disk
 
             [node.\(node)]
             producers = "\(producers)"   # ZeroMQ producers and the CLI
@@ -78,20 +77,8 @@ struct NewCluster {
             environment = "\(environment.rawValue)"\(hint)
             team_id = "\(teamID)"
             key_id = "\(keyID)"
-            key_file = "\(keyFile)"
-            stale_after_s = 3600        # a card turns stale an hour after its last event
-            end_after_idle_s = 28800    # and ends after eight hours without one
-            start_expiration_s = 1800   # APNs keeps a start for an offline phone this long
-            reserve_channels = true     # the last channels go to large audiences
-            identify_cards = true       # starts tell the app which activity they belong to\(phoneKeys)
+            key_file = "\(keyFile)"\(phoneKeys)
             \(android)
-
-            [network]
-            proxy_from_environment = true   # reach APNs through HTTPS_PROXY, if it is set
-
-            [budget.app]
-            priority_10_per_hour = 60   # per activity; further plain updates go at priority 5
-            repeat_priority_5 = true    # a locked phone may hold those back, so repeat the latest at 10
 
             # Your backend. Its HTTP token is in \(Self.tokenFile).
             [producer.\(Self.producer)]

@@ -15,6 +15,7 @@ _START_S: float = 60
 _STOP_S: float = 20
 _LOG_LINES: int = 15
 _DEFAULTS: dict[str, str] = {
+    "CARILLON_BUDGET_APP_REPEAT_PRIORITY_5": "false",  # Repeats would make a test depend on its timing.
     "CARILLON_DELIVERY_KEY_INTERVAL_MS": "20",
     "CARILLON_LIMITS_STARTS_PER_DEVICE_HOUR": "255",
     "CARILLON_SIMULATOR_ANSWER_DELAY_MS": "0",
@@ -69,9 +70,6 @@ class NodeProcess:
         )
         if result.returncode != 0:
             raise NodeError(f"carillon init exited with status {result.returncode}:\n{result.stderr}")
-        # Repeats would make a test depend on its timing. A node of 0.8 would refuse a variable that turns them off.
-        file = self._directory / "cluster.toml"
-        file.write_text(file.read_text().replace("repeat_priority_5 = true", "repeat_priority_5 = false"))
 
     def _start(self, settings: Mapping[str, str]) -> str:
         listeners = _free_listeners()

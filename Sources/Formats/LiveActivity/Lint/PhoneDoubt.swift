@@ -18,7 +18,7 @@ package enum PhoneDoubt: String, CaseIterable, Sendable {
             hasState: aps["content-state"]?.first == UInt8(ascii: "{"))
     }
 
-    /// The doubts about a linted payload. A start is taken to be kept for half an hour, as in a new installation.
+    /// The doubts about a linted payload. A start is taken to be kept for half an hour, the default.
     package static func all(in payload: [UInt8], _ report: PayloadReport, nowMilliseconds: Int64) -> [PhoneDoubt] {
         guard report.isAcceptable else { return [] }
         let turnsStaleSoon: Bool = report.staleDateSeconds ?? .max < nowMilliseconds / 1_000 + 1_800

@@ -112,7 +112,10 @@ extension Settings {
         settings.nodes = reader.readAll("node", entry("node"))
         if let entry = entry("this_node") { readThisNode(entry, into: &settings, &reader) }
         settings.apps = reader.readAll("app", entry("app"))
-        for index in settings.apps.indices { AppCredentials.read(&settings.apps[index], &reader) }
+        for index in settings.apps.indices {
+            AppCredentials.read(&settings.apps[index], &reader)
+            settings.apps[index].isIdleEndBuiltIn = !reader.knows("app.\(settings.apps[index].name).end_after_idle_s")
+        }
         settings.environments = readEnvironments(entry("environment"), &reader)
         settings.producers = reader.readAll("producer", entry("producer"))
         settings.admins = reader.readAll("admin", entry("admin"))

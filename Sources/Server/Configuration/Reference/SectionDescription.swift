@@ -21,7 +21,7 @@ struct SectionDescription: Sendable {
         case explained
         /// The settings are printed without explanations, with a pointer to the named section, which explains them.
         case like(String)
-        /// As in `.like`, but the lines are commented out, because the defaults rarely need changing.
+        /// As in `.like`, but the header is commented out too, because the defaults rarely need changing.
         case commented(like: String)
     }
 

@@ -6,14 +6,14 @@ extension Settings {
     public static let defaultFile = defaultFile(nodes: 3)
 
     /// A working configuration file with every setting, for `count` nodes on loopback named `n1`, `n2` and so on.
-    /// `count` is clamped to 1…9.
+    /// `count` is clamped to 1…9. Defaults are comments, so that a later release's defaults apply to the file.
     public static func defaultFile(nodes count: Int) -> String {
         let names = (1...min(max(count, 1), defaultNodesMax)).map { "n\($0)" }
         var text = opening(names)
         for var section in SectionDescription.all {
             // A one-node file leaves `voters` empty, so that nodes added later vote too: losing a lone voter would stop
             // the cluster.
-            if section.path == "cluster" { section.values["voters"] = .list(names.count > 1 ? names : []) }
+            if section.path == "cluster" { section.values["voters"] = names.count > 1 ? .list(names) : nil }
             text += "\n" + rendered(section)
             guard section.path == "node.NAME" else { continue }
             for (index, name) in names.enumerated().dropFirst() {
@@ -38,6 +38,7 @@ extension Settings {
             #     for name in \(all); do carillon node --config cluster.toml --name $name & done
             #     carillon status --config cluster.toml --watch --exit-when-healthy
             #
+            # - A setting that is commented out shows its default. Remove the # to change it.
             # - For a single-node cluster, keep one [node.NAME] section.
             # - CARILLON_SECTION_KEY overrides any setting, for example CARILLON_DELIVERY_CONNECTIONS=4.
             #   Separate list items with commas.
@@ -64,8 +65,7 @@ extension Settings {
             text += plainly(section.keys, section.values, at: section.examplePath)
         case .commented(let other):
             text += comment("These settings are described under [\(other)].")
-            let lines = plainly(section.keys, section.values, at: section.examplePath).split(separator: "\n")
-            text += lines.map { "# \($0)\n" }.joined()
+            text += "# " + plainly(section.keys, section.values, at: section.examplePath)
         }
         return text
     }
@@ -75,7 +75,8 @@ extension Settings {
     }
 
     private static func assignment(_ key: KeyDescription, _ values: [String: FieldValue]) -> String {
-        "\(key.name) = \(literal(values[key.name] ?? key.fallback))"
+        let line: String = "\(key.name) = \(literal(values[key.name] ?? key.fallback))"
+        return values[key.name] != nil || key.required ? line : "# " + line
     }
 
     private static func comment(_ text: String) -> String {

@@ -47,17 +47,19 @@ public struct AppSettings: Sendable, Hashable {
     /// Rules that choose an event's type in the schema: `*`, `NAME` or `PREFIX=NAME`. The first match wins.
     public var attributesTypes = ["*"]
     /// Seconds from an event to its default `stale-date`; 0: none.
-    public var staleAfterSeconds: Int = 0
+    public var staleAfterSeconds: Int = 3_600
     /// Seconds from an end event to its default `dismissal-date`. 0 dismisses immediately, and -1 adds no such date.
     public var dismissAfterSeconds: Int = -1
-    /// Seconds without an event after which Carillon ends an activity or channel; 0: never.
-    public var endAfterIdleSeconds: Int = 0
+    /// Seconds without an event after which Carillon ends an activity; 0: never.
+    public var endAfterIdleSeconds: Int = 28_800
+    /// Whether neither the file nor a variable has set `endAfterIdleSeconds`.
+    package var isIdleEndBuiltIn: Bool = true
     /// Seconds for which APNs stores a start for an offline phone; 0 uses the 8 hours of other events.
-    public var startExpirationSeconds: Int = 0
+    public var startExpirationSeconds: Int = 1_800
     /// The keys that verify the JWTs of phones, as `ALGORITHM=FILE`.
     package var phoneKeys: [String] = []
     /// Whether each start's attributes get a `carillon` object with the activity's name, instance and generation.
-    public var identifyCards: Bool = false
+    public var identifyCards: Bool = true
     /// The name of a string attribute of each start, to whose value the activity's name, instance and generation are
     /// also appended; empty for none.
     package var cardAttribute: String = ""
@@ -70,7 +72,7 @@ public struct AppSettings: Sendable, Hashable {
     /// Whether only this cluster creates channels for the app at APNs.
     public var exclusiveChannels = false
     /// Whether the last channels are kept for large audiences.
-    public var reservesChannels: Bool = false
+    public var reservesChannels: Bool = true
     /// Whether an event with the ID and payload of an earlier run's is sent.
     public var reusesEventIDs: Bool = false
     /// Milliseconds after its `end` at which a channel is deleted at APNs; 0: never.
@@ -82,7 +84,7 @@ public struct AppSettings: Sendable, Hashable {
     public init() {}
 
     /// The values of `stale_after_s`, `dismiss_after_s`, `end_after_idle_s` and `start_expiration_s`; empty if all four
-    /// have their defaults.
+    /// are turned off.
     package var lifecycleValues: [Int] {
         let values: [Int] = [staleAfterSeconds, dismissAfterSeconds, endAfterIdleSeconds, startExpirationSeconds]
         return values == [0, -1, 0, 0] ? [] : values

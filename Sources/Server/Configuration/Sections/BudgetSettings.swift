@@ -9,8 +9,8 @@ public struct BudgetSettings: Sendable, Hashable {
     /// The most requests per second of each app from all nodes together; 0 for no ceiling.
     public var clusterPerSecond: Double = 0
     /// The priority-10 events that a key may send per hour before its plain updates drop to priority 5; 0: no limit.
-    public var priority10PerHour: Int = 0
-    package var repeatsPriority5: Bool = false
+    public var priority10PerHour: Int = 60
+    package var repeatsPriority5: Bool = true
 
     /// Creates the default settings.
     public init() {}
@@ -47,7 +47,7 @@ extension BudgetSettings: SettingsSection {
             """
             Repeat a state of priority 5 at priority 10 to channels and to a phone's only card, because a locked \
             iPhone may hold it back. That is up to 27 times an hour, and less often for phones that may have \
-            frequent updates off. A new owner counts from zero. New installations turn it on.
+            frequent updates off. A new owner counts from zero.
             """),
     ]
 

@@ -9,7 +9,7 @@ public enum MeshProtocol: String, Sendable, CaseIterable {
 /// Where a node keeps its event log.
 package enum EventLogStorage: String, Sendable, CaseIterable {
     case memory, disk
-    /// On disk once the node has bootstrapped its cluster, or has met a node that uses the disk.
+    /// The same as `disk`.
     case auto
 }
 
@@ -29,7 +29,7 @@ public struct ClusterSettings: Sendable, Hashable {
     public var insecure = false
     /// Allows `insecure` on endpoints that other machines can reach.
     public var insecureForEveryone = false
-    package var eventLog: EventLogStorage = .memory
+    package var eventLog: EventLogStorage = .disk
 
     /// Creates the default settings.
     public init() {}
@@ -82,10 +82,7 @@ extension ClusterSettings: SettingsSection {
             """),
         .word(
             "event_log", \.eventLog,
-            """
-            Where the event log is kept. `disk` uses up to 16 MiB in `data_dir`. `auto` means `disk` once this node \
-            has bootstrapped a new cluster or met a node that uses the disk, and `memory` until then.
-            """),
+            "Where the event log is kept. `disk` uses up to 16 MiB in `data_dir`, and `auto` means the same."),
         .boolean(
             "insecure", \.insecure,
             """

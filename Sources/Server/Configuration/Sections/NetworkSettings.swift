@@ -4,7 +4,7 @@ internal import Loops
 package struct NetworkSettings: Sendable, Hashable {
     /// The text of the `proxy` setting. `ProxySelection` removes the credentials from it.
     var proxyText: String = ""
-    var proxyFromEnvironment: Bool = false
+    var proxyFromEnvironment: Bool = true
     var noProxy: [String] = []
     package var trustedProxies: [String] = []
 

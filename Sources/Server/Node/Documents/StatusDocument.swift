@@ -3,6 +3,8 @@ internal import CarillonAPNs
 internal import CarillonActivityTypes
 internal import CarillonCluster
 internal import CarillonConfiguration
+import CarillonCoordination
+import CarillonCoreTypes
 import CarillonDelivery
 internal import CarillonGateway
 internal import CarillonOverview
@@ -71,8 +73,11 @@ struct StatusDocument {
         status.timeMilliseconds = now.wall.milliseconds
         status.uptimeMilliseconds = now.boot - startedAtMilliseconds
         status.metrics = Metrics.top.values(readings)
+        let sharesDefaults: Bool = core.present.allSatisfy {
+            FeatureLevel(meshMinor: $0.member.minor).supports(.builtInDefaults)
+        }
         status.configuration = reloader.configuration.report(
-            settings, level: core.featureLevel, gaps: core.settingsGaps)
+            settings, level: core.featureLevel, sharesDefaults: sharesDefaults, gaps: core.settingsGaps)
         status.credentials = credentials.report.byKind
         let view = ClusterView(core, settings, reloader.nodeName, now: now)
         view.add(to: &status, core, health.conditions(view, gateway, readings.apns, now: now), mesh.peers)

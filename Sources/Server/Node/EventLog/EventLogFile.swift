@@ -18,7 +18,6 @@ struct EventLogFile {
         (path, self.bytesMax) = (directory + "/" + Self.name, bytesMax)
     }
 
-    var exists: Bool { access(path, F_OK) == 0 }
     private var draftPath: String { path + ".new" }
     /// An empty file, which a full disk can still hold.
     private var gapPath: String { path + ".gap" }

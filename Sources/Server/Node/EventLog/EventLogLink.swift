@@ -25,8 +25,6 @@ final class EventLogLink {
     private let jobs = Mailbox<EventLogWorker.Job>(capacity: jobsMax)
     private let documents: Mailbox<EventLogWorker.Document>
     private let ended = Latch()
-    /// Whether `cluster.event_log` is `auto`, and the node has not yet seen that its cluster uses the disk.
-    private var isUndecided: Bool
     private var openQueryCount: Int = 0
     private var collectAt: BootTime = .distantPast
     private var poll = PeerLogPoll()
@@ -47,7 +45,7 @@ final class EventLogLink {
             book: LogBook(activityKeepMilliseconds: Int64(settings.storage.activityKeepMilliseconds)),
             file: EventLogFile(directory: settings.node(parts.nodeName)?.dataDirectory ?? "."),
             storage: settings.cluster.eventLog, log: parts.log)
-        (feed, isUndecided) = (pipeline.core.owner.logFeed, settings.cluster.eventLog == .auto)
+        feed = pipeline.core.owner.logFeed
         (feed.isEnabled, pipeline.gateway.feedsEventLog) = (true, true)
         use(settings)
         record(.started, of: node, at: Clock.wallMilliseconds())
@@ -70,7 +68,7 @@ final class EventLogLink {
         for (peer, change) in peers.changes(in: pipeline.core.members.filter { $0.member.name != node }) {
             record(change, of: peer, at: now.wall.milliseconds)
         }
-        guard feed.hasRecentErasures || isUndecided else { return }
+        guard feed.hasRecentErasures else { return }
         for (request, peer) in poll.takeDue(pipeline.core, now: now.boot) {
             mesh.send(.forward(request), to: peer, now: now)
         }
@@ -97,11 +95,7 @@ final class EventLogLink {
     func receive(_ response: Forwarded, from peer: NodeID) {
         guard let news = poll.read(response, from: peer) else { return }
         erased.others += news.erased
-        if news.isOnDisk { chooseDisk() }
     }
-
-    /// Moves the log to the disk if `cluster.event_log` is `auto`.
-    func chooseDisk() { if isUndecided, jobs.post(.useDisk) { isUndecided = false } }
 
     /// Lets the worker write what is left, and waits briefly for it.
     func stop(now: Moment) {

@@ -12,7 +12,6 @@ struct EventLogWorker {
     /// What the core asks of the thread.
     enum Job: Sendable {
         case query(LogQuery, origin: UInt64)
-        case useDisk
         /// Applies the erasures of users, of the activities that this node has erased, and of those of its peers.
         case erase(ErasedUsers, own: [Key], others: [ErasedActivity])
     }
@@ -25,7 +24,7 @@ struct EventLogWorker {
     private static let retryMilliseconds: Int64 = 60_000
 
     private let node: String
-    private var usesDisk: Bool
+    private let usesDisk: Bool
     private let log: Logger
     private var book: LogBook
     private var file: EventLogFile
@@ -34,7 +33,7 @@ struct EventLogWorker {
 
     init(node: String, book: LogBook, file: EventLogFile, storage: EventLogStorage, log: Logger) {
         (self.node, self.book, self.file, self.log) = (node, book, file, log)
-        usesDisk = storage == .disk || storage == .auto && file.exists
+        usesDisk = storage != .memory
     }
 
     /// Runs until `jobs` is closed.
@@ -52,7 +51,6 @@ struct EventLogWorker {
             book.add(inbox.takeBatch(now: now))
             book.expire(now: now)
             for case .erase(let users, let own, let others) in batch { erase(users, own, others, now: now) }
-            for case .useDisk in batch { (usesDisk, retryAt) = (true, .min) }
             if isLast, retryAt != nil { retryAt = .min }
             save()
             for case .query(let query, let origin) in batch {

@@ -15,7 +15,7 @@ extension LogBook {
         switch query.view {
         case .erased:
             let page: ArraySlice<ErasedActivity> = erased.drop { $0.time < query.since ?? 0 }
-            return PeerLogNews(isOnDisk: isOnDisk, erased: Array(page.prefix(Self.erasedPerPage))).json
+            return PeerLogNews(erased: Array(page.prefix(Self.erasedPerPage))).json
         case .entries:
             let seen: Int64 = query.positions[node] ?? 0
             found = entries.filter { $0.number > seen && query.matches($0) }

@@ -6,11 +6,9 @@ internal import Wire
 
 /// What a node's event log tells those of its peers.
 struct PeerLogNews: TypedReport, Hashable {
-    var isOnDisk: Bool = false
     var erased: [ErasedActivity] = []
 
     mutating func code(_ fields: inout ReportCoder) {
-        fields.field("is_on_disk", &isOnDisk)
         fields.field("erased", &erased)
     }
 }

@@ -52,15 +52,20 @@ struct ConfigurationState {
     var readingTaken: UInt64 = 0
 
     /// The `configuration` object of the status document. `settings` are the ones in effect.
-    func report(_ settings: Settings, level: FeatureLevel, gaps: [String]) -> StatusReport.Configuration {
+    ///
+    /// - Parameter sharesDefaults: whether all members have this release's built-in defaults. If not, the same file
+    ///   gives them different hashes, so this node offers none for comparison.
+    func report(
+        _ settings: Settings, level: FeatureLevel, sharesDefaults: Bool, gaps: [String]
+    ) -> StatusReport.Configuration {
         let marks: [(String, String)] = settings.marks
         let fieldsMax: Int = JSONLimits.nodeReport.keysPerObjectMax
         let values = (settings.sharedValues as [(String, String)]) + (schemaMarks as [(String, String)])
         var report = StatusReport.Configuration()
-        report.metrics = Metrics.configuration.values(Settings.fingerprint(of: marks + values))
+        report.metrics = Metrics.configuration.values(sharesDefaults ? Settings.fingerprint(of: marks + values) : 0)
         report.sinceMilliseconds = sinceMilliseconds
         (report.needsRestart, report.differing) = (waiting.capped, gaps.capped)
-        report.sections = ReportMap(marks.prefix(fieldsMax).map { ($0.0, $0.1) })
+        if sharesDefaults { report.sections = ReportMap(marks.prefix(fieldsMax).map { ($0.0, $0.1) }) }
         // Release 0.2 has lower default limits, so `limits.*` is reported only once the whole cluster is upgraded.
         let hasLimits: Bool = level.supports(.raisedLimits)
         report.values = ReportMap(values.prefix(fieldsMax).filter { hasLimits || !$0.0.hasPrefix("limits.") })

@@ -215,10 +215,7 @@ final class NodeIO: PipelineIO {
             if case .channelDeleted(let key, let cause) = notice { audit.eventLog.addDeletion(of: key, because: cause) }
         case .clusterNotice(let notice):
             notices.emit(notice)
-            if case .bootstrapped = notice {
-                health.noteFounding()
-                eventLog.chooseDisk()
-            }
+            if case .bootstrapped = notice { health.noteFounding() }
         case .stage(let id, let stage): history.record(id, stage, now: now)
         case .sendControl(let message, let target): mesh.send(message, to: target, now: now)
         case .lease(let lease): senders.use(lease)

@@ -30,7 +30,7 @@ extension DiagnosisFinding {
     /// The reason of a start that is marked `refused` but was never sent, because the device has Live Activities off.
     private static let activitiesOff: String = "activities-off"
     /// From this many priority-10 events in an hour, a finding warns that iOS may throttle the card. Apple does not
-    /// publish its limit; this is the `priority_10_per_hour` that `carillon init` sets.
+    /// publish its limit; this is the default of `priority_10_per_hour`.
     private static let busyHourCount: Int64 = 60
     /// Nodes inspect only a sample of an activity's tokens and devices, so a count above this may be too low.
     private static let sampleMin: Int64 = 1_000

@@ -7,7 +7,7 @@ import Testing
 /// Which proxy a host gets, and which client a forwarded request has. Nothing here opens a connection.
 struct NetworkSettingsTests {
     private let remote: String = base + "[environment.simulator]\nsend_host = 'api.push.test'\n[network]\n"
-    private let enabled: String = "proxy_from_environment = true\n"
+    private let disabled: String = "proxy_from_environment = false\n"
 
     private func proxy(
         _ lines: String, _ variables: [String: String] = [:], host: String = "api.push.test"
@@ -32,10 +32,10 @@ struct NetworkSettingsTests {
         "a:hunter2@p:65536", "a:hunter2@p/path",
     ])
     func rejectsBadURLsWithoutQuotingThem(text: String) {
-        for found in [faults(remote + "proxy = '\(text)'\n"), faults(remote + enabled, ["HTTPS_PROXY": text])] {
+        for found in [faults(remote + "proxy = '\(text)'\n"), faults(remote, ["HTTPS_PROXY": text])] {
             #expect(found.map(\.code) == [.badValue] && !found.description.contains("hunter2"))
         }
-        #expect(faults(base + "[network]\n" + enabled, ["HTTPS_PROXY": text]).isEmpty, "no app would use it")
+        #expect(faults(base + "[network]\n", ["HTTPS_PROXY": text]).isEmpty, "no app would use it")
     }
 
     @Test func credentialsStaySecretAndNeedARestart() throws {
@@ -48,16 +48,16 @@ struct NetworkSettingsTests {
         #expect(faults(text, ["CARILLON_NETWORK_PROXY_CREDENTIALS": "word"]).map(\.code) == [.badValue])
     }
 
-    @Test func variablesApplyOnlyWhereEnabled() throws {
+    @Test func variablesApplyUnlessDisabled() throws {
         let variables: [String: String] = ["HTTPS_PROXY": "upper:1"]
-        #expect(try proxy("", variables) == nil)
-        #expect(try load(remote, variables).settings.network.ignoredVariable == "HTTPS_PROXY")
-        #expect(try proxy(enabled, variables)?.host == "upper")
-        #expect(try proxy(enabled, ["HTTPS_PROXY": "upper:1", "https_proxy": "lower:1"])?.host == "lower")
-        #expect(try proxy(enabled + "proxy = 'file:1'\n", ["HTTPS_PROXY": "upper:1", "NO_PROXY": "*"])?.host == "file")
+        #expect(try proxy(disabled, variables) == nil)
+        #expect(try load(remote + disabled, variables).settings.network.ignoredVariable == "HTTPS_PROXY")
+        #expect(try proxy("", variables)?.host == "upper")
+        #expect(try proxy("", ["HTTPS_PROXY": "upper:1", "https_proxy": "lower:1"])?.host == "lower")
+        #expect(try proxy("proxy = 'file:1'\n", ["HTTPS_PROXY": "upper:1", "NO_PROXY": "*"])?.host == "file")
         #expect(try proxy("proxy = 'file:1'\nno_proxy = ['*.push.test']\n") == nil)
         for host in ["localhost", "127.0.0.2", "::1", "[::1]"] {
-            #expect(try proxy(enabled, variables, host: host) == nil)
+            #expect(try proxy("", variables, host: host) == nil)
             #expect(try proxy("proxy = 'file:1'\n", host: host) != nil)
         }
     }
@@ -67,7 +67,7 @@ struct NetworkSettingsTests {
         ("api.push.test:444", false), ("ush.test", false), (",.,", false), ("0.0.0.0/0", false),
     ])
     func honorsNoProxy(list: String, isDirect: Bool) throws {
-        #expect((try proxy(enabled, ["HTTPS_PROXY": "p:1", "NO_PROXY": list]) == nil) == isDirect)
+        #expect((try proxy("", ["HTTPS_PROXY": "p:1", "NO_PROXY": list]) == nil) == isDirect)
     }
 
     @Test(arguments: [

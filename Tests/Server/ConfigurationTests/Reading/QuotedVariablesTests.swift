@@ -9,7 +9,7 @@ import Testing
     private let producer = base + "[producer.server]\napps = [\"cricket\"]\nprefixes = [\"a\"]\n"
 
     @Test func everySettingMayBeWrittenAsInTheFile() throws {
-        let text = Settings.defaultFile
+        let text = Settings.uncommentedDefaultFile
         let expected = try load(text).settings
         var (copied, quoted): ([String: String], [String: String]) = ([:], [:])
         for section in SectionDescription.all {

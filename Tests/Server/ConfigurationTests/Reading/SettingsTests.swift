@@ -64,11 +64,25 @@ func faults(_ text: String, _ environment: [String: String] = [:]) -> [Fault] {
         (defaults.nodes, defaults.apps) = (settings.nodes, settings.apps)
         (defaults.producers, defaults.admins) = (settings.producers, settings.admins)
         defaults.readers = settings.readers
-        let limits = defaults.limits  // Setting these fixes them.
-        (defaults.limits.keys, defaults.limits.updateTokens) = (limits.keys, limits.updateTokens)
-        defaults.limits.topicStarts = limits.topicStarts
         defaults.cluster.voters = settings.cluster.voters
         #expect(settings == defaults)
+    }
+
+    @Test func identitiesAndAddressesAloneGiveTheSafeValues() throws {
+        let settings = try load(base).settings
+        let app = settings.apps[0]
+        #expect(app.identifyCards)
+        #expect(app.reservesChannels)
+        #expect(app.lifecycleValues == [3_600, -1, 28_800, 1_800])
+        #expect(settings.budgets.app.priority10PerHour == 60)
+        #expect(settings.budgets.app.repeatsPriority5)
+        #expect(settings.cluster.eventLog == .disk)
+    }
+
+    @Test func anIdleTimeThatEqualsTheDefaultStillCountsAsSet() throws {
+        #expect(try load(base).settings.apps[0].isIdleEndBuiltIn)
+        let variables = ["CARILLON_APP_CRICKET_END_AFTER_IDLE_S": "28800"]
+        #expect(try !load(base, variables).settings.apps[0].isIdleEndBuiltIn)
     }
 
     @Test func severalProblemsComeTogetherInOrderOfTheirPlaces() {

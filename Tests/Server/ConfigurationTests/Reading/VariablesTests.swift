@@ -65,7 +65,7 @@ import Testing
 
     /// Every key of the reference can be overridden, and its default is accepted back.
     @Test func everyDescribedKeyHasAWorkingVariable() throws {
-        let text = Settings.defaultFile
+        let text = Settings.uncommentedDefaultFile
         let plainSettings = try load(text).settings
         for section in SectionDescription.all {
             for key in section.keys {

@@ -24,11 +24,18 @@ import Testing
     @Test func theImagesClusterTomlHasTheSettingsOfTheDefaultFile() throws {
         let path: String = root + "/Deploy/image-cluster.toml"
         let example: LoadedSettings = try Settings.load(path: path, environment: [:]).get()
-        // The default file sets these, whereas in the image they grow with memory.
-        let growing = ["keys = ", "names = ", "update_tokens = ", "topic_starts = "]
-        let lines = Settings.defaultFile.split(separator: "\n").filter { !growing.contains(where: $0.hasPrefix) }
-        #expect(try example.settings == load(lines.joined(separator: "\n"), file: path).settings)
+        #expect(try example.settings == load(Settings.defaultFile, file: path).settings)
         #expect(example.warnings.isEmpty)
+    }
+
+    @Test func theDefaultFileSetsOnlyIdentitiesAddressesAndRights() {
+        let lines = Settings.defaultFile(nodes: 1).split(separator: "\n")
+        let names = lines.filter { $0.first?.isLetter == true }.map { $0.prefix { $0 != " " } }
+        let expected = """
+            config_version producers control data http probes data_dir zone bundle_id environment team_id key_id \
+            key_file apps prefixes devices starts topics url
+            """
+        #expect(Set(names) == Set(expected.split(separator: " ")))
     }
 
     @Test(arguments: 1...9) func aFileOfAnySizeIsGood(count: Int) throws {

@@ -11,7 +11,7 @@ import Testing
         let counts: String = #""counts":[{"hour_ms":4,"kind":"refused","count":5}]"#
         let erased: String = #""erased":[{"at_ms":6,"pseudonym":"p"}]"#
         let samples: [(type: any TypedReport.Type, text: String)] = [
-            (LogChunk.self, "{\(entries),\(counts),\(erased)}"), (PeerLogNews.self, #"{"is_on_disk":true,\#(erased)}"#),
+            (LogChunk.self, "{\(entries),\(counts),\(erased)}"), (PeerLogNews.self, "{\(erased)}"),
         ]
         for (type, text) in samples {
             let bytes: [UInt8] = Array(text.utf8)
