@@ -39,11 +39,6 @@ apps: {}
 # Sections of cluster.toml, merged over what the chart writes. A change restarts the pods one at a time.
 # Every producer, reader and admin gets an HTTP token. Set one to null to remove it.
 config:
-  budget:
-    app:
-      priority_10_per_hour: 60
-  network:
-    proxy_from_environment: true
   producer:
     server:
       apps: ["*"]

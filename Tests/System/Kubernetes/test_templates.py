@@ -3,8 +3,6 @@
 import base64
 import functools
 import json
-import re
-import shutil
 import tempfile
 import tomllib
 import unittest
@@ -46,54 +44,7 @@ def render(**values: Any) -> dict[str, Any]:
 
 
 def settings(**values: Any) -> dict[str, Any]:
-    return tomllib.loads(render(**values)["ConfigMap/carillon"]["data"]["cluster.toml"])
-
-
-class ReserveChannelsTests(unittest.TestCase):
-    """Upgrades of a copy of the chart, which looks up the installed objects in a file."""
-
-    def setUp(self) -> None:
-        self.chart = Path(self.enterContext(tempfile.TemporaryDirectory()), "carillon")
-        shutil.copytree(CHART, self.chart)
-        lookup = r'lookup ("v1" "ConfigMap" \S+ \(.*?\)|"apps/v1" "StatefulSet" \S+ "")'
-        for file in self.chart.glob("templates/*.tpl"):
-            file.write_text(re.sub(lookup, '(.Files.Get "installed.json" | fromJson)', file.read_text()))
-        self.installed: dict[str, Any] = {"metadata": {}}
-
-    def reserving(self, apps: str = "ride shop", is_new: bool = False, **given: bool) -> list[str]:
-        (self.chart / "installed.json").write_text(json.dumps(self.installed))
-        values = {
-            "apps": dict.fromkeys(apps.split(), RIDE),
-            "config": {"app": {name: {"reserve_channels": value} for name, value in given.items()}},
-        }
-        options = ["-s", "templates/configmap.yaml", f"--is-upgrade={not is_new}", "-f", "-"]
-        self.installed = yaml.safe_load(run("helm", "template", self.chart, *options, stdin=json.dumps(values)))
-        sections = tomllib.loads(self.installed["data"]["cluster.toml"])["app"]
-        return [name for name, app in sections.items() if app.get("reserve_channels")]
-
-    def forget_record(self) -> None:
-        """Leaves the ConfigMap as the chart of 0.7 wrote it."""
-        del self.installed["metadata"]["annotations"]
-
-    def test_a_value_stays_with_its_app(self) -> None:
-        self.assertEqual(self.reserving(ride=True), ["ride"])
-        self.forget_record()
-        self.assertEqual(self.reserving(ride=True), ["ride"])
-        self.assertEqual(self.reserving(), [])
-
-    def test_a_new_installation_keeps_it_for_every_app(self) -> None:
-        self.assertEqual(self.reserving("ride", is_new=True), ["ride"])
-        self.forget_record()
-        self.assertEqual(self.reserving(), ["ride", "shop"])
-        self.assertEqual(self.reserving(ride=False), ["shop"])
-        self.forget_record()
-        self.assertEqual(self.reserving(ride=False), ["shop"])
-
-    def test_only_a_new_installation_repeats_priority_5_and_keeps_that(self) -> None:
-        for is_new, expected in ((False, None), (True, True), (False, True)):
-            self.reserving(is_new=is_new)
-            budget = tomllib.loads(self.installed["data"]["cluster.toml"])["budget"]["app"]
-            self.assertIs(budget.get("repeat_priority_5"), expected)
+    return tomllib.loads(render(**values)["ConfigMap/carillon-config"]["data"]["cluster.toml"])
 
 
 class TemplateTests(unittest.TestCase):
@@ -153,9 +104,6 @@ class TemplateTests(unittest.TestCase):
         del expected["node"], expected["cluster"]["voters"], expected["simulator"]["starts_with_node"]
         del expected["app"]["cricket"]["key_file"], expected["app"]["cricket"]["fcm_key_file"]
         del expected["producer"]["server"]["apps"]
-        del expected["app"]["cricket"]["reserve_channels"]  # Only helm install knows that an installation is new.
-        del expected["cluster"]["event_log"]
-        self.assertIs(expected["budget"]["app"].pop("repeat_priority_5"), True)
 
         def subset(actual: Any, shape: Any) -> Any:
             if not isinstance(shape, dict):
@@ -163,6 +111,12 @@ class TemplateTests(unittest.TestCase):
             return {key: subset(actual[key], shape[key]) for key in shape if key in actual}
 
         self.assertEqual(subset(settings(), expected), expected)
+
+    def test_no_default_is_pinned(self) -> None:
+        written = settings(apps={"ride": RIDE})
+        self.assertEqual(set(written["app"]["ride"]), {"bundle_id", "environment", "team_id", "key_id", "key_file"})
+        self.assertEqual((set(written["cluster"]), set(written["network"])), ({"voters", "seeds"}, {"no_proxy"}))
+        self.assertNotIn("budget", written)
 
     def test_a_second_key_is_mounted(self) -> None:
         apps = {"ride": RIDE | {"otherEnvironmentKeyId": "DEF456GHIJ"}}

@@ -20,7 +20,7 @@ from release import (
     write_secret,
 )
 
-PREVIOUS_RELEASE = "bdb37dda"  # 0.3.0
+PREVIOUS_RELEASE = "348ea726b"  # 0.10.0
 
 
 def statuses(release: Release, token: str) -> set[int]:
@@ -40,7 +40,7 @@ def mistyped_settings() -> None:
 
     def installed() -> Any:
         template = get("statefulset", release.name)["spec"]["template"]
-        return release.uids(), template, get("configmap", release.name)["data"], secrets(release)
+        return release.uids(), template, get("configmap", f"{release.name}-config")["data"], secrets(release)
 
     before = installed()
     write_secret("bad-apns", {"AuthKey_ABC123DEFG.p8": "not a key"})
@@ -71,7 +71,7 @@ def mistyped_settings() -> None:
     release.delete_pods(0)
     release.wait_until_healthy(3)
     release.upgrade(config={"limits": {"keys": 5000}})
-    assert "keys = 5000" in get("configmap", release.name)["data"]["cluster.toml"]
+    assert "keys = 5000" in get("configmap", f"{release.name}-config")["data"]["cluster.toml"]
     deliver(release.api(), "after-typos", *release.simulator)
 
 
@@ -155,8 +155,25 @@ def from_previous_chart() -> None:
         assert release.records() == records
         deliver(release.api(), event, *release.simulator, channel=event)
 
+    step("an old pod that restarts while the rollout is stuck keeps its settings")
+    read = ("kubectl", "exec", f"{release.name}-0", "--", "bash", "-c", 'echo "$(</etc/carillon/config/cluster.toml)"')
+    settings = run(*read)
+    run("helm", "upgrade", release.name, CHART, "--reuse-values", "--set", "image.tag=test,resources.requests.cpu=1000")
+    wait_for("a pending pod", lambda: [pod["status"]["phase"] for pod in release.pods()][2:] == ["Pending"])
+    # The kubelet refreshes a pod's volumes when the pod changes.
+    run("kubectl", "annotate", "pod", f"{release.name}-0", "refreshed=true")
+    run("kubectl", "exec", f"{release.name}-0", "--", "bash", "-c", "kill 1")
+
+    def has_restarted() -> bool:
+        status = container(release.pods()[0])
+        return status["restartCount"] == 1 and status["ready"]
+
+    wait_for("the restart", has_restarted)
+    assert "identify_cards = true" in settings
+    assert run(*read) == settings
+
     step("upgrade with --reuse-values, which leaves out the new defaults")
-    release.set("image.tag=test")
+    release.set("resources.requests.cpu=100m")
     check("upgraded")
     step("back to the previous chart by a rollback, and forward again")
     if tag == "test":  # an older binary may refuse the data

@@ -40,41 +40,12 @@
 {{- toYaml $config }}
 {{- end }}
 
-{{/*
-The apps that get reserve_channels without a value, with commas between them, or "*" in a new installation. The
-ConfigMap records it. That of 0.7 has no record, so its apps keep what they have, unless a value accounts for it.
-*/}}
-{{- define "carillon.reservingApps" -}}
-{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (include "carillon.fullname" .) }}
-{{- $annotations := dig "metadata" "annotations" dict $installed }}
-{{- if and .Release.IsInstall (include "carillon.isConnected" .) }}*
-{{- else if hasKey $annotations "carillon/reserve-channels" }}{{ get $annotations "carillon/reserve-channels" }}
-{{- else }}
-{{- $kept := list }}
-{{- $isEveryApp := true }}
-{{- range $section := dig "data" "cluster.toml" "" $installed | print "\n" | splitList "\n[" }}
-{{- with regexFind `^app\.[^.\]]+\]` (replace `"` "" $section) | trimPrefix "app." | trimSuffix "]" }}
-{{- $hasValue := hasKey (get ($.Values.config.app | default dict) . | default dict) "reserve_channels" }}
-{{- if and (contains "\nreserve_channels = true" $section) (not $hasValue) }}{{ $kept = append $kept . }}
-{{- else }}{{ $isEveryApp = false }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- if and $kept $isEveryApp }}*{{ else }}{{ join "," $kept }}{{ end }}
-{{- end }}
-{{- end }}
-
 {{/* The settings that the chart derives, as YAML. They are the same from three pods up, or scaling restarts pods. */}}
 {{- define "carillon.settings" -}}
 {{- $name := include "carillon.fullname" . }}
 {{- $voters := min 3 .Values.replicaCount | int | until -}}
 config_version: 1
 cluster:
-  {{- /* Pods of an older release could not read it during an upgrade. */}}
-  {{- $former := lookup "v1" "ConfigMap" .Release.Namespace (include "carillon.fullname" .) }}
-  {{- if or (and .Release.IsInstall (include "carillon.isConnected" .)) (contains "event_log = \"auto\"" (toString $former.data)) }}
-  event_log: auto
-  {{- end }}
   voters:
     {{- range $voters }}
     - {{ $name }}-{{ . }}
@@ -84,11 +55,6 @@ cluster:
     - {{ $name }}-{{ . }}=tcp://{{ $name }}-{{ . }}.{{ $name }}-peers:7711
     {{- end }}
     - tcp://{{ $name }}-join:7711
-{{- if or (and .Release.IsInstall (include "carillon.isConnected" .)) (contains "repeat_priority_5 = true" (toString $former.data)) }}
-budget:
-  app:
-    repeat_priority_5: true
-{{- end }}
 keys:
   directory: /etc/carillon/keys
   shared_node_key: cluster
@@ -106,7 +72,6 @@ this_node:
   data_dir: /data/node
   shutdown_delay_ms: {{ mul .Values.shutdownDelaySeconds 1000 }}
 app:
-  {{- $reserving := include "carillon.reservingApps" . | splitList "," }}
   {{- range $key, $app := include "carillon.apps" . | fromYaml }}
   {{ quote $key }}:
     bundle_id: {{ quote $app.bundleId }}
@@ -120,9 +85,6 @@ app:
     team_id: {{ quote $app.teamId }}
     key_id: {{ quote $app.keyId }}
     key_file: /etc/carillon/secrets/{{ $key }}.p8
-    stale_after_s: 3600
-    end_after_idle_s: 28800
-    start_expiration_s: 1800
     {{- with $app.otherEnvironmentKeyId }}
     other_environment_key_id: {{ quote . }}
     other_environment_key_file: /etc/carillon/secrets/{{ $key }}.other.p8
@@ -132,10 +94,6 @@ app:
     {{- with .perMinute }}
     fcm_per_minute: {{ int . }}
     {{- end }}
-    {{- end }}
-    identify_cards: true
-    {{- if or (has "*" $reserving) (has $key $reserving) }}
-    reserve_channels: true
     {{- end }}
   {{- end }}
 network:

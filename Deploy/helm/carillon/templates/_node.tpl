@@ -88,7 +88,7 @@ that the chart has yet to generate.
 {{- $name := include "carillon.fullname" $root }}
 {{- $keys := $root.Values.keys -}}
 - name: config
-  configMap: {name: {{ $name }}{{ if $isCheck }}-check{{ end }}}
+  configMap: {name: {{ $name }}-{{ ternary "check" "config" $isCheck }}}
 - name: keys
   projected:
     defaultMode: 0440

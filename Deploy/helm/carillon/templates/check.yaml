@@ -53,7 +53,7 @@ spec:
           env:
             {{- include "carillon.nodeEnvironment" (list . (print $name "-0")) | nindent 12 }}
             - name: INSTALLED
-              valueFrom: {configMapKeyRef: {name: {{ $name }}, key: cluster.toml, optional: true}}
+              valueFrom: {configMapKeyRef: {name: {{ $name }}-scale, key: replicas, optional: true}}
           resources: {{- toYaml .Values.hooks.resources | nindent 12 }}
           volumeMounts: {{- include "carillon.nodeMounts" . | nindent 12 }}
       volumes:

@@ -39,7 +39,7 @@ spec:
             - {name: run, mountPath: /run/carillon}
       volumes:
         - name: config
-          configMap: {name: {{ include "carillon.fullname" . }}}
+          configMap: {name: {{ include "carillon.fullname" . }}-config}
         - name: credentials
           secret: {secretName: {{ quote $secret }}, defaultMode: 0440}
         - name: run
