@@ -16,10 +16,16 @@ package final class KeyTimers {
     /// sets a new timer.
     private var times = LargeMap<KeyState, WallTime>()
     private var line = TimeLine<WallTime, KeyState>()
+    private var jumps = ClockJumps()
+    /// The keys whose end seems due only because the wall clock has jumped ahead. They wait on the boot clock, since
+    /// the wall clock may be set back again.
+    private var sparedUntil = LargeMap<KeyState, BootTime>()
+    private var spared = TimeLine<BootTime, KeyState>()
 
     /// When the earliest timer fires; `.distantFuture` if there is none.
     package func deadline(now: Moment) -> BootTime {
-        line.first.map { now.boot + max(1, $0.time - now.wall) } ?? .distantFuture
+        let next: BootTime = line.first.map { now.boot + max(1, $0.time - now.wall) } ?? .distantFuture
+        return spared.first.map { min(next, max($0.time, now.boot + 1)) } ?? next
     }
 
     package func watch(_ keyState: KeyState, notBefore earliest: WallTime = .distantPast) {
@@ -40,20 +46,46 @@ package final class KeyTimers {
         watch(keyState, notBefore: now.wall + min(Self.graceMilliseconds, end - since))
     }
 
-    func remove(_ keyState: KeyState) { times.removeValue(forKey: keyState) }
+    func remove(_ keyState: KeyState) {
+        times.removeValue(forKey: keyState)
+        if spared.count > 0 { sparedUntil.removeValue(forKey: keyState) }
+    }
 
     /// Checks up to `count` timers, and returns the keys whose time has come.
     package func takeDue(now: Moment, atMost count: Int) -> [KeyState] {
+        jumps.observe(now)
+        for _ in 0..<count {
+            guard let time = spared.first?.time, let keyState = spared.takeDue(now.boot) else { break }
+            if sparedUntil.removeValue(forKey: keyState, if: { $0 == time }) != nil { watch(keyState) }
+        }
         var due: [KeyState] = []
         for _ in 0..<count {
             guard let time = line.first?.time, let keyState = line.takeDue(now.wall) else { break }
             guard times.removeValue(forKey: keyState, if: { $0 == time }) != nil else { continue }
-            if keyState.timerMilliseconds ?? .distantFuture <= now.wall {
-                due.append(keyState)
-            } else {
+            if keyState.timerMilliseconds ?? .distantFuture > now.wall {
                 watch(keyState)
+            } else if let time = trueTimeOfEnd(keyState, now: now), time > now.boot {
+                spare(keyState, until: time)
+            } else {
+                due.append(keyState)
             }
         }
         return due
+    }
+
+    /// When the key's end is due, not counting the jumps of the wall clock since its last event. Nil if it waits for a
+    /// timeline entry, whose time is a date.
+    private func trueTimeOfEnd(_ keyState: KeyState, now: Moment) -> BootTime? {
+        guard !keyState.hasPendingEntry, let end = keyState.timerMilliseconds,
+            let since = keyState.newest?.record.acceptedAtMilliseconds
+        else { return nil }
+        return now.bootTime(of: end) + jumps.lead(since: since, now: now)
+    }
+
+    private func spare(_ keyState: KeyState, until time: BootTime) {
+        guard time < sparedUntil[keyState] ?? .distantFuture else { return }
+        sparedUntil.updateValue(time, forKey: keyState)
+        spared.append(TimeLine.Entry(item: keyState, time: time))
+        if spared.hasDoubled { spared.keep { sparedUntil[$0.item] == $0.time } }
     }
 }
