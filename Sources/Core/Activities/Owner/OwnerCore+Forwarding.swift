@@ -96,6 +96,7 @@ extension OwnerCore {
 
     // MARK: Keys, devices and cards
 
+    package func findOwners(with find: @escaping () -> OwnerDirectory) { rivals.findOwners = find }
     package func split(of activity: Key) -> AudienceSplit? { events.keys.split(of: activity) }
     package func home(of device: DeviceName, token: [UInt8]) -> UInt32 { registry.table.home(of: device, token: token) }
     package func homeIn04(of device: DeviceName, token: [UInt8]) -> UInt32 {

@@ -40,6 +40,7 @@ package final class OwnerCore {
     let events: EventLayer
     let cards: CardLayer
     let fullPhones: FullPhones
+    let rivals: RivalFinder
     private let devices: DeviceRequests
     let retention: Retention
     private let signOuts: SignOutEnforcer
@@ -75,6 +76,7 @@ package final class OwnerCore {
         retention = Retention(context: context, registry: registry, events: events, cards: cards)
         signOuts = SignOutEnforcer(context: context, registry: registry, events: events, cards: cards)
         fullPhones = FullPhones(context: context, registry: registry, events: events, cards: cards.queries)
+        rivals = RivalFinder(context: context, events: events, cards: cards)
         let splits = SplitActivities(
             context: context, registry: registry, events: events, cards: cards, retention: retention)
         publisher = Publisher(context: context, events: events, cards: cards, retention: retention, splits: splits)
@@ -143,7 +145,8 @@ package final class OwnerCore {
     private func serve(_ input: OwnerInput) {
         switch input {
         case .forPart(let request): if partRequests.admits(request) { serve(request) }
-        case .partitionMessage(let bytes): if !fullPhones.receive(bytes) { partitions.receive(bytes) }
+        case .partitionMessage(let bytes):
+            if !fullPhones.receive(bytes), !rivals.receive(bytes) { partitions.receive(bytes) }
         case .publish(let event): publisher.publish(event)
         case .put(let input): putter.serve(input)
         case .publishToBoth(let channel, let activity):
@@ -258,6 +261,7 @@ package final class OwnerCore {
             { if !$0.context.buffer.storeIsFailing { $0.eraser.step(now: $0.now.boot) } },
             due: { $0.context.buffer.storeIsFailing ? .distantFuture : max($0.eraser.deadline, $0.now.boot) }),
         TurnStep({ $0.waitingTokens.takeTurn() }, due: { $0.waitingTokens.deadline }),
+        TurnStep({ $0.rivals.takeTurn() }, due: { $0.rivals.deadline }),
         TurnStep({ $0.fullPhones.takeTurn() }, due: { $0.fullPhones.deadline }),
         TurnStep({ $0.cards.followRegistry() }, due: { $0.soon(if: $0.cards.isBehindRegistry) }),
         // Before the steps that release, so that a new channel gets no state of a former one.

@@ -5,13 +5,16 @@ import CarillonOwner
 import CarillonPrimitives
 import Wire
 
-/// Carries the messages between split activities and their partitions to the owners of their shards.
+/// Carries a message of one owner, such as that of a split activity to a partition, to the owner of a shard.
 final class PartitionTransport {
     private let me: NodeID
     private let owner: OwnerCore
     private let membership: Membership
     private let log: ClusterLog
     private let peers: PeerSender
+
+    /// The owners, and the log index at which they were listed.
+    private var listed: (index: UInt64, owners: OwnerDirectory)?
 
     init(_ me: NodeID, _ owner: OwnerCore, _ membership: Membership, _ log: ClusterLog, _ peers: PeerSender) {
         (self.me, self.owner, self.membership, self.log, self.peers) = (me, owner, membership, log, peers)
@@ -20,6 +23,21 @@ final class PartitionTransport {
             return Dictionary(grouping: placed) { log.state.placement.owner(of: $0) ?? .none }
                 .sorted { $0.key < $1.key }.map(\.value)
         }
+        owner.findOwners { [weak self] in self?.owners() ?? OwnerDirectory() }
+    }
+
+    private func owners() -> OwnerDirectory {
+        if let listed, listed.index == log.stateIndex { return listed.owners }
+        var all: [OwnerAddress] = []
+        for shard in 0..<Shard.count {
+            guard let node = log.state.placement.owner(of: shard), !all.contains(where: { $0.node == node }) else {
+                continue
+            }
+            all.append(OwnerAddress(node: node, shard: shard))
+        }
+        let owners = OwnerDirectory(own: all.first { $0.node == me }, others: all.filter { $0.node != me })
+        listed = (log.stateIndex, owners)
+        return owners
     }
 
     func send(_ body: [UInt8], to shard: UInt16, isRelayed: Bool, now: Moment) {

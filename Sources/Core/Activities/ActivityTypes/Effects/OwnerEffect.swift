@@ -32,7 +32,7 @@ package enum OwnerEffect: Hashable, Sendable {
     /// Tell the owner of the device registry that APNs accepted a push for an old or quarantined device token, so that
     /// it refreshes the token's registration time and clears its fault.
     case deviceTokenUsed(Destination)
-    /// Give an encoded `PartitionMessage` or `StoppedCards` to the owner of a shard; best effort.
+    /// Give an encoded `PartitionMessage`, `StoppedCards` or `RivalMessage` to the owner of a shard; best effort.
     case partitionMessage([UInt8], shard: UInt16, isRelayed: Bool)
     /// Log the notice, or pass it to webhooks if it is `feedback`.
     indirect case notice(Notice)

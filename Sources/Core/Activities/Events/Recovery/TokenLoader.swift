@@ -35,7 +35,7 @@ package final class TokenLoader {
 
     package func restoreTokens(_ rows: StagedRows, _ summary: inout RecoverySummary) {
         for (shard, destination, row) in rows.tokens {
-            guard let keyState = keyState(of: row, in: shard), isNewest(destination, keyState, row) else { continue }
+            guard let keyState = keyState(of: row, in: shard), prevails(destination, keyState, row) else { continue }
             guard row.fault == nil else {
                 rejections.restoreQuarantined(destination, keyState, row, rows.rejectionRecords[destination])
                 summary.tokensQuarantined += 1
@@ -62,6 +62,7 @@ package final class TokenLoader {
 
     private func keyState(of token: TokenRow, in shard: UInt16) -> KeyState? {
         let keyState = keys.keyState(for: token.activity, in: shard)
+        tokens.gained.noteLoaded(token, in: shard)
         keyState?.noteToken(of: token.instance)
         keyState?.noteUse(stored: token.registeredAtMilliseconds)
         return keyState
@@ -69,15 +70,10 @@ package final class TokenLoader {
 
     /// A token belongs to one activity, but may have rows in two shards. Removes one of the two registrations, normally
     /// the older, and returns whether `row` is the one to keep.
-    private func isNewest(_ destination: Destination, _ keyState: KeyState, _ row: TokenRow) -> Bool {
-        let known = tokens.active[destination]?.registeredAtMilliseconds
-        let faulty = tokens.quarantine[destination]?.row.registeredAtMilliseconds
-        guard let other = known ?? faulty else { return true }
-        // A card never changes its user, so if the two registrations name different users, the later one is wrong.
-        let user: [UInt8] = (tokens.active[destination]?.row ?? tokens.quarantine[destination]?.row)?.user ?? []
-        let isDisputed: Bool = !user.isEmpty && !row.user.isEmpty && user != row.user
-        let isNewer: Bool = other < row.registeredAtMilliseconds
-        guard isDisputed ? !isNewer : prevails(keyState, over: tokens.active[destination], isNewer: isNewer) else {
+    private func prevails(_ destination: Destination, _ keyState: KeyState, _ row: TokenRow) -> Bool {
+        guard let known = tokens.claim(to: destination) else { return true }
+        let loaded: TokenClaim = tokens.claim(row, of: keyState, since: row.registeredAtMilliseconds)
+        guard tokens.rivalRules.verdict(on: known, against: loaded, app: destination.app) == .rivalStays else {
             context.buffer.write(keyState, .token, tokens.tokenKey(destination), nil)
             context.buffer.write(keyState, .behind, tokens.tokenKey(destination), nil)
             return false
@@ -85,20 +81,5 @@ package final class TokenLoader {
         settler.removeToken(destination)
         tokens.removeQuarantined(destination)
         return true
-    }
-
-    /// Whether a token's loaded registration for `keyState` wins over `known`, its registration for another key. The
-    /// newer one wins, unless it takes the token from another producer, which an owner that knew both would have
-    /// refused.
-    private func prevails(_ keyState: KeyState, over known: TokenEntry?, isNewer: Bool) -> Bool {
-        guard let known else { return isNewer }
-        let (older, taker) =
-            isNewer
-            ? (known.keyState, keyState.creator)
-            : (keyState, known.producer.isEmpty ? known.keyState.creator : known.producer)
-        // A key whose tokens were read ahead does not know its creator yet.
-        let registrant = isNewer && !context.shards.serves(older.shard) ? known.producer : nil
-        let isStolen = !taker.isEmpty && context.isOfOtherProducer(older, registrant: registrant, for: taker)
-        return isNewer != isStolen
     }
 }

@@ -17,6 +17,8 @@ package final class UpdateTokens {
     /// Tokens that wait for their run, and that were added or loaded since `WaitingTokens` last looked.
     package private(set) var newlyWaiting = FIFO<TokenEntry>()
 
+    package let gained = GainedTokens()
+
     package private(set) var largeActivities = LargeActivities()
 
     private var former = FormerTokens()
@@ -30,6 +32,8 @@ package final class UpdateTokens {
     }
 
     private var now: Moment { context.now }
+
+    package var rivalRules: RivalRules { RivalRules(context: context, registry: registry) }
 
     /// Registered update tokens.
     package var tokenCount: Int { active.count }
@@ -156,6 +160,7 @@ package final class UpdateTokens {
     package func addToken(_ destination: Destination, _ keyState: KeyState, _ row: TokenRow) -> TokenEntry {
         let token = active.add(destination.moved(into: row.stored(key: tokenKey(destination))), row, to: keyState)
         keyState.closedCards = nil
+        gained.add(token.destination, in: keyState.shard, batch: context.buffer.batchNumber)
         noteIfSignedOut(token, row)
         if row.awaitsRun { newlyWaiting.append(token) }
         return token
