@@ -48,6 +48,7 @@ extension World {
     mutating func checkRest() {
         checkCores()
         checkDeviceTokens()
+        checkMovedTokens()
         checkStarts()
         for phone in phones { checkShown(phone) }
         for producer in producers { checkAnswered(producer) }

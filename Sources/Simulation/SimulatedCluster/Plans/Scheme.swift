@@ -75,6 +75,7 @@ struct Scheme: Sendable {
     var lastBroadcasts: [[UInt8]: Int64] = [:]
     /// The producers whose start records are being asked for.
     var unreadRecords: Set<Int> = []
+    var movedTokens: [MovedToken] = []
 
     var plan: NemesisPlan { scenario.plan }
 

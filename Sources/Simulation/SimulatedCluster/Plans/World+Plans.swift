@@ -34,7 +34,9 @@ extension World {
         case .links: plotLinks()
         case .strain: plotStrain()
         case .echoes: plotEchoes()
-        case .tokens: plotTokens()
+        case .tokens:
+            plotTokens()
+            plotMovedTokens()
         case .fallbacks: plotFallbacks()
         case .audiences: plotAudiences()
         case .limits: plotShortage()

@@ -87,6 +87,8 @@ package struct Violation: Hashable, Sendable {
         case outliersOwnNothing = "I42"
         /// A channel gets the acknowledged events of its own life or run, and neither another's nor an opening alert.
         case channelsKeepTheirEvents = "I43"
+        /// An update token serves one activity: its latest, unless a phone has named another device's token.
+        case tokensServeOneActivity = "I44"
         /// Nothing rings twice.
         case alertsOnce = "P5"
         /// A request is answered in the end.

@@ -187,7 +187,9 @@ extension World {
         case .acknowledgedBoth(let channel, let activity):
             check(channel, to: origin, isChannel: true, isHalf: true, node)
             check(activity, to: origin, isChannel: false, isHalf: true, node)
-        default: checkRefusal(node, origin, reply)
+        default:
+            checkRefusal(node, origin, reply)
+            noteMove(origin, reply)
         }
     }
 

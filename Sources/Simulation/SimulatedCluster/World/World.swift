@@ -195,9 +195,10 @@ struct World {
         return Key(app: Seat.apps[app], kind: isChannel ? .channel : .activity, name: "name\(name)")
     }
 
-    func shardNumber(ofProducer index: Int) -> UInt16 {
-        let halves = (Self.word(shardSeed[0..<8]), Self.word(shardSeed[8..<16]))
-        return Wire.shard(of: producers[index].key, seed: halves)
+    func shardNumber(ofProducer index: Int) -> UInt16 { shardNumber(of: producers[index].key) }
+
+    func shardNumber(of key: Key) -> UInt16 {
+        Wire.shard(of: key, seed: (Self.word(shardSeed[0..<8]), Self.word(shardSeed[8..<16])))
     }
 
     /// The shards of the names that get the most events.
