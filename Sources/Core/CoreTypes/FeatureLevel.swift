@@ -77,6 +77,8 @@ extension FeatureLevel {
         /// Storing a former instance's end with its channel, the marks in a record's own row, a card's notes and
         /// the age of its predecessor, and when a card in a page has stopped.
         case keptFacts
+        /// Storing an event's `IdleTime`, and telling a split activity of the cards that apps have started.
+        case idleTimes
         case lifecycleFields
         /// Pausing an app, an admin's end of an activity, and listing activities by topic.
         case incidentCommands
@@ -135,6 +137,7 @@ extension FeatureLevel {
             case .builtInDefaults: .release011
             case .channelMarks, .channelRepairs: .release010
             case .formerTokens: .release08
+            case .idleTimes: .release011
             case .successorCounts, .tokenRuns: .release010
             case .replacedMembers: .release010
             case .overtakingEnds, .signOutSearch: .release05

@@ -69,7 +69,6 @@ extension Ack {
             if (1...ProducerProtocol.textBytesMax).contains(fault.detail.utf8.count) { warning.text = fault.detail }
             return warning
         }
-        if response.isDemoted { notes = [.priorityLowered] }
         guard let id = EventID(bytes: response.event.eventID) else { return }
         putReports = [PutReport(result: response.result, id: id, cards: response.cards, isWatched: response.isWatched)]
     }

@@ -49,13 +49,6 @@ struct PhoneNotes {
 }
 
 extension WireFinding {
-    static let priorityLowered = WireFinding(
-        rule: "priority-lowered", severity: .info, path: "priority",
-        text:
-            "This update has priority 5, because the activity's `priority_10_per_hour` leaves no room for it. A locked "
-            + "iPhone may show it minutes late. Pass `priority` 10 only for the changes that matter.",
-        line: 0, column: 0)
-
     /// Use it only while `GatewaySettings.repeatsPriority5` is off.
     static var unrepeatedPriority5: WireFinding {
         var note = WireFinding(note: .lowPriority)

@@ -110,6 +110,11 @@ import Wire
         #expect(found.text.contains("has no activity") && !found.text.contains("line"))
     }
 
+    @Test func aDeviceWithALoweredPriorityIsNamed() {
+        let found = why(card: ["reason": "shown"], key: ["priority_10_count": 22, "priority_lowered_devices": 1])
+        #expect(found.text.contains("lowered to priority 5 for 1 device"))
+    }
+
     @Test func demotionIsNamedOnlyWhereItHappens() {
         let busy: String = why(card: ["reason": "shown"], key: ["priority_10_count": 90]).text
         #expect(busy.contains("phone's budget") && !busy.contains("priority_10_per_hour"))

@@ -137,6 +137,7 @@ import Wire
         var owner = OwnerSettings(apps: [StoryNode.app])
         owner.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 27_000_000)
         owner.androidApps = [0]
+        owner.appsWithBuiltInIdleTime = [0]
         owner.lifecycles[0] = LifecycleOptions(
             staleAfterSeconds: 3_600, dismissAfterSeconds: -1, endAfterIdleSeconds: 28_800,
             startExpirationSeconds: 1_800)

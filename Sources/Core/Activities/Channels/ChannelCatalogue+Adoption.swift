@@ -92,19 +92,11 @@ extension ChannelCatalogue {
     }
 
     private func warning(about entry: ChannelEntry) -> String? {
-        guard !entry.isPermanent else { return nil }
-        var outcomes: [String] = []
-        if let seconds = settings.lifecycles[entry.app]?.endAfterIdleSeconds, seconds > 0 {
-            outcomes.append("ended after \(seconds) s without an event (end_after_idle_s)")
-        }
-        if let time = settings.endedChannelMilliseconds[entry.app] {
-            // An adoption is not recorded until every node is upgraded.
-            let end: String = entry.marks.contains(.adopted) ? "your backend ends it" : "any end"
-            outcomes.append("deleted at APNs \(time) ms after \(end) (delete_channels_after_ms)")
-        }
-        guard !outcomes.isEmpty else { return nil }
-        return "it will be \(outcomes.joined(separator: ", and ")). To prevent that, create it again with `permanent` "
-            + "(--permanent)"
+        guard !entry.isPermanent, let time = settings.endedChannelMilliseconds[entry.app] else { return nil }
+        // An adoption is not recorded until every node is upgraded.
+        let end: String = entry.marks.contains(.adopted) ? "your backend ends it" : "any end"
+        return "it will be deleted at APNs \(time) ms after \(end) (delete_channels_after_ms). To prevent that, create "
+            + "it again with `permanent` (--permanent)"
     }
 
     private func accepts(_ request: AdoptionRequest, _ policy: StoragePolicy) -> Bool {

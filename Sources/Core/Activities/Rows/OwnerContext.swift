@@ -85,6 +85,7 @@ package final class OwnerContext {
         settings.appsReusingIDs = new.appsReusingIDs
         settings.appsReservingChannels = new.appsReservingChannels
         settings.lifecycles = new.lifecycles
+        settings.appsWithBuiltInIdleTime = new.appsWithBuiltInIdleTime
         settings.appChecksums = new.appChecksums
         settings.appEnvironments = new.appEnvironments
         settings.channelScopes = new.channelScopes

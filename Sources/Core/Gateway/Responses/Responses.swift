@@ -18,6 +18,7 @@ extension GatewayMessage {
                 instance: activity.instance, epoch: Int64(clamping: activity.version.epoch),
                 version: Int64(clamping: activity.version.sequence), repeated: activity.isRepeated)
             if ack.warnings.isEmpty { ack.warnings = activity.warnings }
+            if ack.notes.isEmpty { ack.notes = activity.notes }
             self = .ack(ack)
         case .refused(let fault, let retry):
             self = .nack(
@@ -116,6 +117,7 @@ extension Ack {
             sequence: sequence, instance: ack.instance, epoch: Int64(clamping: ack.version.epoch),
             version: Int64(clamping: ack.version.sequence), copies: ack.replicaCount, repeated: ack.isRepeated)
         warnings = ack.warnings
+        notes = ack.notes
     }
 }
 

@@ -12,6 +12,8 @@ package struct StoredLifecycle: LineCoded, Hashable, Sendable {
     /// The hash of the producer's payload before a default stale or dismissal date was added, by which a retry is
     /// recognized.
     package var payloadHash: UInt16 = 0
+    /// The idle time that led to `idleEndSeconds`, or to this end. Nil in the rows of 0.10, which cannot read it.
+    package var idleTime: IdleTime?
 
     package init() {}
 
@@ -21,6 +23,9 @@ package struct StoredLifecycle: LineCoded, Hashable, Sendable {
         coder.field(&dismissAfterSeconds)
         coder.field(&startExpirationSeconds)
         coder.field(&payloadHash)
+        guard coder.isReading ? coder.remaining > 0 : idleTime != nil else { return }
+        idleTime = idleTime ?? IdleTime()
+        idleTime?.code(row: &coder)
     }
 
     mutating func code(_ coder: inout LineCoder) {
@@ -28,5 +33,6 @@ package struct StoredLifecycle: LineCoded, Hashable, Sendable {
         coder.integer("dismiss_after_s", &dismissAfterSeconds, -1...Int32.max)
         coder.integer("start_expiration_s", &startExpirationSeconds, 0...Int32.max)
         coder.integer("payload_hash", &payloadHash, 0...UInt16.max)
+        coder.optional("idle_time", &idleTime)
     }
 }

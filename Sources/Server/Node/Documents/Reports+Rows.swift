@@ -71,6 +71,7 @@ extension KeyDetails {
         idOfEarlierRun = diagnosis.silencedEventID.map { String(decoding: $0, as: UTF8.self) }
         (staleAt, timeline) = (diagnosis.staleAt?.milliseconds, diagnosis.timeline)
         (notes, frozen) = (diagnosis.doubts.map(\.rawValue), diagnosis.frozen)
+        loweredDeviceCount = diagnosis.loweredDeviceCount > 0 ? Int64(diagnosis.loweredDeviceCount) : nil
         priority10Count = Int64(diagnosis.priorityUse.count)
         priority10PerHour = diagnosis.priorityUse.limit.map { Int64($0) }
     }

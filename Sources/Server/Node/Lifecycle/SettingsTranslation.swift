@@ -46,6 +46,7 @@ extension OwnerSettings {
                 staleAfterSeconds: Int32(app.staleAfterSeconds), dismissAfterSeconds: Int32(app.dismissAfterSeconds),
                 endAfterIdleSeconds: Int32(app.endAfterIdleSeconds),
                 startExpirationSeconds: Int32(app.startExpirationSeconds))
+            if app.isIdleEndBuiltIn { appsWithBuiltInIdleTime.insert(UInt16(index)) }
         }
         for (index, app) in settings.apps.enumerated() where app.deleteChannelsAfterMilliseconds > 0 {
             endedChannelMilliseconds[UInt16(index)] = Int64(app.deleteChannelsAfterMilliseconds)

@@ -364,9 +364,12 @@ extension DiagnosisFinding {
     static func budgetAdvice(_ key: KeyListRow) -> String {
         let count: Int64 = key.details.priority10Count ?? 0
         let limit: Int64? = key.details.priority10PerHour
-        guard key.event != "end", key.platform != .android, count >= min(limit ?? .max, busyHourCount) else {
-            return ""
+        guard key.event != "end", key.platform != .android else { return "" }
+        if let devices = key.details.loweredDeviceCount, count < limit ?? .max {
+            return "Its updates were lowered to priority 5 for \(Format.count(devices, "device")), so iOS may delay "
+                + "them. A device has less of `priority_10_per_hour` with frequent updates off, or with several cards."
         }
+        guard count >= min(limit ?? .max, busyHourCount) else { return "" }
         let fact: String = "It has had \(Format.count(count, "event")) of priority 10 within an hour"
         return count >= limit ?? .max
             ? "\(fact), so `priority_10_per_hour` demotes plain updates to priority 5, which iOS may delay."

@@ -5,7 +5,7 @@ import LiveActivity
 import Testing
 import Wire
 
-/// What `end_after_idle_s` and `delete_channels_after_ms` do to permanent and adopted channels.
+/// What an event's `end_after_idle_s` and `delete_channels_after_ms` do to permanent and adopted channels.
 @Suite struct MarkedChannelTests {
     private static let hour: Int64 = 3_600_000
 
@@ -15,12 +15,13 @@ import Wire
     init() {
         var settings = OwnerSettings(apps: ["shop"])
         settings.endedChannelMilliseconds = [0: Self.hour]
-        settings.lifecycles[0] = LifecycleOptions(endAfterIdleSeconds: 28_800)
         driver = CoreDriver(settings: settings)
     }
 
     private mutating func publish(_ kind: EventKind) {
-        _ = driver.deliver(driver.publishDurably(CoreDriver.event("a", key, kind)), seconds: 1)
+        var event: PublishInput = CoreDriver.event("a", key, kind)
+        event.lifecycle.endAfterIdleSeconds = 28_800
+        _ = driver.deliver(driver.publishDurably(event), seconds: 1)
     }
 
     /// Returns whether the channel was sent an end, and whether its deletion was requested.

@@ -98,7 +98,7 @@ import Wire
 
     @Test func anAdoptionSaysWhatTheSettingsWillDo() throws {
         let unrecorded = try #require(summary(send(adopt([]), .policy(.none)))?.warning)
-        #expect(unrecorded.contains("ended after 28800 s") && unrecorded.contains("3600000 ms after any end"))
+        #expect(!unrecorded.contains("end_after_idle_s") && unrecorded.contains("3600000 ms after any end"))
         let recorded = send(adopt(.adopted))
         #expect(stored(recorded) == .adopted)
         #expect(summary(recorded)?.warning?.contains("after your backend ends it") == true)

@@ -74,6 +74,9 @@ package struct Acknowledgement: Hashable, Sendable {
     package var dropsScheduledEvent: Bool = false
     /// Whether the event asks for fallback notifications that no device can get.
     package var hasUselessFallback: Bool = false
+    /// Whether the event is an update that has reopened an activity after its built-in idle time.
+    package var followsIdleEnd: Bool = false
+    package var loweredPriority: LoweredPriority?
     /// The event's outcome so far. It is `accepted` unless `isRepeated` is true.
     package var outcome: EventOutcome
 

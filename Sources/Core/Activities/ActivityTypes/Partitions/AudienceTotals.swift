@@ -1,4 +1,5 @@
 import CarillonDelivery
+package import CarillonPrimitives
 import Wire
 
 /// The token counts, start counts and delivery problems of one partition of a split activity, or the sum of several.
@@ -45,12 +46,15 @@ package struct AudienceTotals: Hashable, Sendable {
     package var waitingCards: WaitingCardTimes?
     /// How many restarted or renewed cards have no token yet.
     package var successorCount: Int = 0
+    /// When an app last registered a card of its own; nil if none has.
+    package var appCardAt: WallTime?
 
     package init() {}
 
     package mutating func add(_ other: AudienceTotals) {
         tokenCount += other.tokenCount
         successorCount += other.successorCount
+        if let time = other.appCardAt { appCardAt = max(time, appCardAt ?? time) }
         quarantinedCount += other.quarantinedCount
         tokenFaults.merge(other.tokenFaults, uniquingKeysWith: +)
         starts += other.starts
@@ -90,9 +94,14 @@ package struct AudienceTotals: Hashable, Sendable {
     /// Codes the fields that later releases have added, at the end of a message. They take no bytes after the last one
     /// that is set, so that older nodes can read that message.
     mutating func codeTrailing(_ coder: inout Coder) {
-        guard coder.isReading ? coder.remaining > 0 : waitingCards != nil || successorCount > 0 else { return }
+        let hasCounts: Bool = successorCount > 0 || appCardAt != nil
+        guard coder.isReading ? coder.remaining > 0 : waitingCards != nil || hasCounts else { return }
         WaitingCardTimes.code(&waitingCards, &coder)
-        if coder.isReading ? coder.remaining > 0 : successorCount > 0 { coder.count(&successorCount) }
+        if coder.isReading ? coder.remaining > 0 : hasCounts { coder.count(&successorCount) }
+        guard coder.isReading ? coder.remaining > 0 : appCardAt != nil else { return }
+        var time: WallTime = appCardAt ?? .zero
+        coder.time(&time)
+        appCardAt = time
     }
 }
 

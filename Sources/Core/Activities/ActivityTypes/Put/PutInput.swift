@@ -48,8 +48,6 @@ package struct PutResponse: Hashable, Sendable {
     package var cards: Int = 0
     package var isWatched: Bool = false
     package var warnings: [Fault] = []
-    /// Whether the caller asked for priority 10, and the hourly allowance leaves the event only 5.
-    package var isDemoted: Bool = false
 
     package init(event: Acknowledgement, result: PutReport.Result) { (self.event, self.result) = (event, result) }
 }

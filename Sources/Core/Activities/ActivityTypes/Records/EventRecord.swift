@@ -64,10 +64,11 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
     }
     /// When the event becomes due: its `not_before`, but no earlier than its acceptance.
     package var dueAtMilliseconds: WallTime { max(acceptedAtMilliseconds, notBeforeMilliseconds ?? .distantPast) }
-    /// The seconds from `dueAtMilliseconds` until the automatic end; nil if there is none.
+    /// The event's `end_after_idle_s`; nil if it has no automatic end.
     package var idleSeconds: Int64? {
-        guard let end = lifecycle?.idleEndSeconds, end > 0 else { return nil }
-        return max(1, end - dueAtMilliseconds.secondsRoundedUp)
+        guard let lifecycle, lifecycle.idleEndSeconds > 0 else { return nil }
+        if let idle = lifecycle.idleTime { return Int64(idle.seconds) }
+        return max(1, lifecycle.idleEndSeconds - dueAtMilliseconds.secondsRoundedUp)
     }
     /// A copy of the caller's event ID, 1…255 bytes.
     package var eventID: [UInt8] { Array(bytes[eventIDRange]) }

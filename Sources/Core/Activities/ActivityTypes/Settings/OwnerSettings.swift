@@ -85,6 +85,8 @@ package struct OwnerSettings: Hashable, Sendable {
     package var endedChannelMilliseconds: [UInt16: Int64] = [:]
     /// The lifecycle settings of the apps that have any.
     package var lifecycles: [UInt16: LifecycleOptions] = [:]
+    /// The apps whose `end_after_idle_s` in `lifecycles` is the built-in one, which nobody has set.
+    package var appsWithBuiltInIdleTime: Set<UInt16> = []
     /// How long APNs may store a message that has no `expires_at`, in seconds; 8 h is its own limit for channels.
     package var storedSeconds: Int64 = 8 * 3600
     /// Whether `PriorityRepeats` also serves channels, and phones with one card.

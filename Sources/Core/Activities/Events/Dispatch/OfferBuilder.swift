@@ -26,7 +26,8 @@ final class OfferBuilder {
 
         /// The priority of the item. Apple's allowance does not apply to Android.
         func priority(of event: StoredEvent) -> UInt8 {
-            if isRepeat { return 10 }
+            // An end that release 0.10 has stored may have priority 5.
+            if isRepeat || event.isEnd { return 10 }
             return card != nil ? event.publishedPriority : isDemoted ? 5 : event.record.priority
         }
     }
@@ -148,7 +149,8 @@ final class OfferBuilder {
         var flight: Subscriber.Flight?
         let excess: PriorityAllowance.Spending? = scheduler.priorities.excess(
             of: event, keyState, in: registry.table, now: now.boot)
-        let (alerts, isLow): (Bool, Bool) = (event.record.layout.hasAlert, event.record.priority != 10)
+        let (alerts, isLow): (Bool, Bool) = (event.record.layout.hasAlert, event.record.priority != 10 && !event.isEnd)
+        var loweredCount: Int = 0
         let topics: Set<[UInt8]> = alerts ? mutes.topics(of: keyState) : []
         let isSilenced: Bool = alerts && (context.isAppPaused(keyState) || context.silencesAlert(of: event, keyState))
         for subscriber in subscribers {
@@ -161,11 +163,13 @@ final class OfferBuilder {
                 isDemoted: isDemoted(event, for: subscriber, by: excess), isRepeat: isRepeat,
                 card: subscriber.destination.provider == .fcm ? CardAddress(subscriber.destination) : nil)
             groups.add(subscriber.destination, treatment)
+            if treatment.isDemoted, !isRepeat, !treatment.isChannel, treatment.card == nil { loweredCount += 1 }
             if treatment.counts { event.enterLanes(1) } else { event.noteSentToOthers() }
             subscriber.notePriority(isLow: !isRepeat && (isLow || treatment.isDemoted), isRepeat: isRepeat)
             subscriber.noteOffer(of: event, number: keyState.offerCount, sharing: &flight)
             if context.mutant == .importantNotHeld { subscriber.giveWay() }
         }
+        if loweredCount > 0 { scheduler.countLowered(loweredCount, of: keyState) }
         if groups.hasLowPriority(for: event) { repeats.noteOffer(of: event, keyState, to: subscribers) }
         return groups
     }
@@ -183,7 +187,7 @@ final class OfferBuilder {
         -> Bool
     {
         if subscriber.destination.kind == .channel {
-            return (subscriber as? ChannelSubscriber)?.demotedEvent == event.originalSequence
+            return !event.isEnd && (subscriber as? ChannelSubscriber)?.demotedEvent == event.originalSequence
         }
         guard let excess, let token = subscriber as? TokenEntry else { return false }
         return excess.room(for: token, in: registry.table) < 0

@@ -10,13 +10,14 @@ import Wire
 ///
 /// An event counts once when it is released, because each phone gets it once. A key's hour begins with its first such
 /// event. Only keys that use priority 10 have an entry. The allowance is Apple's, so Android devices neither count
-/// nor lose their priority. `PriorityRepeats` count only for devices with several cards.
+/// nor lose their priority. `PriorityRepeats` count only for devices with several cards or without
+/// frequent updates.
 package struct PriorityAllowance {
     /// How many events and repeats of priority 10 a key has sent in its current hour.
     struct Spending {
         let events: Int
         let repeats: Int
-        /// Those of `repeats` that went to a device with several cards.
+        /// Those of `repeats` that went to a device with several cards or without frequent updates.
         fileprivate let chargedRepeats: Int
         fileprivate let perHour: Int?
 
@@ -24,9 +25,10 @@ package struct PriorityAllowance {
         /// had too many.
         func room(for token: TokenEntry, in table: DeviceTable) -> Int {
             let (parts, app) = (token.deviceParts, token.destination.app)
+            let isInfrequent: Bool = table.hasInfrequentDevices && table.isInfrequent(parts, app: app)
             return room(
-                isInfrequent: table.hasInfrequentDevices && table.isInfrequent(parts, app: app),
-                getsRepeats: chargedRepeats > 0 && table.hasSeveralCards(parts, app: app))
+                isInfrequent: isInfrequent,
+                getsRepeats: chargedRepeats > 0 && (isInfrequent || table.hasSeveralCards(parts, app: app)))
         }
 
         /// How many more pushes of priority 10 a device may get from the key in this hour. One that has frequent
@@ -44,6 +46,8 @@ package struct PriorityAllowance {
         var repeats: Int32 = 0
         var chargedRepeats: Int32 = 0
         var resends: Int32 = 0
+        /// The most devices that have got one event at priority 5 because of their own allowance.
+        var loweredDevices: Int32 = 0
 
         var pushes: Int { Int(count) + Int(repeats) + Int(resends) }
     }
@@ -54,6 +58,8 @@ package struct PriorityAllowance {
     }
 
     private static let hourMilliseconds: Int64 = 3_600_000
+    /// The most tokens that are examined for an ack. In a larger audience, the first lowered update may lack its note.
+    private static let sampleMax: Int = 16
 
     /// How many events of priority 10 a key may send in an hour; nil if they are counted but never demoted.
     private let perHour: Int?
@@ -81,12 +87,32 @@ package struct PriorityAllowance {
         store(hour, of: keyState, now: now)
     }
 
-    /// Whether `charge` would demote the key's newest event now.
-    package func demotesNewest(of keyState: KeyState, now: BootTime) -> Bool {
+    /// Who would get the key's newest event at priority 5 instead of 10, if it were released now.
+    func lowering(ofNewestIn keyState: KeyState, in table: DeviceTable, now: BootTime) -> LoweredPriority? {
         guard let perHour, let event = keyState.newest, event.record.priority == 10, Self.isPlain(event),
             keyState.subscribers.count(of: event.record.instance, at: .apns) > 0
-        else { return false }
-        return hour(of: keyState, instance: event.record.instance, now: now).count >= perHour
+        else { return nil }
+        let spending: Spending = spending(of: keyState, now: now)
+        if spending.events >= perHour { return .forAll }
+        guard spending.room(isInfrequent: table.hasInfrequentDevices, getsRepeats: true) <= 0 else { return nil }
+        let tokens: [Subscriber] = keyState.subscribers.tokens(of: event.record.instance)
+        if tokens.count > Self.sampleMax, loweredDeviceCount(of: keyState, now: now) > 0 { return .forSomeDevices }
+        let hasSpentDevice: Bool = tokens.prefix(Self.sampleMax).contains { subscriber in
+            guard subscriber.destination.provider == .apns, let token = subscriber as? TokenEntry else { return false }
+            return spending.room(for: token, in: table) <= 0
+        }
+        return hasSpentDevice ? .forSomeDevices : nil
+    }
+
+    mutating func countLowered(_ devices: Int, of keyState: KeyState, now: BootTime) {
+        var hour: Hour = hour(of: keyState, instance: keyState.instance, now: now)
+        hour.loweredDevices = max(hour.loweredDevices, Int32(clamping: devices))
+        store(hour, of: keyState, now: now)
+    }
+
+    /// How many devices have got the key's updates at priority 5 in its current hour, because of their own allowance.
+    package func loweredDeviceCount(of keyState: KeyState, now: BootTime) -> Int {
+        Int(hour(of: keyState, instance: keyState.instance, now: now).loweredDevices)
     }
 
     private mutating func store(_ hour: Hour, of keyState: KeyState, now: BootTime) {

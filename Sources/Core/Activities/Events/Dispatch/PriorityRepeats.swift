@@ -1,4 +1,4 @@
-import CarillonActivityTypes
+package import CarillonActivityTypes
 import CarillonDelivery
 import CarillonDevices
 package import CarillonKeys
@@ -20,9 +20,14 @@ package final class PriorityRepeats {
         case severalCards
         /// The repeat does not count there, so that it cannot cause the demotion of an update.
         case lockedPhone
+        /// The phone has frequent updates off. The repeat counts there, but may exceed it, so that the last state
+        /// arrives.
+        case smallBudget
     }
 
     private static let pause: Int64 = 10_000
+    /// A state that has stayed the newest for this long may be the last, and so may empty a small budget's allowance.
+    private static let lastingMilliseconds: Int64 = 60_000
     /// A loaded state that is older than this gets no repeat at priority 10. Its former owner has already sent one,
     /// unless the hourly allowance was used up.
     private static let adoptionAgeMax: Int64 = 600_000
@@ -72,14 +77,18 @@ package final class PriorityRepeats {
         if let state = token.keyState.current { noteOffer(of: state, token.keyState, to: [token]) }
     }
 
-    /// Whether a sample of the key's tokens has a device that gets no repeats, because it lacks frequent updates.
+    /// Whether a sample of the key's tokens has a device that gets few repeats, because it lacks frequent updates.
     package func sparesDevice(of keyState: KeyState) -> Bool {
         guard registry.table.hasInfrequentDevices else { return false }
         return keyState.subscribers.tokens(of: keyState.instance).prefix(Self.sampleMax).contains { subscriber in
             guard let token = subscriber as? TokenEntry else { return false }
             return registry.table.isInfrequent(token.deviceParts, app: token.destination.app)
-                && !registry.table.hasSeveralCards(token.deviceParts, app: token.destination.app)
         }
+    }
+
+    /// Who will get the key's newest event at priority 5 instead of 10, and so may have to wait for a repeat.
+    package func loweredPriority(ofNewestIn keyState: KeyState) -> LoweredPriority? {
+        scheduler.priorities.lowering(ofNewestIn: keyState, in: registry.table, now: now)
     }
 
     private func scheduleCheck(of keyState: KeyState) {
@@ -148,19 +157,25 @@ package final class PriorityRepeats {
                 guard context.settings.repeatsPriority5 else { return true }
             case .lockedPhone:
                 if device.device.isEmpty { return keyHasRoom }
+            case .smallBudget:
+                // Beyond the hourly allowance, repeats are half as frequent, which leaves the budget's rest to alerts.
+                let cost: Int64 = spending.room(for: token, in: registry.table) > 0 ? 1 : 2
+                let isLasting: Bool =
+                    context.now.age(ofStored: state.record.dueAtMilliseconds) >= Self.lastingMilliseconds
+                return allowance.charge(.device(device.hashValue), cost: cost, reserve: isLasting ? 0 : cost, now: now)
             }
             return registry.table.profileWithoutTopics(of: device)?.traits.frequentUpdates == true
                 || allowance.charge(.device(device.hashValue), now: now)
         }
         for subscriber in keyState.audience(of: state) {
-            guard let need = need(of: subscriber), subscriber is TokenEntry || followers != .small else { continue }
+            guard let need = need(of: subscriber) else { continue }
             guard !subscriber.lacks(state), takeRoom(for: subscriber, need) else {
                 isComplete = false
                 continue
             }
             keyState.oweAgain(state, to: subscriber, now: context.now)
             repeats = true
-            isCharged = isCharged || need == .severalCards
+            isCharged = isCharged || need != .lockedPhone
         }
         if repeats { scheduler.requestRepeat(keyState, isCharged: isCharged) }
         return isComplete
@@ -170,11 +185,12 @@ package final class PriorityRepeats {
         guard subscriber.hadLowPriority, subscriber.destination.provider == .apns else { return nil }
         if let token = subscriber as? TokenEntry {
             let app: UInt16 = token.destination.app
-            if registry.table.hasSeveralCards(token.deviceParts, app: app) { return .severalCards }
-            // Without frequent updates, the repeats alone could use up the phone's budget.
-            if registry.table.hasInfrequentDevices, registry.table.isInfrequent(token.deviceParts, app: app) {
-                return nil
+            if context.settings.repeatsPriority5, registry.table.hasInfrequentDevices,
+                registry.table.isInfrequent(token.deviceParts, app: app)
+            {
+                return .smallBudget
             }
+            if registry.table.hasSeveralCards(token.deviceParts, app: app) { return .severalCards }
         }
         return context.settings.repeatsPriority5 ? .lockedPhone : nil
     }

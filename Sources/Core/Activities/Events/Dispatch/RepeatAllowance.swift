@@ -27,14 +27,14 @@ struct RepeatAllowance {
     private var formerFullAt = LargeMap<Payer, BootTime>()
     private var generationEnd: BootTime = .distantPast
 
-    /// Takes one repeat from the allowance. Returns false if none is left.
-    mutating func charge(_ payer: Payer, now: BootTime) -> Bool {
+    /// Takes `cost` repeats from the allowance. Returns false, and takes none, unless `reserve` of them would be left.
+    mutating func charge(_ payer: Payer, cost: Int64 = 1, reserve: Int64 = 0, now: BootTime) -> Bool {
         if now >= generationEnd {
             (formerFullAt, fullAt, generationEnd) = (fullAt, LargeMap(), now + Self.generationMilliseconds)
         }
         let (burst, refill): (Int64, Int64) = payer.limit
-        let next: BootTime = max(fullAt[payer] ?? formerFullAt[payer] ?? now, now) + refill
-        guard next - now <= burst * refill else { return false }
+        let next: BootTime = max(fullAt[payer] ?? formerFullAt[payer] ?? now, now) + cost * refill
+        guard next - now <= (burst - reserve) * refill else { return false }
         fullAt.updateValue(next, forKey: payer)
         return true
     }

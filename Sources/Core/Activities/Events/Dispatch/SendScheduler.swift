@@ -129,6 +129,11 @@ package final class SendScheduler {
         requestTurn(keyState)
     }
 
+    /// Records that this many devices get an update at priority 5, because their own allowance is used up.
+    func countLowered(_ devices: Int, of keyState: KeyState) {
+        priorities.countLowered(devices, of: keyState, now: now.boot)
+    }
+
     /// Counts a state that is sent to its subscribers once more, if that is at priority 10. No event is demoted for it.
     package func countResend(of state: EventRecord, _ keyState: KeyState) {
         guard state.priority == 10, keyState.subscribers.count(of: state.instance, at: .apns) > 0 else { return }

@@ -2,6 +2,7 @@ package import CarillonActivityTypes
 package import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
+import LiveActivity
 
 /// Makes a checked event the newest record of its key.
 package final class EventRecorder {
@@ -31,7 +32,8 @@ package final class EventRecorder {
         let rule: KeyTimestamps.Rule = context.effective(conflation.makeWay(keyState, for: event))
         let replacesUrgent =
             protected != nil && protected !== keyState.protected || newest != nil && newest !== keyState.protected
-        let priority = replacesUrgent && !event.waits(now) ? 10 : event.priority
+        // No later push makes up for an end that a locked phone holds back.
+        let priority = event.event == .end || replacesUrgent && !event.waits(now) ? 10 : event.priority
         if isNext { keyState.closeInstance(nextKeyHandle: keys.makeKeyHandle(for: keyState), now: now) }
         let epoch = context.shards[keyState.shard].epoch
         let stored = keyState.accept(event, instance: instance, epoch: epoch, rule: rule, priority: priority, now: now)

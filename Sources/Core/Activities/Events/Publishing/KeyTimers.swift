@@ -73,6 +73,12 @@ package final class KeyTimers {
         return due
     }
 
+    /// Whether this many milliseconds have passed since `time`, not counting the jumps of the wall clock.
+    package func hasPassed(_ milliseconds: Int64, since time: WallTime, now: Moment) -> Bool {
+        jumps.observe(now)
+        return now.wall - time - jumps.lead(since: time, now: now) >= milliseconds
+    }
+
     /// When the key's end is due, not counting the jumps of the wall clock since its last event. Nil if it waits for a
     /// timeline entry, whose time is a date.
     private func trueTimeOfEnd(_ keyState: KeyState, now: Moment) -> BootTime? {

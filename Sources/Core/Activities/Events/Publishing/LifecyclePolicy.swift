@@ -11,13 +11,15 @@ package struct LifecyclePolicy {
     private static let sampleChannelID = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
 
     let defaults: LifecycleOptions
+    let idle: IdlePolicy
     /// When the event is accepted.
     let now: WallTime
     /// When the next timeline entry is due. No update is expected before then, so the stale date counts from there.
     let nextEntry: WallTime?
 
-    package init(defaults: LifecycleOptions, now: WallTime, nextEntry: WallTime? = nil) {
+    package init(defaults: LifecycleOptions, idle: IdlePolicy, now: WallTime, nextEntry: WallTime? = nil) {
         self.defaults = defaults
+        self.idle = idle
         self.now = now
         self.nextEntry = nextEntry
     }
@@ -31,9 +33,7 @@ package struct LifecyclePolicy {
         var stored = StoredLifecycle()
         stored.payloadHash = RecentEvents.content(of: event.payload, event.layout)
         stored.dismissAfterSeconds = own.dismissAfterSeconds ?? defaults.dismissAfterSeconds ?? -1
-        if event.event != .end {
-            stored.idleEndSeconds = time(after: own.endAfterIdleSeconds ?? defaults.endAfterIdleSeconds) ?? 0
-        }
+        idle.apply(to: &stored, of: event, dueSeconds: dueSeconds)
         if event.event == .start {
             let usual: Int32? = event.expiresAtMilliseconds == nil ? defaults.startExpirationSeconds : nil
             stored.startExpirationSeconds = own.startExpirationSeconds ?? usual ?? 0

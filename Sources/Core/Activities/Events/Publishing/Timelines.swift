@@ -116,7 +116,9 @@ package final class Timelines {
     private func applyingLifecycle(to event: PublishInput, nextEntry: WallTime?) -> PublishInput {
         let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
         guard defaults != nil || !event.lifecycle.isEmpty else { return event }
-        let policy = LifecyclePolicy(defaults: defaults ?? LifecycleOptions(), now: now, nextEntry: nextEntry)
+        let policy = LifecyclePolicy(
+            defaults: defaults ?? LifecycleOptions(), idle: IdlePolicy(for: event, context: context), now: now,
+            nextEntry: nextEntry)
         if case .success(let dated) = policy.apply(to: event) { return dated }
         var undated: PublishInput = event
         (undated.lifecycle.staleAfterSeconds, undated.lifecycle.dismissAfterSeconds) = (0, -1)

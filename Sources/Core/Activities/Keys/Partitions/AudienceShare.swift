@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+package import CarillonPrimitives
 
 /// What a key knows as one part of a split activity: as the activity itself, or as one of its partitions.
 package final class AudienceShare {
@@ -9,6 +10,8 @@ package final class AudienceShare {
     package var others = AudienceTotals()
     /// For a partition: whether its activity's timeline has an entry to come. Nil until the activity has said so.
     package var hasPendingEntry: Bool?
+    /// For a partition: when an app last registered a card of its own. The activity stores the consequence.
+    package var appCardAt: WallTime?
     /// The outcome and tally of each event that has settled in this part. They are kept for the activity to add up,
     /// because a key's `RecentEvents` has no tallies.
     package private(set) var results: [EventReference: EventResult] = [:]

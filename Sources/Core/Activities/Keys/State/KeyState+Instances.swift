@@ -54,8 +54,8 @@ extension KeyState {
 
     /// Chooses the instance that an event belongs to, or refuses the event.
     ///
-    /// An end is final: only a start, an event with `begins`, or one that names the next instance may follow it. A late
-    /// update is refused. A scheduled end can be replaced only by an immediate one.
+    /// An end is final, unless it is provisional: only a start, an event with `begins`, or one that names the next
+    /// instance may follow it. A late update is refused. A scheduled end can be replaced only by an immediate one.
     package func chooseInstance(for event: PublishInput, now: Moment) -> InstanceChoice {
         guard let newest = newest?.record.instance else { return .first(event.instance ?? instance) }
         if event.replaces, newest < .max { return .next(newest + 1) }
@@ -68,15 +68,18 @@ extension KeyState {
         if hasEnded, event.event == .end, !event.mayBeginInstance, self.newest?.isRetired == true {
             return .running(newest)
         }
+        if isResumed(by: event), newest < .max { return refusal(ofRevision: event.revision) ?? .next(newest + 1) }
         if hasEnded, !isOvertaken(by: event, now: now) {
             let mayBegin: Bool = event.mayBeginInstance || isReopenedByReset(for: event)
             return mayBegin && newest < .max ? .next(newest + 1) : .refused(refusal(afterEndAt: now))
         }
         if event.event == .start, event.key.kind == .activity { return .startedAlready }
-        if let revision = event.revision, let highest = self.newest?.record.revision, revision < highest {
-            return .refused(Fault(.superseded, "revision \(revision) is lower than the stored revision \(highest)"))
-        }
-        return .running(newest)
+        return refusal(ofRevision: event.revision) ?? .running(newest)
+    }
+
+    private func refusal(ofRevision revision: Int64?) -> InstanceChoice? {
+        guard let revision, let highest = newest?.record.revision, revision < highest else { return nil }
+        return .refused(Fault(.superseded, "revision \(revision) is lower than the stored revision \(highest)"))
     }
 
     /// The refusal of a request for an instance that has ended. It names the running instance, if there is one.

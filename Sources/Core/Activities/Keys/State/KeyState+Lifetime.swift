@@ -4,9 +4,8 @@ package import CarillonPrimitives
 import LiveActivity
 import Wire
 
-/// When a key was used, and when it ends by itself.
+/// When a key was used, and who has ended it.
 extension KeyState {
-    private static let idleEndID: [UInt8] = Array("carillon-idle-end".utf8)
     static let replacedEndID: [UInt8] = Array("carillon-replaced".utf8)
 
     /// Records that the key is used now, which postpones forgetting it. If `notBefore` (by default that of the newest
@@ -22,29 +21,6 @@ extension KeyState {
     /// Records a request to delete the key's channel. Returns false if it is too early for another one.
     package func requestDeletion(now: Moment) -> Bool { deletion.request(now: now) }
 
-    /// Sets the time of the automatic end, in seconds since 1970; nil cancels it.
-    package func setIdleEnd(atSeconds seconds: Int64?) {
-        newest?.record.fields.lifecycle?.idleEndSeconds = seconds ?? 0
-    }
-
-    /// When the instance ends unless another event arrives.
-    package var idleEndMilliseconds: WallTime? {
-        guard let seconds = newest?.record.lifecycle?.idleEndSeconds, seconds > 0, !hasEnded else { return nil }
-        return WallTime(seconds: seconds)
-    }
-
-    /// Builds the end that the owner publishes when the instance has been idle for too long; nil if the key has no
-    /// lifecycle. It repeats the last state, unless that has expired unsent or is never to be sent again.
-    package func makeIdleEnd(now: Moment) -> PublishInput? {
-        guard let newest, let lifecycle = newest.record.lifecycle else { return nil }
-        let payload = DismissalPayload(
-            state: newest.isRetired || newest.isSettledExpired ? nil : Array(newest.record.payload),
-            nowSeconds: now.wallSeconds, afterSeconds: lifecycle.dismissAfterSeconds)
-        return PublishInput(
-            ownEnd: Self.idleEndID, payload: payload.bytes, layout: payload.layout, producer: newest.record.producer,
-            app: account.app, key: key)
-    }
-
     /// Builds the end that dismisses the newest instance's cards at once, before `start` replaces that instance.
     package func makeEnd(replacedBy start: PublishInput, now: Moment) -> PublishInput {
         let shown: StoredEvent? = current.flatMap { $0.isDue(now: now) && !$0.isExpired(now: now) ? $0 : nil }
@@ -53,8 +29,6 @@ extension KeyState {
             ownEnd: Self.replacedEndID, payload: payload.bytes, layout: payload.layout, producer: start.producer,
             app: account.app, key: key)
     }
-
-    var wasEndedForIdleness: Bool { newest?.record.eventID == Self.idleEndID }
 
     /// Whether the newest event is an end that a producer has published or planned, and not Carillon or an admin.
     package var hasBackendsEnd: Bool { hasEnded && !wasEndedForIdleness && newest?.isAdminEnd == false }

@@ -184,7 +184,7 @@ extension KeyState {
     /// Whether a card that the app starts now is kept for the next run, instead of getting the last one's end.
     package func awaitsNextRun(now: Moment) -> Bool { keepsCardsForNextRun && scheduledEnd(now: now) == nil }
 
-    private var keepsCardsForNextRun: Bool { hasEnded && instance < .max && usesPut }
+    private var keepsCardsForNextRun: Bool { hasEnded && instance < .max && (usesPut || hasProvisionalEnd) }
 
     /// The cards that wait for the next run, with those that partitions have reported; nil if there are none.
     package var waitingCards: WaitingCardTimes? {
@@ -212,6 +212,7 @@ extension KeyState {
             payload: silent?.bytes ?? dismissal.bytes,
             layout: silent?.layout ?? dismissal.layout, producer: end.record.producer, app: account.app, key: key)
         event.begins = true
+        if hasProvisionalEnd { passBuiltInIdleTime(to: &event) }
         return event
     }
 }

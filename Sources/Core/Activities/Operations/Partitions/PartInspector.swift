@@ -63,6 +63,7 @@ struct PartInspector {
         }
         (totals.miss, totals.isInUse) = (events.monitor.misses[keyState]?.outcome, !retention.isUnused(keyState))
         totals.waitingCards = keyState.waitingCards
+        totals.appCardAt = keyState.share?.appCardAt
         if context.featureLevel.supports(.successorCounts) {
             totals.successorCount = cards.successorCount(of: keyState)
         }

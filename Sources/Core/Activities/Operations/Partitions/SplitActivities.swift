@@ -136,6 +136,9 @@ package final class SplitActivities {
         guard let feed = feeds[keyState] else { return }
         guard feed.isDissolved else {
             feed.review()
+            if let time = keyState.share?.others.appCardAt {
+                inspector.events.restartIdleTime(of: keyState, at: min(time, context.now.wall))
+            }
             if keyState.hasEnded { inspector.events.timers.watch(keyState) }
             return deadline = min(deadline, feed.deadline)
         }

@@ -53,9 +53,9 @@ final class PublishCheck {
         let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
         // A scheduled start that only adds devices cannot cancel the automatic end, so give it the activity's idle
         // time, by which it postpones that end.
-        if event.audience != nil, event.waits(now), !event.replaces,
-            let idle = keyState?.newest?.record.idleSeconds,
-            event.lifecycle.endAfterIdleSeconds == nil, defaults?.endAfterIdleSeconds ?? 0 == 0
+        if event.audience != nil, event.waits(now), !event.replaces, let keyState, !keyState.hasBuiltInIdleTime,
+            let idle = keyState.newest?.record.idleSeconds, event.lifecycle.endAfterIdleSeconds == nil,
+            defaults?.endAfterIdleSeconds ?? 0 == 0 || context.settings.appsWithBuiltInIdleTime.contains(event.app)
         {
             event.lifecycle.endAfterIdleSeconds = Int32(clamping: idle)
         }
@@ -68,7 +68,7 @@ final class PublishCheck {
             event.audience?.isStaleFromEvent = true
         }
         let policy = LifecyclePolicy(
-            defaults: defaults ?? LifecycleOptions(), now: now.wall,
+            defaults: defaults ?? LifecycleOptions(), idle: IdlePolicy(for: event, context: context), now: now.wall,
             nextEntry: timelines.nextEntry(after: event, keyState, instance: instance))
         return policy.apply(to: event).flatMap { dated in
             // The added stale date makes the payload larger, so a start's limits are checked again.

@@ -83,7 +83,7 @@ package final class Publisher {
             }
             if keyState.hasRunMemory, event.event != .end { forgetLastPut(of: keyState) }
             let isNext: Bool = instance != keyState.instance
-            if isNext, keyState.isCutShort { markRunReplaced(keyState) }
+            if isNext, keyState.isCutShort, !keyState.isResumed(by: event) { markRunReplaced(keyState) }
             acknowledge(event, of: keyState, with: accept(event, keyState, instance: instance), isNext: isNext)
         }
     }
@@ -104,6 +104,13 @@ package final class Publisher {
     private func markRunReplaced(_ keyState: KeyState) {
         guard keyState.hasRunMemory, case var memory = keyState.runMemory, memory.run != 0 else { return }
         memory.markReplaced()
+        events.writer.write(runs: memory, of: keyState)
+    }
+
+    /// Lets a run of `put` go on in the instance that an event has begun after a provisional end.
+    private func resume(_ run: RunMemory, in keyState: KeyState) {
+        var memory: RunMemory = run.forResumedRun(in: keyState.instance)
+        memory.usesPut = run.usesPut
         events.writer.write(runs: memory, of: keyState)
     }
 
@@ -279,14 +286,11 @@ package final class Publisher {
         return 0
     }
 
-    /// Sets the key's timer for its automatic end, and postpones that end to `seconds` if that is later, as after a
+    /// Sets the key's timer for its automatic end, and postpones that end to the event's if that is later, as after a
     /// start that only adds devices. A scheduled start postpones it only when it is due, unless an older node could own
     /// the key by then.
-    private func scheduleIdleEnd(of keyState: KeyState, at seconds: Int64, isScheduled: Bool) {
-        if !isScheduled || !context.featureLevel.supports(.cardControl), let former = keyState.idleEndMilliseconds,
-            former < WallTime(seconds: seconds)
-        {
-            keyState.setIdleEnd(atSeconds: seconds)
+    private func scheduleIdleEnd(of keyState: KeyState, after event: StoredLifecycle, isScheduled: Bool) {
+        if !isScheduled || !context.featureLevel.supports(.cardControl), keyState.postponeIdleEnd(to: event) {
             events.writer.touchRecord(keyState)
         }
         events.timers.watch(keyState)
@@ -295,7 +299,10 @@ package final class Publisher {
     func accept(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Acknowledgement {
         let reopens: Bool = instance != keyState.instance && mayBeLateStart(event, keyState)
         let dropsSchedule: Bool = keyState.losesSchedule(to: event, now: now)
+        let resumes: Bool = instance != keyState.instance && keyState.isResumed(by: event)
+        let resumedRun: RunMemory? = resumes && keyState.hasRunMemory ? keyState.runMemory : nil
         let stored: StoredEvent = store(event, keyState, instance: instance)
+        if let resumedRun { resume(resumedRun, in: keyState) }
         context.outbox.counters.accepted += 1
         if keyState.share != nil || event.targets != nil { splits.noteAccepted(stored, event, by: keyState) }
         let replicaCount: Int = context.shards[keyState.shard].replicaCount
@@ -304,6 +311,10 @@ package final class Publisher {
             isRepeated: false, outcome: .accepted)
         (response.reopensActivity, response.dropsScheduledEvent) = (reopens, dropsSchedule)
         response.hasUselessFallback = cards.hasUselessFallback(event, in: keyState)
+        response.followsIdleEnd = resumes && event.event == .update
+        if event.priority == 10, event.event == .update, !event.waits(now) {
+            response.loweredPriority = events.repeats.loweredPriority(ofNewestIn: keyState)
+        }
         if context.settings.traces {
             let id = TraceID(stored, of: keyState)
             response.keyHash = id.key
@@ -333,7 +344,7 @@ package final class Publisher {
         if context.isAppPaused(keyState) { cards.passAlertToHeldStarts(of: stored, keyState) }
         if stored.isAdminEnd { clearWayForAdminEnd(keyState) }
         if let lifecycle = event.storedLifecycle {
-            scheduleIdleEnd(of: keyState, at: lifecycle.idleEndSeconds, isScheduled: event.waits(now))
+            scheduleIdleEnd(of: keyState, after: lifecycle, isScheduled: event.waits(now))
         }
         return stored
     }

@@ -166,10 +166,8 @@ package final class Putter {
         }
         var ack: PutResponse = response(to: input, stored, plan.result, keyState)
         ack.warnings += disputes(planner, keyState).record(plan)
-        if let event = plan.event, input.priority == 10 {
-            let time: BootTime = context.now.boot
-            ack.isDemoted = event.priority < 10 || events.scheduler.priorities.demotesNewest(of: keyState, now: time)
-        }
+        // `PutPlanner` lowers a refresh by itself.
+        if input.priority == 10, plan.event?.priority ?? 10 < 10 { ack.event.loweredPriority = .forAll }
         let reply: Reply = .put(ack)
         // Like other events, only a plain update does not wait for the partitions of a split activity.
         let isPlainUpdate: Bool = plan.start == nil && [.updated, .refreshed].contains(plan.result)

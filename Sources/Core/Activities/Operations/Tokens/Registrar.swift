@@ -191,6 +191,9 @@ package final class Registrar {
         try makeRoom(for: token, existing)
         assert(events.keys.states[token.input.key.base] == existing, "a check has created or removed the activity")
         let keyState: KeyState = if let existing { existing } else { try createActivity(for: token.input) }
+        if token.role == .ordinary, !cards.hasPushedCard(of: token.input, in: keyState) {
+            events.noteAppCard(of: token.instance, in: keyState, context: context)
+        }
         add(token, to: keyState)
         splits.noteToken(of: keyState)
         if case .join(let instance) = token.placement { keyState.recordIfLate(tokenOf: instance, now: now) }

@@ -64,8 +64,12 @@ struct TokenPlacer {
         return keyState.takesTokens(of: asked) ? asked : nil
     }
 
+    private func isOfPushedCard(in keyState: KeyState) -> Bool { cards.hasPushedCard(of: input, in: keyState) }
+}
+
+extension CardLayer {
     /// Whether a new token is of a card that a push has started, and not the app.
-    private func isOfPushedCard(in keyState: KeyState) -> Bool {
-        input.generation ?? 0 > 0 || cards.awaitsToken(of: input.deviceName, in: keyState)
+    func hasPushedCard(of input: RegisterInput, in keyState: KeyState) -> Bool {
+        input.generation ?? 0 > 0 || awaitsToken(of: input.deviceName, in: keyState)
     }
 }

@@ -93,7 +93,9 @@ package final class WaitingTokens {
     }
 
     private func endIfOverdue(_ token: TokenEntry) {
-        guard isWaiting(token), mayChange(token), token.awaitsRunUntil ?? .distantFuture <= now.wall else { return }
+        guard isWaiting(token), mayChange(token), token.row.awaitsRun,
+            events.timers.hasPassed(TokenRunRules.waitMilliseconds, since: token.followsSinceMilliseconds, now: now)
+        else { return }
         // A node without a lease may have a wrong clock, and a pause may have kept the backend from opening the run.
         guard context.maySend, !context.isAppPaused(token.keyState),
             context.pauses.idleGrace(of: token.keyState.account.app, now: now.wall) <= 0

@@ -27,7 +27,7 @@ extension RecordImporter {
         guard let recipient = StartAudience(packed: event.fields.audience) else {
             throw Fault(.badField, "the `event` of an audience must be a start", at: "event")
         }
-        try checkIDs([audience.event.id])
+        try checkLayouts(of: [audience.event])
         let isAlive: Bool = event.survives(loss)
         guard let keyState = try find(key), keyState.newest != nil else {
             guard options.isDryRun else { throw missing("state", of: key) }

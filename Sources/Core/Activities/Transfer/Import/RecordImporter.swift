@@ -63,6 +63,12 @@ struct RecordImporter {
             .upgradeIncomplete, "nodes of \(release) cannot store this line; finish the upgrade and import again")
     }
 
+    /// Throws unless all nodes can store the events whole.
+    func checkLayouts(of events: [TransferRecord.Event]) throws(Fault) {
+        try checkIDs(events.map(\.id))
+        if events.contains(where: { $0.lifecycle?.idleTime != nil }) { try require(.idleTimes) }
+    }
+
     func checkIDs(_ ids: [[UInt8]]) throws(Fault) {
         if ids.contains(where: { $0.count > EventID.shortBytesMax }) { try require(.longEvents) }
     }
@@ -105,7 +111,7 @@ struct RecordImporter {
         let (newest, recent) = (imported[imported.count - 1], try RecentEvents(state.recent, with: imported))
         if !state.openings.isEmpty { try require(.openings) }
         if state.runs != nil { try require(.put) }
-        try checkIDs([state.newest, state.previous].compactMap { $0?.id })
+        try checkLayouts(of: [state.newest, state.previous].compactMap(\.self))
         try checkTimeline(of: state, hasEnded: newest.fields.event == .end)
         let known: KeyState? = try find(state.key)
         let timeline: StoredTimeline? = importedTimeline(of: state, recent: recent)

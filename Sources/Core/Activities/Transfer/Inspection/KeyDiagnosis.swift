@@ -24,6 +24,8 @@ package struct KeyDiagnosis: Sendable {
     /// How many events of priority 10 the activity has sent in its current hour, and `priority_10_per_hour` if that is
     /// set.
     package var priorityUse: (count: Int, limit: Int?) = (0, nil)
+    /// How many devices have got updates at priority 5 in that hour, because their own allowance was used up.
+    package var loweredDeviceCount: Int = 0
     /// The one provider that all of the activity's devices are known to use; nil if they may use both.
     package var provider: PushProvider?
 }

@@ -371,6 +371,7 @@ package final class KeyInspector {
             hasLostChannel: cards.hasLostChannel(keyState) || keyState.share?.others.hasLostChannel == true,
             staleAt: cards.staleTime(of: keyState),
             priorityUse: events.scheduler.priorities.use(of: keyState, now: now.boot))
+        found.loweredDeviceCount = events.scheduler.priorities.loweredDeviceCount(of: keyState, now: now.boot)
         found.noChannel = cards.counts(of: keyState).noChannel ?? keyState.share?.others.funnel.noChannel
         (found.silencedEventID, found.frozen) = (keyState.silencedEventID, cards.frozenCards(of: keyState))
         found.tokenFaults = keyState.share?.others.tokenFaults ?? [:]

@@ -22,6 +22,8 @@ package struct KeyDetails: TypedReport {
     package var staleAt: Int64?
     package var priority10Count: Int64?
     package var priority10PerHour: Int64?
+    /// How many devices get plain updates at priority 5, because their own allowance is used up.
+    package var loweredDeviceCount: Int64?
     package var timeline: TimelineView?
     /// The names of `PhoneDoubt`s.
     package var notes: [String] = []
@@ -56,6 +58,7 @@ package struct KeyDetails: TypedReport {
         fields.field("stale_at_ms", &staleAt)
         fields.field("priority_10_count", &priority10Count)
         fields.field("priority_10_per_hour", &priority10PerHour)
+        fields.field("priority_lowered_devices", &loweredDeviceCount)
         fields.field("timeline", &timeline)
         fields.field("notes", &notes, omitting: [])
         fields.field("quarantine", &quarantine, omitting: "")

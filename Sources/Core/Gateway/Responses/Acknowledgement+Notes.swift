@@ -1,0 +1,33 @@
+import CarillonActivityTypes
+import LiveActivity
+import Wire
+
+/// The notes of an ack that only the key's owner can give.
+extension Acknowledgement {
+    var notes: [WireFinding] {
+        var notes: [WireFinding] = followsIdleEnd ? [Self.reopenedAfterIdleEnd] : []
+        if let loweredPriority { notes.append(Self.priorityLowered(loweredPriority)) }
+        return notes
+    }
+
+    private static let reopenedAfterIdleEnd = WireFinding(
+        rule: "reopened-after-idle-end", severity: .info, path: "end_after_idle_s",
+        text: "This update has reopened the activity, whose cards Carillon had ended as idle. Publish a start for new "
+            + "cards. If it may be silent for that long, pass `end_after_idle_s` 0.",
+        line: 0, column: 0)
+
+    private static func priorityLowered(_ lowered: LoweredPriority) -> WireFinding {
+        let fact: String =
+            switch lowered {
+            case .forAll:
+                "This update has priority 5, because the activity's `priority_10_per_hour` leaves no room for it."
+            case .forSomeDevices:
+                "This update has priority 5 on devices that have frequent updates off or show several cards, because "
+                    + "their share of `priority_10_per_hour` is used up."
+            }
+        let advice: String =
+            "A locked iPhone may show it minutes late. Pass `priority` 10 only for the changes that matter."
+        return WireFinding(
+            rule: "priority-lowered", severity: .info, path: "priority", text: "\(fact) \(advice)", line: 0, column: 0)
+    }
+}
