@@ -120,6 +120,8 @@ extension FeatureLevel {
         /// When a sign-out matches no registered device, asking every node whether it holds update tokens for it.
         case signOutSearch
         case tokenEnvironments
+        /// Asking the other owners whether they have an update token too, so that it serves one activity.
+        case tokenRivals
         /// `run` in the registration of an update token, and telling partitions their activity's runs.
         case tokenRuns
         /// Export and import.
@@ -137,6 +139,7 @@ extension FeatureLevel {
             case .builtInDefaults: .release011
             case .channelMarks, .channelRepairs: .release010
             case .formerTokens: .release08
+            case .tokenRivals: .release011
             case .idleTimes: .release011
             case .successorCounts, .tokenRuns: .release010
             case .replacedMembers: .release010

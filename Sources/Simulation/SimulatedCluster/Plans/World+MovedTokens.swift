@@ -56,7 +56,7 @@ extension World {
 
     /// I44. Nodes of 0.10 do not keep it.
     mutating func checkMovedTokens() {
-        guard nodes.allSatisfy({ $0.core.featureLevel >= .release011 }) else { return }
+        guard nodes.allSatisfy({ $0.core.featureLevel.supports(.tokenRivals) }) else { return }
         // A row has only the time that its node's clock showed.
         let knowsOrder: Bool = faults.isDisjoint(with: [.wrongClock, .steps])
         for (index, moved) in scheme.movedTokens.enumerated() where moved.answered > 0 {

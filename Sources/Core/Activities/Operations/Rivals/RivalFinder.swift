@@ -79,7 +79,7 @@ package final class RivalFinder {
 
     private func beginRound() {
         nextRoundAt = now.boot + Self.roundMilliseconds
-        let owners: OwnerDirectory = context.featureLevel >= .release011 ? findOwners() : OwnerDirectory()
+        let owners: OwnerDirectory = context.featureLevel.supports(.tokenRivals) ? findOwners() : OwnerDirectory()
         own = owners.own
         links = (own == nil ? [] : owners.others).map { address in
             let link: RivalLink = link(to: address.node) ?? RivalLink(to: address)
