@@ -33,9 +33,7 @@ final class Backends {
         admin = features.contains(.pauses) ? PausingAdmin(seed: seed, until: until, client: client) : nil
         if features.contains(.ownChannels) {
             channels = (Self.firstChannel..<Story.activityCount).compactMap {
-                OwnChannel(
-                    $0, makesChannels: features.contains(.makesChannels), endsWhenIdle: features.contains(.idleEnds),
-                    client: client)
+                OwnChannel($0, makesChannels: features.contains(.makesChannels), client: client)
             }
         }
         if features.contains(.erasure) {

@@ -35,12 +35,9 @@ final class OwnChannel {
     private var isAbandoned: Bool = false
     private let index: Int
     private let makesChannels: Bool
-    /// Whether the app's settings end idle channels.
-    private let endsWhenIdle: Bool
     private let client: StoryClient
 
-    init?(_ index: Int, makesChannels: Bool, endsWhenIdle: Bool = false, client: StoryClient) {
-        self.endsWhenIdle = endsWhenIdle
+    init?(_ index: Int, makesChannels: Bool, client: StoryClient) {
         guard let target = Target(app: Story.app, kind: .channel, name: StoryActivity.name(index)) else { return nil }
         (self.target, self.index, self.makesChannels, self.client) = (target, index, makesChannels, client)
     }
@@ -90,11 +87,8 @@ final class OwnChannel {
             let state: String = BackendStyle.statePrefix(of: index) + "\(lastNumber)}"
             let payload: [UInt8] = Array(#"{"aps":{"event":"\#(kind.name)","content-state":\#(state)}}"#.utf8)
             return EventID("e\(lastNumber)").map {
-                // A call may wait through a long fault, and must not find the channel ended.
-                .publish(
-                    Publish(
-                        sequence: sequence, target: target, id: $0, payload: payload, event: kind,
-                        lifecycle: LifecycleOptions(endAfterIdleSeconds: endsWhenIdle ? 0 : nil)))
+                // A call may wait for longer than the app's idle time, and must not find the channel ended.
+                .publish(Publish(sequence: sequence, target: target, id: $0, payload: payload, event: kind))
             }
         }
         return .channel(request)
