@@ -65,6 +65,9 @@ extension FeatureLevel {
         case channelRepairs
         /// Device profiles, the topics that devices follow, sign-outs and the erasure of users.
         case deviceProfiles
+        /// Storing the starts of earlier runs that lack their token, and with that, requests of phones outside their
+        /// claim `activities`. An older owner would serve those without a check.
+        case formerStarts
         /// Storing with an update token the tokens that its device has given up.
         case formerTokens
         /// Reloading a node's configuration through another node.
@@ -138,6 +141,7 @@ extension FeatureLevel {
             case .android, .cardControl, .partitions: .release04
             case .builtInDefaults: .release011
             case .channelMarks, .channelRepairs: .release010
+            case .formerStarts: .release011
             case .formerTokens: .release08
             case .tokenRivals: .release011
             case .idleTimes: .release011
