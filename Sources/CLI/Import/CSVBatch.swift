@@ -29,6 +29,11 @@ struct CSVBatch {
     /// nothing else is refused at this field.
     static func refusesAndroid(_ result: BulkResult) -> Bool { result.errors.contains(where: concernsFCMToken) }
 
+    /// Whether the cluster has ignored a token, but has applied the rest of its row.
+    static func concernsOneToken(_ entry: BulkResult.Failure) -> Bool {
+        [CSVColumns.Field.startToken, .ordinaryToken, .fcmToken].contains { $0.rawValue == entry.fault.place }
+    }
+
     static func concernsFCMToken(_ entry: BulkResult.Failure) -> Bool {
         entry.fault.place == CSVColumns.Field.fcmToken.rawValue
     }

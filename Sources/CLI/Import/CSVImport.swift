@@ -152,7 +152,7 @@ package final class CSVImport {
         total.created += result.created
         for entry in result.ignored where batch.numbers.indices.contains(entry.line - 1) {
             ignore(batch.numbers[entry.line - 1], entry.fault)
-            if !CSVBatch.concernsFCMToken(entry) { superseded += 1 }
+            if !CSVBatch.concernsOneToken(entry) { superseded += 1 }
         }
         for error in result.errors where batch.numbers.indices.contains(error.line - 1) {
             refuse(batch.numbers[error.line - 1], error.fault)

@@ -20,11 +20,17 @@ class PlatformTests(unittest.TestCase):
         cls.nodes.override("APP_CRICKET_FCM_KEY_FILE", ACCOUNT)
         cls.nodes.start()
 
-    def iphone(self, user, field="start_token"):
+    def iphone(self, user, field="start_token", send=None):
         device = {"user": user, "device": "d"}
         token = user.encode().hex().ljust(64, "a")
-        self.nodes.call(f"POST {APP}/devices", device | {field: token, "os_version": "18.2"})
+        (send or self.register)(device | {field: token, "os_version": "18.2"})
         return device | {"fcm_token": fcm(user)}
+
+    def register(self, line):
+        return self.nodes.call(f"POST {APP}/devices", line)
+
+    def import_row(self, line):
+        return self.import_csv(",".join(line) + "\n" + ",".join(line.values()))
 
     def stored(self, user):
         [device] = self.nodes.devices(user)
@@ -41,21 +47,29 @@ class PlatformTests(unittest.TestCase):
             return " ".join(f"--{name.replace('_', '-')} {value}" for name, value in line.items())
 
         routes = {
-            "single": lambda line: self.nodes.call(f"POST {APP}/devices", line),
+            "single": self.register,
             "batch": lambda line: self.nodes.call(f"POST {APP}/devices", json.dumps([{"device": "other"}, line])),
             "phone": lambda line: self.nodes.phone(sign(line["user"]), "POST devices", line)[1],
             "zeromq": lambda line: self.command(f"device add --app cricket {options(line)}"),
             "file": lambda line: self.command("device add --app cricket --file -", json.dumps(line)),
-            "csv": lambda line: self.import_csv(",".join(line) + "\n" + ",".join(line.values())),
+            "csv": self.import_row,
         }
         for user, send in routes.items():
             with self.subTest(user):
-                line = self.iphone(user)
+                line = self.iphone(user, send=self.import_row if user == "csv" else None)
                 self.assertEqual([entry["field"] for entry in send(line)["ignored"]], ["fcm_token"])
                 self.assertEqual(self.stored(user), (["start"], "18.2"))
                 self.assertNotIn("ignored", send(line | {"os_version": "Android"}))
                 self.assertEqual(self.stored(user), (["fcm"], ""))
                 self.assertNotIn("ignored", send(line | {"fcm_token": fcm(user) + "2"}))
+
+    def test_an_import_replaces_no_token_that_the_phone_has_registered(self):
+        android = self.iphone("since") | {"os_version": "Android"}
+        [registered] = self.nodes.devices("since")
+        outdated = {"user": "since", "device": "d", "start_token": "0d" * 32, "os_version": "17.2", "topics": "red"}
+        for row, field in ((outdated, "start_token"), (android, "fcm_token")):
+            self.assertEqual([entry["field"] for entry in self.import_row(row)["ignored"]], [field])
+            self.assertEqual(self.nodes.devices("since"), [registered | {"topics": ["red"]}])
 
     def test_the_rest_of_the_line_applies(self):
         self.nodes.call(f"POST {APP}/devices", self.iphone("fan", "ordinary_token") | {"add_topics": ["red"]})
@@ -74,7 +88,7 @@ class PlatformTests(unittest.TestCase):
         self.assertEqual(self.stored("old"), (["ordinary"], "18.2"))
 
     def test_a_table_of_fcm_tokens_gives_only_its_android_rows(self):
-        self.iphone("switched")
+        self.iphone("switched", send=self.import_row)
         kinds = {"i": "ios", "w": "web", "switched": "android"}
         rows = [f"{user},d,{fcm(user)},{kind}" for user, kind in kinds.items()]
         result = self.import_csv("\n".join(["user_id,device_id,registration_id,type", *rows]), status=65)

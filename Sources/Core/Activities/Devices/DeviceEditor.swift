@@ -14,6 +14,9 @@ final class DeviceEditor {
         var topicScope: [[UInt8]] = []
         /// Registering a device again without changes refreshes its stored times only if they are at least this old.
         var renewsAfterMilliseconds: Int64
+        var isImport: Bool = false
+
+        var registrant: UInt32 { isImport ? DeviceToken.importRegistrant : StartTime.number(of: producer) }
     }
 
     private var lost: [Destination] = []
@@ -172,10 +175,17 @@ final class DeviceEditor {
                 continue
             }
             missing.remove(at: index)
-            guard isNamed, token.isDisputed || isOld(token.registeredAtMilliseconds, caller: caller) else { continue }
-            registry.renew(token.destination)
+            guard isNamed else { continue }
+            if token.isImported, !caller.isImport {
+                // The phone has confirmed the token, so no later import may replace it.
+                registry.renew(token.destination, registrant: caller.registrant)
+            } else if token.isDisputed || isOld(token.registeredAtMilliseconds, caller: caller) {
+                registry.renew(token.destination)
+            }
         }
-        for token in missing { registry.add(token, to: update.name, producer: caller.producer) }
+        for token in missing {
+            registry.add(token, to: update.name, producer: caller.producer, registrant: caller.registrant)
+        }
         return hasRemoved || !missing.isEmpty
     }
 

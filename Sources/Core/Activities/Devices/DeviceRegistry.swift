@@ -329,10 +329,10 @@ package final class DeviceRegistry {
     }
 
     /// Adds a token that the table lacks, and writes its row.
-    func add(_ new: DeviceUpdate.Token, to name: DeviceName, producer: [UInt8]) {
+    func add(_ new: DeviceUpdate.Token, to name: DeviceName, producer: [UInt8], registrant: UInt32? = nil) {
         let token = DeviceToken(
             destination: new.destination, attributesType: new.attributesType,
-            registeredAtMilliseconds: now.wall, registrant: StartTime.number(of: producer))
+            registeredAtMilliseconds: now.wall, registrant: registrant ?? StartTime.number(of: producer))
         add(token, to: name, producer: producer)
     }
 
@@ -343,8 +343,9 @@ package final class DeviceRegistry {
     }
 
     /// Sets a known token's registration time to now, clears `isDisputed`, and writes its row.
-    func renew(_ destination: Destination) {
+    func renew(_ destination: Destination, registrant: UInt32? = nil) {
         changeStored(destination) { token in
+            token.registrant = registrant ?? token.registrant
             token.registeredAtMilliseconds = max(token.registeredAtMilliseconds, now.wall)
             token.isDisputed = false
         }

@@ -135,7 +135,8 @@ package final class DeviceRequests {
         }
         let caller = DeviceEditor.Caller(
             producer: input.producer, tokensMax: input.tokensMax, topicScope: input.topicScope,
-            renewsAfterMilliseconds: min(Self.renewalMilliseconds, context.settings.deviceTokenKeepMilliseconds / 6))
+            renewsAfterMilliseconds: min(Self.renewalMilliseconds, context.settings.deviceTokenKeepMilliseconds / 6),
+            isImport: input.keepsOwners)
         progressEpoch = registry.adoptedEpoch
         for index in progress.next..<updates.count {
             guard hasRoomInTurn else { return nil }
@@ -157,8 +158,9 @@ package final class DeviceRequests {
     private func apply(_ update: DeviceUpdate, by caller: DeviceEditor.Caller) throws(Fault) -> Fault? {
         var update: DeviceUpdate = update
         let ignored: Fault? = update.keepPlatform(in: registry.table)
+        let outdated: Fault? = caller.isImport ? update.keepRegisteredTokens(in: registry.table) : nil
         if try editor.apply(update, by: caller).isNew { progress.created += 1 }
-        return ignored
+        return ignored ?? outdated
     }
 
     private func register(_ input: DeviceTokenInput) throws(Fault) -> Reply {

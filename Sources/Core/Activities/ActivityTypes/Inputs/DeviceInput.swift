@@ -12,8 +12,8 @@ package struct DeviceInput: Hashable, Sendable {
         /// Removes the push-to-start or ordinary tokens of a device, or of all devices of the user if `device` is
         /// empty. An empty `attributesType` means all types.
         case removeTokens(DeviceName, kind: Destination.Kind, attributesType: [UInt8])
-        /// Removes a user's devices, and has all nodes remove the rest of the user's data. The name's `device` must be
-        /// empty.
+        /// Removes a user's devices, and has all nodes end the user's cards and remove the rest of the user's data. The
+        /// name's `device` must be empty.
         case erase(DeviceName)
         case list(DeviceQuery)
     }
@@ -30,8 +30,8 @@ package struct DeviceInput: Hashable, Sendable {
     /// The topic prefixes that the producer may use. `DeviceUpdate.topics` replaces only topics that begin with one of
     /// them.
     package var topicScope: [[UInt8]] = [[]]
-    /// Whether to skip an update if another device has one of its tokens, or if its device recently signed out. The CSV
-    /// import sets this, because its file may be outdated.
+    /// Whether to skip an update if another device has one of its tokens, or if its device recently signed out. It also
+    /// replaces only imported tokens. The CSV import sets this, because its file may be outdated.
     package var keepsOwners: Bool = false
 
     package init(origin: UInt64, _ operation: Operation) { (self.origin, self.operation) = (origin, operation) }

@@ -175,7 +175,7 @@ package final class DeviceTable {
         let stored = row == nil ? old : token(at: slot)
         var new = stored
         body(&new)
-        if new.fault != stored.fault || new.registeredAtMilliseconds != stored.registeredAtMilliseconds {
+        if new.differsInRow(from: stored) {
             tokenEntries[slot].row = DeviceTokenRow(tokenEntries[slot].row).bytes(withStateOf: new)
         }
         if new.refusal == nil, !new.isDisputed {

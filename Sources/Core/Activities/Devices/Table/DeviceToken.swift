@@ -20,6 +20,9 @@ package struct DeviceToken: Hashable, Sendable {
     /// The `attributesType` of a push-to-start token that serves all types.
     package static let anyType: [UInt8] = []
 
+    /// The `registrant` of a token that only a CSV import has supplied. No producer has this name.
+    static let importRegistrant: UInt32 = StartTime.number(of: Array("\0import".utf8))
+
     /// The token. Its kind is `startToken` or `ordinaryToken`.
     package internal(set) var destination: Destination
     /// The attributes type that a push-to-start token starts, or `anyType`. Empty for an ordinary token.
@@ -46,9 +49,17 @@ package struct DeviceToken: Hashable, Sendable {
         self.registrant = registrant
     }
 
+    var isImported: Bool { registrant == Self.importRegistrant }
+
     /// Whether FCM has refused the token as belonging to another Firebase project. Responses to its retries do not
     /// count in `StartTrials`.
     package var isOfOtherProject: Bool { fault == .wrongTopic && destination.provider == .fcm }
+
+    /// Whether the two need different rows, although they are the same token.
+    func differsInRow(from other: DeviceToken) -> Bool {
+        fault != other.fault || registeredAtMilliseconds != other.registeredAtMilliseconds
+            || registrant != other.registrant
+    }
 
     /// Records a trial send after APNs had refused the token.
     mutating func noteTrial(now: BootTime) {
