@@ -8,6 +8,8 @@ public enum Chore: Sendable {
     case writingBack
     /// A rewrite of the database file, which removes the bytes of erased users.
     case rewriting
+    /// The deletion of the databases that were set aside, which may hold erased users too.
+    case removingSetAside
 }
 
 /// Tracks housekeeping that has failed and not succeeded since. No caller waits for housekeeping, so these failures

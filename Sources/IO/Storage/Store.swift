@@ -22,6 +22,7 @@ public final class Store: Sendable {
     /// Whether `submit` has refused a batch, and so refuses all others until it accepts one with `isRetry`.
     private let isBehind = Lock(false)
     private let wantsRewrite = Lock<Bool>(false)
+    private let wantsSetAsideRemoved = Lock<Bool>(false)
     private let wantedLayout = Lock<Int>(0)
 
     /// The interval between checks of the free space and of whether the database file is still in place.
@@ -61,7 +62,8 @@ public final class Store: Sendable {
         CommitNote.remove(directory)
         // Move the write-ahead log first. If it were left behind, SQLite would apply it to the next database.
         for suffix in ["-wal", "-shm", ""] {
-            try DirectoryLock.move(directory + "/node.sqlite" + suffix, to: directory + "/node.old.sqlite" + suffix)
+            let aside: String = "\(directory)/\(SetAsideDatabases.outdatedName)\(suffix)"
+            try DirectoryLock.move(directory + "/node.sqlite" + suffix, to: aside)
         }
     }
 
@@ -130,6 +132,9 @@ public final class Store: Sendable {
     /// far.
     package func rewrite() { wantsRewrite.withLock { $0 = true } }
 
+    /// Requests that the databases which were set aside are deleted in the background.
+    package func removeSetAsideDatabases() { wantsSetAsideRemoved.withLock { $0 = true } }
+
     /// Asks the writer to raise the file's format version to `layout` before it writes later batches. `layout` must not
     /// exceed `StoreSettings.newestLayout`.
     package func raiseLayout(to layout: Int) {
@@ -172,6 +177,8 @@ public final class Store: Sendable {
                 writer.lookForFile()
                 lookAtRoom(&writer)
                 if wantsRewrite.withLock({ exchange(&$0, with: false) }) { writer.wantsRewrite = true }
+                let wantsRemoval: Bool = wantsSetAsideRemoved.withLock { exchange(&$0, with: false) }
+                writer.removeSetAsideDatabases(from: directory, isRequested: wantsRemoval)
             }
             let longest: Int32 = min(writer.continueRewrite(), Self.lookMilliseconds)
             // `phase` is read before `take`. The mailbox closes before the phase changes, so the final `take` gets

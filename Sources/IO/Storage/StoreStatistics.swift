@@ -34,6 +34,8 @@ public struct StoreStatistics: Sendable, Hashable {
     public var failedHousekeepings: UInt64 = 0
     /// The sweep, checkpoint or rewrite that keeps failing, which lets the files grow. Nil if none is failing.
     public var housekeepingProblem: Problem?
+    /// Databases that had been set aside, and were deleted after an erasure.
+    public var removedDatabases: Int = 0
     /// Checkpoints of the write-ahead log.
     public var checkpoints: UInt64 = 0
     /// Free bytes on the volume as of some seconds ago; 0 if unknown.

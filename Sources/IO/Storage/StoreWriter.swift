@@ -139,6 +139,18 @@ struct StoreWriter {
         return Int32(clamping: max(0, rewriteAt - Clock.bootMilliseconds()))
     }
 
+    /// Deletes the databases that were set aside, if that is requested or has failed the last time.
+    mutating func removeSetAsideDatabases(from directory: String, isRequested: Bool) {
+        guard isRequested || chores.isFailing(.removingSetAside) && !resting else { return }
+        do throws(Fault) {
+            let count: Int = try SetAsideDatabases.remove(from: directory)
+            metrics.withLock { $0.removedDatabases += count }
+            recordChore(.removingSetAside, nil)
+        } catch {
+            recordChore(.removingSetAside, error)
+        }
+    }
+
     private mutating func rewrite() {
         if !file.isRewriting { wantsRewrite = false }
         let failure = attempt { [file] () throws(Fault) in try file.rewriteSlice() }

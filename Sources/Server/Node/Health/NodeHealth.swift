@@ -193,6 +193,7 @@ struct NodeHealth {
                 case .sweeping: "compact its database"
                 case .writingBack: "checkpoint its write-ahead log (\(logBytes >> 20) MiB)"
                 case .rewriting: "remove erased users from its database"
+                case .removingSetAside: "delete node.old.sqlite or node.0.1.sqlite after an erasure"
                 }
             return [(facts.name, "\(facts.name) has been unable to \(what) for \(seconds(time)): \(code.slug)")]
         },

@@ -43,7 +43,7 @@ package struct DataMigration {
     }
 
     package static let keptAdvice: String =
-        "Delete node.0.1.sqlite when you no longer need to roll back: user erasure does not cover it."
+        "node.0.1.sqlite stays for a rollback, until you delete it or erase a user."
 
     /// Migrates the 0.1 data directories of the configured nodes that exist on this host, and those at the paths in
     /// `others`. An interrupted run can be repeated.
