@@ -125,7 +125,7 @@ class OneNodeTests(unittest.TestCase):
         device = nodes.call(f"GET {APP}/devices?user=ann")["devices"][0]
         self.assertEqual((device["platform"], device["tokens"][0]["kind"]), ("android", "fcm"))
         self.assertNotIn(token, json.dumps(device))
-        nodes.call(f"POST {APP}/devices/remove", {"user": "ann", "device": "pixel", "end": True})
+        nodes.call(f"POST {APP}/devices/remove", {"user": "ann", "device": "pixel"})
         nodes.expect(token, {})
 
     def test_a_state_that_is_too_large_is_reported_and_still_reaches_ios(self) -> None:
@@ -334,13 +334,14 @@ class ClusterTests(unittest.TestCase):
         nodes.expect(erased, dict.fromkeys(matches, 1))
         nodes.expect(kept, dict.fromkeys(matches, 1))
         nodes.call(f"POST {APP}/users/erase", {"user": "erased-user"})
+        nodes.expect(erased, {})
         wait_for("the erasure", lambda: erased not in nodes.run("export"))
         nodes.stop(["n2"], kill=True)
         wait_for("the failover", lambda: all(nodes.serves(match) for match in matches))
         for match in matches:
             nodes.score(match, 2)
         nodes.expect(kept, dict.fromkeys(matches, 2))
-        self.assertEqual((len(nodes.alerts(kept)), nodes.scores(erased)), (6, dict.fromkeys(matches, 1)))
+        self.assertEqual((len(nodes.alerts(kept)), nodes.scores(erased)), (6, {}))
 
         nodes.control("android-swipe", token=kept, activity=matches.pop())
         backup = nodes.run("export")

@@ -8,6 +8,8 @@ from sent_requests import CLIENTS, Capture
 
 # 0.4 and 0.5 differ in the default of `instance`.
 OPTIONS = {"0.4": {"default_instance": 1}}
+# Up to 0.10, the Python client sent `end: false` unless the call said otherwise. Sending that takes the argument now.
+CHANGED_DEFAULTS = {'remove_devices(user="anna")': 'remove_devices(user="anna", end=False)'}
 
 
 class ReleasedRequests(unittest.TestCase):
@@ -26,13 +28,23 @@ class ReleasedRequests(unittest.TestCase):
         self.assertTrue(recordings and all(recording["requests"] for recording in recordings))
         with Capture(client, **OPTIONS.get(release, {})) as capture:
             for recording in recordings:
-                with self.subTest(recording["call"], release=release, client=client):
+                call = recording["call"]
+                if client != "TypeScript" and tuple(map(int, release.split("."))) <= (0, 10):
+                    call = CHANGED_DEFAULTS.get(call, call)
+                with self.subTest(call, release=release, client=client):
                     # As text, because Python takes 1, 1.0 and True for equal.
                     sent, recorded = (
                         json.dumps(requests, indent=1, sort_keys=True)
-                        for requests in (capture.requests(recording["call"]), recording["requests"])
+                        for requests in (capture.requests(call), recording["requests"])
                     )
                     self.assertEqual(sent, recorded)
+
+    def test_a_sign_out_keeps_the_cards_only_if_it_says_so(self):
+        for client in CLIENTS:
+            with self.subTest(client), Capture(client) as capture:
+                for argument, keeps in (("", False), (", end=False", True)):
+                    [request] = capture.requests(f'remove_devices(user="anna"{argument})')
+                    self.assertEqual('"end": false' in json.dumps(request), keeps)
 
     def test_the_default_instance_leaves_a_replacing_start_alone(self):
         for client in CLIENTS:

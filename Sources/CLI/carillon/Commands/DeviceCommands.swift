@@ -32,7 +32,7 @@ enum DeviceCommands {
         .text("cursor", "CURSOR", "Continue a previous listing."),
     ]
     private static let end: CommandOption = .flag(
-        "end", "End and dismiss the activities that have update tokens there.")
+        "end", "Remove the cards from the screen, which is the default. --end=false keeps them.")
     private static let channelNote: String =
         "Only the app can end an activity that uses a channel: call Activity.end when the user signs out."
 
@@ -59,10 +59,10 @@ enum DeviceCommands {
         ])
     static let remove = Command(
         "device remove", "Sign out a device, or all devices of a user.",
-        details: "Removes the profile, topics and tokens. " + channelNote,
+        details: "Removes the profile, topics, tokens and cards. " + channelNote,
         options: [[Program.appOption], identity, [end], Confirmation.optional, Program.askingOptions].flatMap { $0 },
         examples: [
-            CommandExample("carillon device remove --app cricket --user u1 --device d1 --end", "Signs out one phone."),
+            CommandExample("carillon device remove --app cricket --user u1 --device d1", "Signs out one phone."),
             CommandExample("carillon device remove --app cricket --user u1", "Removes all devices of a user."),
         ])
     static let topic = Command(
@@ -186,8 +186,9 @@ enum DeviceCommands {
         guard !user.isEmpty || device != nil else { throw Fault(.argumentMissing, "specify --user, --device or both") }
         if invocation.flag("dry-run") { return try preview(user: user, device: device, program, invocation) }
         let app: String = try program.app(invocation)
+        let keepsCards: Bool = invocation.text("end") == "false"
         let removed = try program.ask(invocation) { client throws(Refusal) in
-            try await client.removeDevices(app: app, user: user, device: device, end: invocation.flag("end"))
+            try await client.removeDevices(app: app, user: user, device: device, end: !keepsCards)
         }
         show(removed, program.console)
         if removed.devices == 0, user.isEmpty { program.console.say("If the device has a user, add --user.") }

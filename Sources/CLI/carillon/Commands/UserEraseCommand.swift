@@ -10,8 +10,9 @@ enum UserEraseCommand {
         "user erase", "Permanently erase a user's data.",
         details: """
             Removes the user's devices, tokens and start records, and the activities that were for that user alone. \
-            Nothing is sent to the phones. With default settings, the bytes are gone from the nodes' files within 15 \
-            minutes, or 35 while a node is down. Docs/Security.md lists what is not covered.
+            The user's cards leave the screen, except those on a channel. The nodes also delete the databases that \
+            they have set aside. With default settings, the bytes are gone from the nodes' files within 15 minutes, or \
+            35 while a node is down. Docs/Security.md lists what is not covered.
             """,
         arguments: [CommandArgument("USER", "Your ID for the user.")],
         options: [Program.appOption] + Confirmation.optional + Program.askingOptions,
@@ -24,7 +25,7 @@ enum UserEraseCommand {
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let user: String = invocation.argument("USER") ?? ""
         if invocation.flag("dry-run") {
-            program.console.say("Besides these devices, the user's update tokens, starts and activities would go.")
+            program.console.say("Besides these devices, the user's cards, starts and activities would go.")
             return try DeviceCommands.preview(user: user, device: nil, program, invocation)
         }
         let app: String = try program.app(invocation)
@@ -32,7 +33,7 @@ enum UserEraseCommand {
             try await client.erase(user: user, app: app)
         }
         DeviceCommands.show(removed, program.console)
-        program.console.say("The erasure is recorded. Update tokens, starts and activities follow in the background.")
+        program.console.say("The erasure is recorded. Cards, update tokens, starts and activities follow shortly.")
         return .success
     }
 }

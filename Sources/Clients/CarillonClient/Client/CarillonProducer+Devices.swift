@@ -24,17 +24,18 @@ extension CarillonProducer {
         try await upload(tokens.lazy.map(\.line), app: activity.name.app) { .tokens(activity, $0) }
     }
 
-    /// Signs out a device, or all devices of the user if `device` is nil. With `end`, activities that have update
-    /// tokens there are ended and dismissed. Only the app can end an activity that uses a channel.
+    /// Signs out a device, or all devices of the user if `device` is nil. Their cards leave the screen, unless `end`
+    /// is false. Only the app can end an activity that uses a channel.
     @discardableResult
     public func removeDevices(
-        app: String, user: String = "", device: String? = nil, end: Bool = false
+        app: String, user: String = "", device: String? = nil, end: Bool = true
     ) async throws(Refusal) -> RemovedDevices {
         RemovedDevices(try await deviceDocument(try selecting(.remove(ends: end), app, user, device)))
     }
 
     /// Permanently removes a user's devices, tokens and start records, and the activities that were for that user
-    /// alone. It returns once the erasure is durable; the nodes complete it in the background.
+    /// alone. The user's cards leave the screen. It returns once the erasure is durable; the nodes complete it in the
+    /// background.
     @discardableResult
     public func erase(user: String, app: String) async throws(Refusal) -> RemovedDevices {
         RemovedDevices(try await deviceDocument(DeviceRequest(app: app, .erase, user: user)))

@@ -168,14 +168,14 @@ class Operations:
             raise _batch_error("devices", len(lines), errors, {})
 
     def remove_devices(
-        self, *, user: str | None = None, device: str | None = None, end: bool = False, timeout_s: _Timeout = None
+        self, *, user: str | None = None, device: str | None = None, end: bool = True, timeout_s: _Timeout = None
     ) -> Steps[int]:
-        """Signs out a device, or all devices of a user, and returns their number. `end` also ends their cards."""
+        """Signs out a device, or all of a user's, and returns their number. Their cards go, unless `end` is false."""
         fields = {"action": "remove", "user": user, "device": device, "end": end}
         return int((yield from self._call(self._request("devices", fields), timeout_s))["devices"])
 
     def erase_user(self, user: str, *, timeout_s: _Timeout = None) -> Steps[int]:
-        """Erases a user's devices, tokens and own activities, and returns the number of devices. It ends no cards."""
+        """Erases a user's cards, devices, tokens and own activities, and returns the number of devices."""
         request = self._request("devices", {"action": "erase", "user": user})
         return int((yield from self._call(request, timeout_s))["devices"])
 

@@ -186,12 +186,12 @@ export class Carillon {
     if (errors.size > 0) throw batchError("devices", items.length, errors, new Map());
   }
 
-  /** Signs out a device, or all devices of a user, and returns their number. `end` also ends their cards. */
+  /** Signs out a device, or all of a user's, and returns their number. Their cards go, unless `end` is false. */
   async removeDevices(which: { user?: string; device?: string; end?: boolean } & CallOptions): Promise<number> {
     return (await this.#post<{ devices: number }>("devices/remove", which)).devices;
   }
 
-  /** Erases a user's devices, tokens and own activities, and returns the number of devices. It ends no cards. */
+  /** Erases a user's cards, devices, tokens and own activities, and returns the number of devices. */
   async eraseUser(user: string, options?: CallOptions): Promise<number> {
     return (await this.#post<{ devices: number }>("users/erase", { ...options, user })).devices;
   }

@@ -34,7 +34,7 @@ final class DeviceCall {
         case .removeUpdateTokens(let target, let reason):
             return .unregister(tokenless(origin, target, name), end: reason.map(ActivityEnd.init))
         case .update(let lines): operation = .update(updates(in: lines))
-        case .remove(let ends): operation = .signOut(name, ends: ends)
+        case .remove(let ends): operation = .signOut(name, ends: ends ?? true)
         case .erase: operation = .erase(name)
         case .removeDeviceTokens(let kind, let type):
             operation = .removeTokens(

@@ -208,7 +208,7 @@ extension Gateway {
                 }
                 call.part = forward.part
                 guard mayAsk(request, user) else { return refuseRight(request.sequence, peer, call.audited) }
-                carry(request, call, core, now: now)
+                carry(request.asForwarded, call, core, now: now)
             }
         }
     }

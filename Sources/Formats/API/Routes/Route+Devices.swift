@@ -71,7 +71,7 @@ extension Route {
             .command("devices", ["action": "remove"]),
             body: .members([
                 user, device,
-                .flag("end", "End the activities that have update tokens. Only the app can end one on a channel."),
+                .flag("end", "Whether the cards are removed. Default: true. Only the app can end one on a channel."),
             ]), backend: .devices("signOut")),
         Route(
             .post, base + "/users/erase", "Permanently erase a user's data", .command("devices", ["action": "erase"]),

@@ -8,7 +8,8 @@ public struct DeviceRequest: Hashable, Sendable {
         case tokens(Target, JSONLines)
         /// A page of an export or a batch of an import. It covers all apps, so the request's `app` is ignored.
         case transfer(TransferRequest)
-        case remove(ends: Bool)
+        /// `ends` is nil if the request does not say, and the cards then end.
+        case remove(ends: Bool?)
         case erase
         case list(topic: String, cursor: UInt64, limit: Int)
         case topic(String)
@@ -141,7 +142,7 @@ extension DeviceRequest {
             action = .tokens(try Self.activity(&header), try JSONLines(frames: frames[2...], sequence: sequence))
         case .remove:
             guard !(user + device).isEmpty else { throw header.fault("user", "specify a user, a device or both") }
-            action = .remove(ends: try header.flag("end"))
+            action = .remove(ends: try header.has("end") ? header.flag("end") : nil)
         case .erase:
             guard !user.isEmpty else { throw header.fault("user", "specify the user to erase") }
             guard device.isEmpty else { throw header.fault("device", "an erasure covers all devices of the user") }
@@ -223,7 +224,8 @@ extension DeviceRequest {
         header.integer("generation", generation.map { Int64($0) })
         switch action {
         case .update, .tokens, .erase: break
-        case .remove(let ends): header.flag("end", ends)
+        // Always written, because 0.10 has the other default.
+        case .remove(let ends): header.json("end", String(ends ?? true))
         case .list(let topic, let cursor, let limit):
             header.text("topic", topic)
             header.text("cursor", cursor == 0 ? "" : String(cursor))
@@ -273,6 +275,13 @@ extension ProducerMessage {
     package var lineCost: Int {
         guard case .devices(let request) = self, let lines = request.lines else { return 0 }
         return max(lines.count, lines.byteCount / 256)
+    }
+
+    /// The request as the node that has forwarded it means it. Only 0.10 omits a sign-out's `end`, if it is false.
+    package var asForwarded: ProducerMessage {
+        guard case .devices(var request) = self, request.action == .remove(ends: nil) else { return self }
+        request.action = .remove(ends: false)
+        return .devices(request)
     }
 
     package var isExport: Bool {

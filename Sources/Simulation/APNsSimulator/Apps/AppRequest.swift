@@ -39,7 +39,7 @@ struct AppRequest: Equatable, Sendable {
     static let signOut = AppRequest(subject: "sign-out", path: "devices/remove", fields: ["end": true])
 
     /// Drops the topics and tokens of an earlier phone with the same ID. The kit's IDs are random, so it needs none.
-    static let removePredecessor = AppRequest(subject: "predecessor", path: "devices/remove", fields: [:])
+    static let removePredecessor = AppRequest(subject: "predecessor", path: "devices/remove", fields: ["end": false])
 
     static func path(_ activity: String, _ route: String) -> String {
         let escaped: [String] = activity.utf8.map { byte in

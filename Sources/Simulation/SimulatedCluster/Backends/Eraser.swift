@@ -1,6 +1,6 @@
 internal import Wire
 
-/// Erases one user. Their phone must then be left alone, and no disk may keep its tokens (I36).
+/// Erases one user. Their phone must then get nothing but removals, and no disk may keep its tokens (I36).
 final class Eraser {
     private enum Phase {
         case waiting
@@ -61,7 +61,7 @@ final class Eraser {
 
     func problem(with push: StoryPush, calmAt: Int64) -> String? {
         guard let erasedAt, !isExcused, requests.now > max(erasedAt + Story.latencyMilliseconds, calmAt),
-            phone.tokens.contains(push.address)
+            phone.tokens.contains(push.address), !push.isRemoval
         else { return nil }
         return "\(phone.user) gets a push, though erased at \(erasedAt) ms"
     }

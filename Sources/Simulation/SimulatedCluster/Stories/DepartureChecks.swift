@@ -10,13 +10,18 @@ struct DepartureChecks {
     }
 
     func problemAtRest(with activity: StoryActivity, on phone: StoryPhone) -> String? {
-        guard phone.role == .signsOut || phone.hasKit && !phone.keeps(activity),
+        guard phone.role == .signsOut || isErasedInCalm(phone) || phone.hasKit && !phone.keeps(activity),
             phone.actedAt ?? .max < story.now - Story.latencyMilliseconds
         else { return nil }
         let card: StoryPhone.Card? = phone.cards.first {
             $0.activity == activity.index && ($0.registeredAt != nil || phone.hasKit) && !$0.hasEnded
         }
         return card.map { "has not ended in generation \($0.generation) after the user left" }
+    }
+
+    /// An erasure keeps its ends stored for a limited time, which longer faults can outlast.
+    private func isErasedInCalm(_ phone: StoryPhone) -> Bool {
+        phone.role == .isErased && phone.actedAt ?? .min > story.calmAt - 60_000
     }
 
     /// Looks for an erased user's ID, tokens and private activity in stored rows.

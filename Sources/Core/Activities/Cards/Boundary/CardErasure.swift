@@ -86,10 +86,11 @@ package struct CardErasure {
     }
 
     /// Whether the activity's starts involve nobody but erased users. Cancelled ones count until the instance begins.
-    package func coversAllStarts(of keyState: KeyState) -> Bool {
+    /// `hadTokens` says that it has begun, although its tokens are gone.
+    package func coversAllStarts(of keyState: KeyState, hadTokens: Bool = false) -> Bool {
         guard let plan = records[keyState] else { return true }
         let hasBegun: Bool =
-            keyState.subscribers.tokenCount(of: plan.instance) > 0
+            hadTokens || keyState.subscribers.tokenCount(of: plan.instance) > 0
             || plan.requests.all.contains { !$0.value.isCancelled }
         return plan.requests.all.lazy.filter { !hasBegun || !$0.value.isCancelled }.allSatisfy { _, request in
             !request.hasTopics && request.targets.recipients.allSatisfy { covers($0, of: request) }

@@ -6,7 +6,8 @@ import CarillonRows
 import LiveActivity
 import Wire
 
-/// Sends the end that takes an activity off a phone whose user has signed out, or whose card was renewed.
+/// Sends the end that takes an activity off a phone whose user has signed out or was erased, or whose card was
+/// renewed.
 ///
 /// The token has left its activity, but its row stays until APNs has responded. After a failover the next owner
 /// therefore finds both the token and the sign-out, and sends the end.
@@ -16,6 +17,10 @@ package final class SignOutEnds {
         let adoption: UInt64
         var item: PushItem
         var isInLane: Bool = false
+        /// Whether the end needs no further attempt. It is pending then only while it is held.
+        var isSettled: Bool = false
+        /// Whether the token's row stays until `release`.
+        var isHeld: Bool = false
         /// The earliest time for the next attempt.
         var notBefore: BootTime = .distantPast
 
@@ -27,6 +32,8 @@ package final class SignOutEnds {
     private static let checkMilliseconds: Int64 = 1_000
 
     private var pending = LargeMap<Destination, End>()
+    /// How many of each key's pending ends are not settled.
+    private var unsettledCounts = LargeMap<KeyState, Int>()
     /// When `offerDue` next examines each pending end earliest first.
     private var checks = FIFO<(at: BootTime, end: End)>()
 
@@ -47,6 +54,28 @@ package final class SignOutEnds {
     package func token(at position: Int) -> TokenEntry { pending.entry(at: position).value.token }
 
     package func isReplacing(_ destination: Destination) -> Bool { pending[destination]?.token.row.isReplaced == true }
+
+    package func isSending(in keyState: KeyState) -> Bool { unsettledCounts.contains(keyState) }
+
+    package func isSending(to token: TokenEntry) -> Bool { pendingEnd(of: token)?.isSettled == false }
+
+    package func isHeld(_ token: TokenEntry) -> Bool { pendingEnd(of: token)?.isHeld == true }
+
+    /// Keeps the token's row until `release`, even after APNs has responded. Its end also passes a pause.
+    package func hold(_ token: TokenEntry) {
+        guard let end = pendingEnd(of: token) else { return }
+        end.isHeld = true
+        end.item.passesPause = true
+    }
+
+    /// Deletes a held token's row. If its end is still in a lane, it stays there.
+    package func release(_ token: TokenEntry) {
+        if let end = pendingEnd(of: token) { finish(end) }
+    }
+
+    private func pendingEnd(of token: TokenEntry) -> End? {
+        pending[token.destination].flatMap { $0.token === token ? $0 : nil }
+    }
 
     /// Begins sending the end to a token that was just removed from its activity. While the app is paused, only that
     /// of a sign-out is sent.
@@ -73,6 +102,7 @@ package final class SignOutEnds {
         cancel(for: token.destination)
         let end = End(token: token, adoption: context.shards[keyState.shard].adoption, item: item)
         pending.updateValue(end, forKey: token.destination)
+        unsettledCounts.change(keyState, from: 0) { $0 += 1 }
         context.buffer.write(keyState.shard, token.stored)
         check(end)
     }
@@ -100,7 +130,9 @@ package final class SignOutEnds {
         else { return }
         let isSuspended: Bool = report.outcome == .environmentUnavailable
         if isSuspended { end.notBefore = now.boot + SuspendedTokens.pauseMilliseconds }
-        if report.isGivenBack || isSuspended { end.isInLane = false } else { finish(end) }
+        end.isInLane = false
+        guard !report.isGivenBack, !isSuspended else { return }
+        if end.isHeld { markSettled(end) } else { finish(end) }
     }
 
     /// Stops sending the end to a token that is about to be registered again, and recalls it from its lane.
@@ -118,7 +150,7 @@ package final class SignOutEnds {
         guard keyState.isUsed else { return finish(end) }
         checks.append((now.boot + Self.checkMilliseconds, end))
         if keyState.passesPause { end.item.passesPause = true }
-        guard !end.isInLane, end.notBefore <= now.boot, context.maySend,
+        guard !end.isInLane, !end.isSettled, end.notBefore <= now.boot, context.maySend,
             context.shards.releases(keyState.shard), end.item.passesPause || !context.isAppPaused(keyState)
         else {
             return
@@ -129,7 +161,15 @@ package final class SignOutEnds {
         context.buffer.afterWrites(keyState.shard, .offer(end.item, [end.token.destination]))
     }
 
+    private func markSettled(_ end: End) {
+        guard !end.isSettled else { return }
+        end.isSettled = true
+        unsettledCounts.change(end.token.keyState, from: 0) { $0 -= 1 }
+        unsettledCounts.removeValue(forKey: end.token.keyState) { $0 == 0 }
+    }
+
     private func finish(_ end: End) {
+        markSettled(end)
         let shard = end.token.keyState.shard
         pending.removeValue(forKey: end.token.destination)
         guard context.shards.owns(shard), context.shards[shard].adoption == end.adoption else { return }

@@ -72,4 +72,12 @@ package final class SignOutEnforcer {
         }
         events.settler.review(token.keyState)
     }
+
+    /// Removes an erased user's token with an end. The card's record is left to the erasure.
+    package func stop(erased token: TokenEntry) {
+        context.buffer.recall(from: token, of: token.keyState)
+        events.tokens.remove(token.destination)
+        events.signOutEnds.begin(for: token, isSignOut: true)
+        events.settler.review(token.keyState)
+    }
 }

@@ -24,8 +24,11 @@ struct ErasureScope {
     }
 
     /// Whether the activity involves only erased users. Call it only if the erasure covers something in the activity.
-    func coversWhole(_ keyState: KeyState) -> Bool {
-        guard keyState.share == nil, cards.erasure.coversAllStarts(of: keyState) else { return false }
+    /// `hadTokens` says that the erasure has removed its tokens already.
+    func coversWhole(_ keyState: KeyState, hadTokens: Bool = false) -> Bool {
+        guard keyState.share == nil, cards.erasure.coversAllStarts(of: keyState, hadTokens: hadTokens) else {
+            return false
+        }
         let isOnlyToken: Bool = keyState.tokenCount + tokens.quarantine.destinations(of: keyState).count == 1
         func isOwn(_ token: Destination, _ row: TokenRow) -> Bool {
             guard row.user.isEmpty, cards.queries.wasStarted(keyState) else { return covers(token, row) }

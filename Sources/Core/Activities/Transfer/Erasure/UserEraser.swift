@@ -17,6 +17,7 @@ package import CarillonRows
 ///   by another pass.
 /// - An erasure or adoption during a pass is also followed by another pass, because it changes `revision`.
 /// - An activity is forgotten as a whole only if it involves nobody but erased users.
+/// - Each update token in use gets an end before its row or its activity goes (see `ErasureEnds`).
 package final class UserEraser {
     private enum Table {
         case tokens, quarantine, signOutEnds, signOuts
@@ -45,6 +46,7 @@ package final class UserEraser {
     private let retention: Retention
     private let signOuts: SignOutEnforcer
     private let scope: ErasureScope
+    private let ends: ErasureEnds
 
     package init(
         context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer, retention: Retention,
@@ -57,18 +59,20 @@ package final class UserEraser {
         self.retention = retention
         self.signOuts = signOuts
         scope = ErasureScope(registry: registry, tokens: events.tokens, cards: cards)
+        ends = ErasureEnds(context: context, ends: events.signOutEnds)
     }
 
     private var revision: Int { registry.erasures.revision + context.shards.openCount }
 
     /// When `step` next has work; `.distantFuture` if no scan is needed.
-    package var deadline: BootTime { min(scanAt, postponed.isEmpty ? .distantFuture : revisitAt) }
+    package var deadline: BootTime { min(scanAt, ends.deadline, postponed.isEmpty ? .distantFuture : revisitAt) }
 
     private var scanAt: BootTime {
         !pass.isEmpty || registry.erasures.count > 0 && scanned != revision ? stepAt : .distantFuture
     }
 
     package func step(now: BootTime) {
+        if ends.deadline <= now { ends.takeClosed(now: now).forEach(forgetIfUnchanged) }
         if !postponed.isEmpty, revisitAt <= now { revisit(now: now) }
         if scanAt <= now { scan(now: now) }
     }
@@ -121,7 +125,7 @@ package final class UserEraser {
         case .tokens:
             let token = events.tokens.active.token(at: position)
             if scope.covers(token.destination, token.row) {
-                erase(from: token.keyState) { signOuts.stop(token, ends: false) }
+                erase(from: token.keyState) { removeCard(of: token) }
             }
         case .quarantine:
             let (destination, token) = events.tokens.quarantine.tokens.entry(at: position)
@@ -129,8 +133,11 @@ package final class UserEraser {
             erase(from: token.keyState) { events.tokens.removeQuarantined(destination) }
         case .signOutEnds:
             let token = events.signOutEnds.token(at: position)
-            guard scope.covers(token.destination, token.row) else { return }
-            erase(from: token.keyState) { events.signOutEnds.cancel(for: token.destination) }
+            guard scope.covers(token.destination, token.row), !events.signOutEnds.isHeld(token),
+                token.keyState.isUsed, mayChange(token.keyState.shard)
+            else { return }
+            ends.hold(token)
+            erase(from: token.keyState) {}
         case .signOuts:
             let (name, signOut) = registry.signOuts.all.entry(at: position)
             if registry.wasErased(name, since: signOut.stopsUpTo) { registry.removeSignOut(of: name) }
@@ -139,9 +146,29 @@ package final class UserEraser {
 
     /// Forgets the whole activity if it involves only erased users, and otherwise runs `removal`.
     private func erase(from keyState: KeyState, removal: () -> Void) {
-        guard keyState.isUsed, mayChange(keyState.shard) else { return }
+        guard keyState.isUsed, mayChange(keyState.shard), !ends.isClosing(keyState) else { return }
         assert(context.shards.releases(keyState.shard), "the shard is loading or moving")
         guard scope.coversWhole(keyState) else { return removal() }
+        tokens(of: keyState).forEach(removeCard)
+        if events.signOutEnds.isSending(in: keyState) { ends.close(keyState) } else { forget(keyState) }
+    }
+
+    private func tokens(of keyState: KeyState) -> [TokenEntry] {
+        keyState.subscribers.tokensByInstance.joined().compactMap { $0 as? TokenEntry }
+    }
+
+    private func removeCard(of token: TokenEntry) {
+        signOuts.stop(erased: token)
+        ends.hold(token)
+    }
+
+    /// A card or user that has joined while the ends were sent needs a new decision, which another pass makes.
+    private func forgetIfUnchanged(_ keyState: KeyState) {
+        guard tokens(of: keyState).isEmpty, scope.coversWhole(keyState, hadTokens: true) else { return scanned = nil }
+        forget(keyState)
+    }
+
+    private func forget(_ keyState: KeyState) {
         events.settler.logFeed.recordErasure(of: keyState.key)
         retention.forget(keyState, unoffered: .superseded)
     }

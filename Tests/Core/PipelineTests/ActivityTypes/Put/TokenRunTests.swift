@@ -278,7 +278,7 @@ import Wire
 
     @Test(arguments: [
         (#""devices","action":"remove","user":"u50","end":true"#, ["51 end"]),
-        (#""devices","action":"erase","user":"u50""#, []),
+        (#""devices","action":"erase","user":"u50""#, ["51 end"]),
         (#""cards","action":"end","activity":"match","user":"u50""#, ["51 end"]),
         (#""unregister","activity":"match","user":"u50","device":"d""#, []),
     ])
