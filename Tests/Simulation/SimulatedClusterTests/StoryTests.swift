@@ -46,6 +46,11 @@ import Wire
         let (_, story, _) = try run(.erasure)
         let activity = story.activities[1]
         let last = activity.events.count - 1
+        // The erasure has removed the cards, so put them back as if their ends were still under way.
+        let erased = try #require(story.phones.first { $0.role == .isErased })
+        #expect(DepartureChecks(story: story).problemAtRest(with: activity, on: erased) == nil)
+        for index in erased.cards.indices { erased.cards[index].hasEnded = false }
+        #expect(DepartureChecks(story: story).problemAtRest(with: activity, on: erased) != nil)
         var excused: Set<Bool> = []
         for phone in story.phones where [.isErased, .plain].contains(phone.role) {
             let hasToken = phone.cards.contains {

@@ -49,7 +49,7 @@ final class StoryPhone {
     let role: Role
     let startToken: String
     let ordinaryToken: String
-    private(set) var cards: [Card] = []
+    var cards: [Card] = []
     private(set) var missed: Set<Int> = []
     /// The activities whose start has sounded its alert on a card.
     private(set) var heardStarts: Set<Int> = []
