@@ -1,4 +1,5 @@
 import Testing
+import Wire
 
 @testable import CarillonSimulatedCluster
 
@@ -6,7 +7,7 @@ import Testing
 @Suite struct FormerVolumePlanTests {
     @Test func aNodeReturnsFromItsFormerVolumeWithoutAnOperator() {
         var options = SimulationOptions()
-        (options.nodes, options.plan, options.faults, options.firstMeshMinor) = (3, .volumes, [], 10)
+        (options.nodes, options.plan, options.faults, options.firstMeshMinor) = (3, .volumes, [], MeshHeader.minor)
         var world = World(seed: 1, options: options)
         let report: SimulationReport = world.live()
         #expect(report.violations.map(\.text) == [])
