@@ -73,9 +73,14 @@ extension Coordinator {
     /// may be uncommitted.
     package func report(state: ClusterState, view: [MemberRow], voters: [NodeID], now: Moment) -> PlacementReport {
         let situation = situation(state, view: view, now: now.boot)
-        let (next, replicas) = (nextCandidates(situation), replicaCount(situation))
-        let current = next == candidates && replicas == planReplicas ? plan : nil
-        let plan = current ?? PlacementPlan(current: state.placement, candidates: next, replicas: replicas, seed: seed)
+        let next: [PlacementPlan.Candidate] = nextCandidates(situation)
+        let layout: ReplicaLayout = replicaLayout(for: next, situation)
+        let current = next == candidates && layout == planLayout ? plan : nil
+        let plan =
+            current
+            ?? PlacementPlan(
+                current: state.placement, candidates: next, replicas: layout.replicas, perZoneMax: layout.perZoneMax,
+                seed: seed)
         var report = PlacementReport()
         report.isPaused = state.isPaused
         report.obstacles = obstacles(situation, next)

@@ -57,7 +57,7 @@ extension Coordinator {
     func scanKey(_ situation: Situation) -> ScanKey {
         ScanKey(
             placement: situation.state.placement.version, facts: facts.version, abilities: situation.abilities,
-            candidates: candidates, replicas: planReplicas, isPaused: situation.state.isPaused)
+            candidates: candidates, layout: planLayout, isPaused: situation.state.isPaused)
     }
 
     /// Whether a shard must move even while rebalancing is paused, because it has the wrong number of replicas, or one
@@ -173,16 +173,28 @@ extension Coordinator {
 
     // MARK: The plan
 
-    /// Recomputes the target placement (`plan`) when the eligible members or the number of replicas have changed.
+    /// Recomputes the target placement (`plan`) when the eligible members or the `ReplicaLayout` have changed.
     private func replan(_ situation: Situation) {
         let next = nextCandidates(situation)
-        let replicas = replicaCount(situation)
-        guard plan == nil || next != candidates || replicas != planReplicas else { return }
+        let layout: ReplicaLayout = replicaLayout(for: next, situation)
+        guard plan == nil || next != candidates || layout != planLayout else { return }
         candidates = next
-        planReplicas = replicas
+        planLayout = layout
         plan = PlacementPlan(
-            current: situation.state.placement, candidates: next, replicas: replicas, seed: seed,
-            mutant: settings.mutant)
+            current: situation.state.placement, candidates: next, replicas: layout.replicas,
+            perZoneMax: layout.perZoneMax, seed: seed, mutant: settings.mutant)
+    }
+
+    func replicaLayout(for candidates: [PlacementPlan.Candidate], _ situation: Situation) -> ReplicaLayout {
+        let wanted: Int = replicaCount(situation)
+        guard settings.mutant != .zonesIgnored else { return ReplicaLayout(replicas: wanted) }
+        let usable: [String] = candidates.map(\.zone)
+        // The first placement must not wait for a zone that is down.
+        let members: [String] =
+            situation.state.placement.version > 0 ? situation.present.filter(\.takesShards).map(\.member.zone) : usable
+        return ReplicaLayout(
+            wanted: wanted, members: members, candidates: usable,
+            living: situation.present.filter { situation.isAlive($0.member.id) }.map(\.member.zone))
     }
 
     func replicaCount(_ situation: Situation) -> Int {

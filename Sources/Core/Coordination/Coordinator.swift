@@ -64,7 +64,8 @@ package final class Coordinator {
 
     package internal(set) var candidates: [PlacementPlan.Candidate] = []
     var plan: PlacementPlan?
-    var planReplicas = 0
+    var planLayout = ReplicaLayout(replicas: 0)
+    var planReplicas: Int { planLayout.replicas }
     var scanned: ScanKey?
     /// Whether the last scan of all shards found nothing to do.
     package var isAtRest: Bool { scanned != nil }

@@ -7,7 +7,7 @@ struct ScanKey: Hashable {
     var facts: UInt64
     var abilities: [NodeID: Situation.Ability]
     var candidates: [PlacementPlan.Candidate]
-    var replicas: Int
+    var layout: ReplicaLayout
     var isPaused: Bool = false
 }
 
@@ -15,7 +15,7 @@ struct ScanKey: Hashable {
 struct ScanMemory: Sendable {
     private var abilities: [NodeID: Situation.Ability] = [:]
     private var candidates: [PlacementPlan.Candidate] = []
-    private var replicas = 0
+    private var layout: ReplicaLayout?
     private var isPaused: Bool = false
     /// By shard number, the `ShardEntry.epoch` at which the shard's placement needed no change; 0 if unknown.
     private var calm = [UInt64](repeating: 0, count: Placement.entryCount)
@@ -23,15 +23,15 @@ struct ScanMemory: Sendable {
     /// 0 if unknown.
     private var deferred = [UInt64](repeating: 0, count: Placement.entryCount)
 
-    /// Clears the cache if the members or the number of replicas have changed, or rebalancing was paused or resumed.
+    /// Clears the cache if the members or the `ReplicaLayout` have changed, or rebalancing was paused or resumed.
     mutating func follow(_ key: ScanKey) {
         guard
-            key.abilities != abilities || key.candidates != candidates || key.replicas != replicas
+            key.abilities != abilities || key.candidates != candidates || key.layout != layout
                 || key.isPaused != isPaused
         else { return }
         self = ScanMemory()
         isPaused = key.isPaused
-        (abilities, candidates, replicas) = (key.abilities, key.candidates, key.replicas)
+        (abilities, candidates, layout) = (key.abilities, key.candidates, key.layout)
     }
 
     func isCalm(_ index: Int, epoch: UInt64) -> Bool { epoch != 0 && calm[index] == epoch }

@@ -69,11 +69,24 @@ struct ShardJudge {
     }
 
     /// The replicas that the shard should have: `goal`, topped up with current ones if `goal` has too few. Those may be
-    /// dead, but could return.
+    /// dead, but could return. Those in the zones with the fewest replicas come first, and a set that was widened for
+    /// the failure of a zone stays so.
     private func wanted(_ entry: ShardEntry, _ goal: [NodeID]) -> [NodeID] {
         guard goal.count < replicas else { return goal }
-        let kept = entry.replicas.filter { !goal.contains($0) && situation.has($0, .takesShards) }
-        return goal + kept.prefix(replicas - goal.count)
+        var set: [NodeID] = goal
+        var spare: [NodeID] = entry.replicas.filter { !goal.contains($0) && situation.has($0, .takesShards) }
+        func neighbors(_ node: NodeID) -> Int { set.count { shareZone($0, node) } }
+        while set.count < max(replicas, entry.replicas.count),
+            let next = spare.min(by: { neighbors($0) < neighbors($1) })
+        {
+            set.append(next)
+            spare.removeAll { $0 == next }
+        }
+        return set
+    }
+
+    private func shareZone(_ left: NodeID, _ right: NodeID) -> Bool {
+        situation.state.members[left]?.member.zone == situation.state.members[right]?.member.zone
     }
 
     // MARK: A new owner
@@ -224,11 +237,15 @@ struct ShardJudge {
     }
 
     /// Moves a shard off an owner that should no longer hold it. Only a replica can take over, so if no wanted node is
-    /// one yet, all but one of them first become replicas beside the owner.
+    /// one yet, all but one of them first become replicas beside the owner. One in the owner's zone is left out.
     private func part(_ entry: ShardEntry, _ owner: NodeID, _ wanted: [NodeID], isRegistry: Bool) -> ShardStep {
         let known = wanted.filter(entry.replicas.contains)
         guard known.isEmpty else { return known.contains(where: mayAct) ? .handoff : .wait }
-        return swap(entry, to: [owner] + wanted.prefix(max(1, replicas - 1)), isRegistry: isRegistry)
+        var joining: [NodeID] = wanted
+        if let neighbor = joining.lastIndex(where: { shareZone($0, owner) }) {
+            joining.append(joining.remove(at: neighbor))
+        }
+        return swap(entry, to: [owner] + joining.prefix(max(1, replicas - 1)), isRegistry: isRegistry)
     }
 
     private func swap(_ entry: ShardEntry, to set: [NodeID], isRegistry: Bool) -> ShardStep {

@@ -33,9 +33,11 @@ package struct PlacementPlan: Hashable, Sendable {
     package let replicas: [[NodeID]]
 
     /// Computes the plan. The order of `candidates` does not matter; `seed` is the cluster's shard seed.
-    /// `mutant` is a fault that the simulation must find.
+    /// A shard gets fewer than `count` replicas if the candidates have no room for more, with at most `perZoneMax` in
+    /// each zone. `mutant` is a fault that the simulation must find.
     package init(
-        current: Placement, candidates: [Candidate], replicas count: Int, seed: (UInt64, UInt64), mutant: Mutant? = nil
+        current: Placement, candidates: [Candidate], replicas count: Int, perZoneMax: Int? = nil,
+        seed: (UInt64, UInt64), mutant: Mutant? = nil
     ) {
         let holders = candidates.filter { $0.weight > 0 }.sorted { $0.id < $1.id }
         guard !holders.isEmpty, count > 0 else {
@@ -44,9 +46,11 @@ package struct PlacementPlan: Hashable, Sendable {
         }
         var planner = Planner(
             current: mutant == .planFromNothing ? Placement() : current,
-            candidates: mutant == .zonesIgnored ? holders.map(\.anywhere) : holders, replicas: count, seed: seed)
+            candidates: mutant == .zonesIgnored ? holders.map(\.anywhere) : holders, replicas: count,
+            perZoneMax: perZoneMax, seed: seed)
         planner.refill()
-        planner.balanceReplicas()
+        // Shards that lack a replica bear no further failure, so they do not move merely for the balance.
+        if planner.replicas == count { planner.balanceReplicas() }
         planner.balanceOwners()
         replicas = planner.result + [planner.registry(current[Shard.registry])]
     }

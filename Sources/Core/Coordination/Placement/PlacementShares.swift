@@ -8,7 +8,8 @@ enum PlacementShares {
     /// `groups`. Each group lists the weights in one zone and gets at most `groupMax` replicas; the rest go to others.
     static func split(_ total: Int, groups: [[Int]], groupMax: Int) -> [[Int]] {
         let weights = groups.map { $0.reduce(0, +) }
-        let shares = fill(total * unit, weights: weights, limits: groups.map { _ in groupMax * unit })
+        let limits: [Int] = groups.map { min(groupMax, $0.count * memberMax) * unit }
+        let shares = fill(total * unit, weights: weights, limits: limits)
         return groups.indices.map { group in
             // Within a group, cap each member at one replica of every shard.
             fill(shares[group], weights: groups[group], limits: groups[group].map { _ in memberMax * unit })

@@ -10,7 +10,10 @@ struct Planner {
     private let weights: [Int]
     private let zones: [Int]
     private let zoneCount: Int
-    private let replicas: Int
+    /// How many replicas each shard gets.
+    let replicas: Int
+    /// The most replicas of a shard in one zone: 1 if there are enough zones, or else that of the `ReplicaLayout`.
+    private let zoneLimit: Int?
     /// Each member's target number of replicas, in units of 1/65536 of a replica.
     private let shares: [Int]
     private var numbers: [NodeID: Int] = [:]
@@ -24,16 +27,20 @@ struct Planner {
     private let memberHashes: [UInt64]
     private let shardHashes: [UInt64]
 
-    init(current: Placement, candidates: [PlacementPlan.Candidate], replicas count: Int, seed: (UInt64, UInt64)) {
+    init(
+        current: Placement, candidates: [PlacementPlan.Candidate], replicas count: Int, perZoneMax: Int? = nil,
+        seed: (UInt64, UInt64)
+    ) {
         ids = candidates.map(\.id)
         mayOwn = candidates.map(\.mayOwn)
         weights = candidates.map { Int($0.weight) }
-        replicas = min(count, candidates.count)
+        replicas = min(count, ReplicaLayout.room(in: candidates.map(\.zone), perZoneMax: perZoneMax ?? count))
         let names = Set(candidates.map(\.zone)).sorted()
         let places = Dictionary(uniqueKeysWithValues: names.enumerated().map { ($1, $0) })
         zones = candidates.map { places[$0.zone] ?? 0 }
         zoneCount = names.count
-        shares = Self.shares(weights: weights, zones: zones, zoneCount: zoneCount, replicas: replicas)
+        zoneLimit = names.count >= replicas && names.count > 1 ? 1 : perZoneMax
+        shares = Self.shares(weights: weights, zones: zones, zoneCount: zoneCount, replicas: replicas, limit: zoneLimit)
         loads = Array(repeating: 0, count: candidates.count)
         memberHashes = candidates.map { SipHash.hash($0.id.bytes[...], seed: seed) }
         // The hashes only break ties between members, so a single member needs none.
@@ -53,18 +60,16 @@ struct Planner {
         holders = sets
     }
 
-    /// Whether a shard's replicas must be in distinct zones, because there are enough zones for all of them. With fewer
-    /// zones, distinct ones are only preferred (`zonesAreAWish`).
-    private var zonesAreHard: Bool { zoneCount >= replicas && zoneCount > 1 }
+    /// Whether there are too few zones for a shard's replicas, so that distinct ones are only preferred.
     private var zonesAreAWish: Bool { zoneCount < replicas && zoneCount > 1 }
 
-    private static func shares(weights: [Int], zones: [Int], zoneCount: Int, replicas: Int) -> [Int] {
-        let isHard = zoneCount >= replicas && zoneCount > 1
+    private static func shares(weights: [Int], zones: [Int], zoneCount: Int, replicas: Int, limit: Int?) -> [Int] {
+        let isHard = limit != nil
         let groups =
             isHard ? (0..<zoneCount).map { zone in zones.indices.filter { zones[$0] == zone } } : [Array(zones.indices)]
         let split = PlacementShares.split(
             shardCount * replicas, groups: groups.map { $0.map { weights[$0] } },
-            groupMax: isHard ? shardCount : shardCount * replicas)
+            groupMax: shardCount * (limit ?? replicas))
         var shares = Array(repeating: 0, count: weights.count)
         for (group, members) in groups.enumerated() {
             for (place, member) in members.enumerated() { shares[member] = split[group][place] }
@@ -72,8 +77,7 @@ struct Planner {
         return shares
     }
 
-    /// Those of a shard's current replicas that may stay, in order: at most `replicas`, and no two in one zone if
-    /// `zonesAreHard`.
+    /// Those of a shard's current replicas that may stay, in order: at most `replicas`, and `zoneLimit` in one zone.
     private func kept(_ set: [Int]) -> [Int] {
         var kept: [Int] = []
         for member in set where kept.count < replicas && fits(member, into: kept) { kept.append(member) }
@@ -81,7 +85,8 @@ struct Planner {
     }
 
     private func fits(_ member: Int, into set: [Int]) -> Bool {
-        !set.contains(member) && !(zonesAreHard && set.contains { zones[$0] == zones[member] })
+        guard !set.contains(member) else { return false }
+        return zoneLimit.map { limit in set.count { zones[$0] == zones[member] } < limit } ?? true
     }
 
     /// The rendezvous hash of a member and a shard: the member with the highest score is the shard's first choice. It
@@ -178,15 +183,16 @@ struct Planner {
 
     private func canMove(_ shard: Int, from source: Int, to target: Int) -> Bool {
         var isHeld = false
+        var neighbors: Int = 0
         for member in sets[shard] {
             if member == target { return false }
             if member == source {
                 isHeld = true
-            } else if zonesAreHard, zones[member] == zones[target] {
-                return false
+            } else if zones[member] == zones[target] {
+                neighbors += 1
             }
         }
-        return isHeld
+        return isHeld && neighbors < zoneLimit ?? .max
     }
 
     private func losesZone(_ shard: Int, from source: Int, to target: Int) -> Bool {

@@ -4,7 +4,8 @@ internal import CarillonCoreTypes
 internal import Wire
 
 /// Checks I12, that copies move only for a reason, by following the placement changes in the log. Every new copy must
-/// replace a lost one, separate two replicas in the same zone, or belong to the share of a member that has joined.
+/// replace a lost one, separate two replicas in the same zone, even out the two zones that are left of three, or belong
+/// to the share of a member that has joined.
 struct PlacementChecks: Sendable {
     /// How long after a member's return its copies may still be replaced, because the coordinator may have decided that
     /// just before. In milliseconds.
@@ -26,6 +27,8 @@ struct PlacementChecks: Sendable {
     /// Members whose share has been added to `granted`.
     private var known: Set<NodeID> = []
     private(set) var candidates: [NodeID] = []
+    /// Until when the candidates were in only two zones (`.max` while they are).
+    private var twoZonesUntil: Int64 = .min
     /// How many copies may move because members joined. `moved` counts those that did.
     private var granted = 0
     private(set) var moved = 0
@@ -74,6 +77,7 @@ struct PlacementChecks: Sendable {
         let counted = core.placementCandidates
         guard !counted.isEmpty, counted != candidates else { return }
         candidates = counted
+        twoZonesUntil = core.state.zones(of: counted).count == 2 ? .max : min(twoZonesUntil, time)
         // When all shards are placed, a new plan may move one more copy per member to even out remainders.
         if placesEveryShard, !known.isEmpty { granted += counted.count }
         for id in counted where deadSince[id] == nil { grant(id, at: time) }
@@ -107,6 +111,9 @@ struct PlacementChecks: Sendable {
         let wanted = min(replicas, state.present.count { $0.takesShards })
         fewestReplicas = min(fewestReplicas, wanted)
         let zones = state.zones(of: candidates)
+        let lacksZone: Bool =
+            twoZonesUntil >= time - Self.graceMilliseconds && state.zones(of: Array(state.members.keys)).count > 2
+        let widened: Int = lacksZone && wanted > 1 ? wanted + wanted % 2 : wanted
         for (at, shard) in shards.enumerated() {
             let (before, now) = (entries[at], state.placement[shard])
             guard before != now else { continue }
@@ -115,7 +122,7 @@ struct PlacementChecks: Sendable {
             let begun = begun(shard, before, now)
             guard begun > 0 else { continue }
             let fit = before.replicas.filter { isFit($0, state, at: time) }
-            var needed = max(0, wanted - fit.count)
+            var needed = max(0, widened - fit.count)
             if zones.count >= wanted {
                 needed += fit.count - state.zones(of: fit).count
             }

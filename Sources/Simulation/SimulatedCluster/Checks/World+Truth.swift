@@ -113,6 +113,7 @@ extension World {
 
     private mutating func checkPlacing(_ item: PlacedShard, by coordinator: SimulatedNode) {
         checkNewcomers(item, by: coordinator)
+        checkZoneQuorum(item, by: coordinator)
         if Set(item.entry.replicas).count < item.entry.replicas.count {
             return fail(.oneOwnerPerEpoch, coordinator, "gives shard \(item.shard) a replica twice")
         }
