@@ -72,6 +72,8 @@ struct LifecycleChecks {
             guard isDate(push.date, after, after: event.sentAt...story.now) else { return wrongDate }
             return problem(withIdleEnd: push, number, of: activity)
         }
+        // A start leaves out a date that has passed by the cluster's clock, which may have jumped ahead.
+        if push.isStart, push.date == nil, event.ownDate ?? .max <= push.timestamp { return nil }
         guard event.ownDate == nil, after != 0 else { return push.date == event.ownDate ? nil : wrongDate }
         // A start gets its stale date when it leaves.
         if push.isStart { return isDate(push.date, after, after: event.sentAt...story.now) ? nil : wrongDate }
