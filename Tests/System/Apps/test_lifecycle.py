@@ -57,16 +57,20 @@ class LifecycleTests(unittest.TestCase):
         self.publish("dates", "end", payload("end"))
         self.assertLess(self.stored("dates")["dismissal-date"], time.time())
 
-    def test_an_event_is_refused_if_its_date_does_not_fit(self) -> None:
+    def test_a_date_that_does_not_fit_is_left_out_unless_the_event_asks_for_it(self) -> None:
         # A start also needs room for input-push-token.
         for name, fields, query, spare in [("update", {}, "", 0), ("start", START, "user=u&", 21)]:
             body = payload(name, fields | {"timestamp": int(time.time())}) | {"pad": ""}
             body["pad"] = "x" * (4096 - 23 - spare - len(compact(body)))
-            with self.cluster.open(f"POST {APP}/activities/big-{name}/events?{query}", compact(body), "e") as response:
+            line = f"POST {APP}/activities/big-{name}/events?{query}stale_after_s=60"
+            with self.cluster.open(line, compact(body), "e") as response:
                 self.assertEqual(response.status, 413)
                 self.assertIn("stale_after_s=0", response.read().decode())
-            body["pad"] = body["pad"][1:]
             self.publish(f"big-{name}", "e", compact(body), query)
+            self.assertNotIn("stale-date", self.stored(f"big-{name}"))
+            body["pad"] = body["pad"][1:]
+            self.publish(f"full-{name}", "e", compact(body), query)
+            self.assertIn("stale-date", self.stored(f"full-{name}"))
 
     def test_the_idle_end_survives_an_export_and_a_crash(self) -> None:
         self.publish("idle", "u", payload("update"), "end_after_idle_s=2&dismiss_after_s=900")

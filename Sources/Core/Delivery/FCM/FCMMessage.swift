@@ -28,7 +28,8 @@ package struct FCMMessage {
 
     /// Builds the message; nil if the item has no envelope or is too large.
     ///
-    /// To fit, any event but a start drops the attributes. An end then drops its state and its alert too, if necessary.
+    /// To fit, any event but a start drops the attributes. The stale date goes next, since it may be only a default. An
+    /// end then drops its state and its alert too, if necessary.
     package init?(_ item: PushItem, nowSeconds: Int64) {
         guard let card = item.envelope?.content else { return nil }
         let aps: RawObject? = Self.aps(of: item.payload)
@@ -56,7 +57,7 @@ package struct FCMMessage {
             add("attributes", start["attributes"])
         }
         if size > Self.bytesMax, item.event != .start { data.removeLast(data.count - essential) }
-        for key in ["state", "alert"] where size > Self.bytesMax && item.event == .end {
+        for key in item.event == .end ? ["stale_date", "state", "alert"] : ["stale_date"] where size > Self.bytesMax {
             data.removeAll { $0.key == key }
             isWhole = false
         }

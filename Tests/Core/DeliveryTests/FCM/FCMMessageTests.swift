@@ -66,6 +66,16 @@ func fcmItem(_ payload: String, start: String = "", event: EventKind = .update, 
         #expect(shapes == [8, 6, 0])
     }
 
+    @Test func aStaleDateGivesWayBeforeAStateIsTooLarge() {
+        var shapes: [Int] = []
+        for size in 3_900...4_096 {
+            let payload = #"{"aps":{"content-state":"\#(String(repeating: "x", count: size))","stale-date":2000}}"#
+            let count: Int = FCMMessage(fcmItem(payload), nowSeconds: 0)?.data.count ?? 0
+            if shapes.last != count { shapes.append(count) }
+        }
+        #expect(shapes == [7, 6, 0])
+    }
+
     @Test func anEndAlwaysFitsAndOutlastsItsCard() {
         let payload = #"{"aps":{"content-state":"\#(String(repeating: "x", count: 4_060))"}}"#
         let end = FCMMessage(fcmItem(payload, event: .end), nowSeconds: 1_000)

@@ -25,7 +25,7 @@ package struct LifecyclePolicy {
     }
 
     /// Returns the event with its lifecycle settings resolved and a default `stale-date` or `dismissal-date` added.
-    /// Fails if that date makes the payload too large.
+    /// A date that makes the payload too large is left out, unless the event itself has asked for it. That fails.
     package func apply(to event: PublishInput) -> Result<PublishInput, Fault> {
         let own: LifecycleOptions = event.lifecycle
         let dueSeconds: Int64 = max(now, event.notBeforeMilliseconds ?? now).secondsRoundedUp
@@ -50,8 +50,12 @@ package struct LifecyclePolicy {
         guard let date, let dated = DefaultDate.adding(field, seconds: date, to: event.payload) else {
             return .success(result)
         }
+        if let fault = sizeFault(of: dated, event) {
+            let isDefault: Bool = (event.event == .end ? own.dismissAfterSeconds : own.staleAfterSeconds) == nil
+            return isDefault ? .success(result) : .failure(fault)
+        }
         result.payload = dated
-        return sizeFault(of: dated, event).map { .failure($0) } ?? .success(result)
+        return .success(result)
     }
 
     private func sizeFault(of dated: [UInt8], _ event: PublishInput) -> Fault? {
