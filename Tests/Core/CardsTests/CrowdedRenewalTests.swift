@@ -24,7 +24,9 @@ import Wire
         row("not without rivals", renewed) { $0.seen.room = .cleared }
         row("not if it may have stopped", renewed) { $0.list([1: nil]) }
         row("not if it is on time", renewed) { $0.wanted.policy = CardPolicy(renewAfterMilliseconds: 449 * minute) }
-        row("not during a renewal", .start(.renewal(attempt: 2), .renewing)) { $0.card.attempts = 1 }
+        row("not during a renewal", .start(.renewal(attempt: 2), .renewing)) {
+            ($0.card.attempts, $0.card.expiresAt) = (1, .zero)
+        }
     }
 
     @Test func aDroppedRenewalIsRepeatedWhenTheOldCardStops() {

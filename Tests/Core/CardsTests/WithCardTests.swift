@@ -107,6 +107,7 @@ import Wire
         row("while the phone would remember it", repeated) {
             $0.card.sentAt = now - minute - 24 * hour + 1
         }
+        row("not if it would renew a stale card", .wait(.startLost)) { $0.wanted.isStale = true }
         row("not after a day", .wait(.startLost)) { $0.card.sentAt = now - minute - 24 * hour }
         row("unless cards are renewed", repeated) {
             ($0.card.sentAt, $0.wanted.policy) = (now - 30 * hour, .renewing)
@@ -201,22 +202,39 @@ import Wire
         row("in time", first)
         row("not before", .wait(.shown, until: due)) { $0.now -= 1 }
         row("not on Android", .wait(.shown)) { $0.seen.phone = .android }
-        row("not if its token has gone", .wait(.tokenLost)) { ($0.seen.tokenSince, $0.card.confirmed) = (nil, 1) }
-        row("on a channel", first) { ($0.sent, $0.seen.tokenSince) = (CardRules.onChannel.sent, nil) }
+        row("not if its token has gone", .wait(.tokenLost)) {
+            ($0.seen.tokenSince, $0.card.confirmed, $0.seen.reportedAt) = (nil, 1, now - 2 * hour)
+        }
+        row("not while it is stale", .wait(.shown)) { $0.wanted.isStale = true }
+        row("even once it has run out", .wait(.timeLimit)) {
+            ($0.wanted.isStale, $0.now) = (true, now + 8 * hour)
+            $0.list([:])
+        }
 
-        let silent = decisions(.started.with { ($0.wanted.policy, $0.now) = (.renewing, due) })
+        let channel = decisions(.onChannel.with { ($0.wanted.policy, $0.now) = (.renewing, due) })
+        channel("on a channel", first) { $0.seen.reportedAt = now - 2 * hour }
+        channel("if no app removes it, after iOS has", .wait(.shown, until: now + 7 * hour + minute))
+
+        let listing = CardRules.started.with { $0.seen.reportedAt = now - 2 * hour }
+        let silent = decisions(listing.with { ($0.wanted.policy, $0.now) = (.renewing, due) })
         silent("not without a sign of it", .wait(.awaitingPhone))
         silent("once it was listed", first) { $0.card.confirmed = 1 }
         silent("or its predecessor was", first) { $0.card.hasPredecessor = true }
         silent("which a repeat does not show", .wait(.awaitingPhone)) {
             ($0.card.hasPredecessor, $0.card.repeats) = (true, 1)
         }
-        silent("again if that start is lost", .start(.renewal(attempt: 6), .renewing)) { $0.card.attempts = 5 }
-        silent("six times at most", .wait(.renewing)) { $0.card.attempts = 6 }
-        silent("with a pause that doubles", .wait(.renewing, until: due + 40 * minute)) {
+        silent("not again if that start may have arrived", .wait(.renewing)) { $0.card.attempts = 1 }
+        silent("but if a list lacks it", .start(.renewal(attempt: 2), .renewing)) {
+            ($0.card.attempts, $0.seen.reportedAt) = (1, now)
+        }
+
+        let unsent = decisions(silent.usual.with { $0.card.expiresAt = .zero })
+        unsent("or it was never taken", .start(.renewal(attempt: 6), .renewing)) { $0.card.attempts = 5 }
+        unsent("six times at most", .wait(.renewing)) { $0.card.attempts = 6 }
+        unsent("with a pause that doubles", .wait(.renewing, until: due + 40 * minute)) {
             ($0.card.attempts, $0.card.sentAt) = (3, due)
         }
-        silent("of five seconds at least", .wait(.renewing, until: due + 5 * second)) {
+        unsent("of five seconds at least", .wait(.renewing, until: due + 5 * second)) {
             ($0.card.attempts, $0.card.sentAt, $0.wanted.policy) = (
                 1, due, CardPolicy(renewAfterMilliseconds: minute)
             )

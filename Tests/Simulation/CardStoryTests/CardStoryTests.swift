@@ -18,10 +18,22 @@ import Testing
     @Test(.enabled(if: given == nil)) func knownFaultsStayFixed() async throws {
         for pinned in PinnedStory.all {
             for setting in pinned.settings {
-                let story = try Story(text: "\(setting)\n\(pinned.steps)")
+                // Many of them need the renewal of a quiet activity.
+                let story = try Story(text: "\(setting), nothing turns stale\n\(pinned.steps)")
                 if let failure = await StoryRun.play(story).failure { record("\(pinned.name): \(failure)", story) }
             }
         }
+    }
+
+    @Test(.enabled(if: given == nil), arguments: ["iOS 17, APNs refuses dead tokens", "iOS 18"])
+    func aStaleCardReturnsWithTheNextEvent(setting: String) async throws {
+        let text = """
+            \(setting); phone 0 signs in as alice; phone 0 taps Allow; phone 0 follows red; a1 starts for topic red
+            after 2 h, a1 updates; after 6 h 30 min, phone 0 opens the app; after 20 min, a1 updates
+            after 5 min, nothing happens
+            """
+        let outcome = await StoryRun.play(try Story(text: text))
+        #expect(outcome.failure == nil && outcome.tally.checked[.starts] == 2, "\(outcome)")
     }
 
     /// Generated stories that failed on a phone with no room for another card.
@@ -33,8 +45,9 @@ import Testing
         ] as [UInt64])
     func aCrowdedPhoneIsRight(seed: UInt64) async {
         var story = StoryWriter.story(seed: seed)
-        // Locked phones and new builds would change these stories.
+        // Locked phones, stale dates and new builds would change these stories.
         story.traits.remove(.lockedPhones)
+        story.traits.insert(.neverStale)
         for (index, step) in story.steps.enumerated() {
             if case .phone(let phone, .updateApp) = step.action {
                 story.steps[index].action = .phone(phone, .terminate)

@@ -150,6 +150,7 @@
         if !wasCutShort, screen.isFull { return referee.count(.waitingCards) }
         // A start that was waiting can take the place before the card's successor.
         if screen.isFull, yielding.contains(match.number) { return referee.count(.lostPlace) }
+        if !wasCutShort, starts.awaitsEventForRenewal(match) { return }
         if starts.awaitsPlaceOfOverdueCard { return referee.count(.lateStop) }
         referee.report(.missingCard, of: match, "has \(screen.isFull ? "lost its" : "no") card of \(match.name)")
     }

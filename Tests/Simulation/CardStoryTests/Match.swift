@@ -14,12 +14,15 @@ final class Match {
     }
 
     private static let idleTime = 8 * Time.hour
+    private static let staleTime = Time.hour
 
     let number: Int
     let name: String
     var starts: [Start] = []
     var state = 0
     var lastEventAt: Int64 = 0
+    var updatedAt: Int64?
+    var turnsStale = true
     /// When the backend last changed anything, which phones need a moment to follow.
     var changedAt: Int64 = 0
     var isOver = false
@@ -50,6 +53,16 @@ final class Match {
     }
 
     func isOpen(at time: Int64) -> Bool { !isOver && time < idleEnd }
+
+    /// A later start or a refresh may have a later stale date than the last update, but need not.
+    func mayBeStale(at time: Int64) -> Bool {
+        turnsStale && entries.isEmpty && time >= max(updatedAt ?? firstDueAt, lastEntryAt) + Self.staleTime
+    }
+
+    func isSurelyStale(at time: Int64) -> Bool {
+        let last = starts.map(\.dueAt).reduce(lastEventAt, max)
+        return turnsStale && entries.isEmpty && time > last + Self.staleTime + Time.minute
+    }
 
     func audiences(dueBy time: Int64) -> Set<Audience> { Set(starts.filter { $0.dueAt <= time }.map(\.audience)) }
 

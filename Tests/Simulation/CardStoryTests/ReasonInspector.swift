@@ -37,7 +37,9 @@
         case .card: break
         }
         if let card = screen.runningCards(of: match).last { return truths(about: card) }
-        return starts.isKnownFull(among: matches) ? ["phone-full"] : nil
+        guard starts.isKnownFull(among: matches) else { return nil }
+        // A stale match's card would not return even with room. It has run out, or its renewal was dropped.
+        return ["phone-full"] + (starts.awaitsEventForRenewal(match) ? ["time-limit", "start-lost"] : [])
     }
 
     private func truths(about card: ShownCard) -> [String] {

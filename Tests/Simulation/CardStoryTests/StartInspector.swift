@@ -23,7 +23,6 @@
     /// The settings of the stories' app.
     private static let startsPerHour = 10
     private static let renewalAge = 450 * Time.minute
-    private static let renewalRetry = renewalAge / 32
     private static let limitRetry = 5 * Time.minute
     private static let repeatPause = 15 * Time.minute
 
@@ -111,6 +110,12 @@
             || wasListedFull && (-Time.second...Time.minute + Person.settlingTime).contains(age - Handset.lifetime)
     }
 
+    /// Whether the card's renewal is due, and may be waiting for the next event of a stale match.
+    func awaitsEventForRenewal(_ match: Match) -> Bool {
+        guard let start = latest[match.number], match.mayBeStale(at: timeline.now) else { return false }
+        return timeline.now - start.at >= Self.renewalAge || start.isRenewal && start.lostCount > 0
+    }
+
     // MARK: Events
 
     func allowOne(of match: Match?) { causes.append(Cause(match: match?.number, at: timeline.now)) }
@@ -178,8 +183,11 @@
         if push.content.event == "end" { endedAddresses.insert(push.address) }
         if push.content.event == nil, push.alert?.hasPrefix("start") == true { countTowardsLimit(nil) }
         guard push.content.event == "start", let match = matches.match(of: push) else { return }
-        if let date = push.content.staleDate, Int64(date * 1_000) <= timeline.now {
-            referee.fail("is sent a start of \(match.name) that is already stale")
+        // Android shows a card that is stale already.
+        if screen is Handset, let date = push.content.staleDate,
+            Int64(date * 1_000) <= max(timeline.now, push.expiresAt)
+        {
+            referee.fail("is sent a start of \(match.name) that may be stale when it arrives")
         }
         countTowardsLimit(push.address == screen.startToken ? match : nil)
         guard push.address == screen.startToken else { return _ = undelivered.insert(match.number) }
@@ -220,13 +228,10 @@
         }
     }
 
-    /// A renewal is tried again until the server has the new card's token.
+    /// A renewal is sent once, and not while the match has been stale since it was due. Another attempt is a repeat.
     private func renews(_ match: Match, after last: Start) -> Bool {
-        let age = timeline.now - last.at + 10 * Time.second
-        let isConfirmed =
-            last.lostCount == 0 && screen.runningCards(of: match).last.map { $0.link != .missing } == true
-            && person.settledSince ?? .max <= last.at
-        return age >= Self.renewalAge || last.isRenewal && age >= Self.renewalRetry && !isConfirmed
+        let due = last.at + Self.renewalAge
+        return timeline.now + 10 * Time.second >= due && !match.isSurelyStale(at: due)
     }
 
     private func countTowardsLimit(_ match: Match?) {

@@ -24,6 +24,8 @@ struct Story: Equatable {
         case bareReports = "phones report only tokens"
         case channelStartsDoNotWake = "channel starts do not wake the app"
         case shortDeviceIDs = "device IDs are short"
+        /// The backend passes `stale_after_s=0`, so quiet activities are renewed too.
+        case neverStale = "nothing turns stale"
         case threeNodes = "three nodes"
         /// It calls `put` and `end`, and so schedules no starts.
         case polling = "the backend polls"

@@ -10,6 +10,7 @@ import Foundation
 
     let node: StoryNode
     var holders: [any PhoneHolder] = []
+    var turnsStale = true
     private(set) var matches: [Match] = []
     private let timeline: Timeline
     /// Takes the place of the events, if the backend polls.
@@ -131,6 +132,7 @@ import Foundation
         if running == nil {
             matches.append(match)
             match.state = lastEvent
+            match.turnsStale = turnsStale
         }
         let start = Match.Start(
             audience: audience, dueAt: timeline.now + delay, alert: "start \(match.number) \(lastEvent)",
@@ -141,7 +143,8 @@ import Foundation
         let payload =
             #"{"aps":{"event":"start","attributes-type":"StoryAttributes","attributes":{"run":\#(match.number)},"#
             + #""content-state":{"number":\#(match.state)},"alert":{"title":"\#(start.alert)","body":"Now"}}}"#
-        let options = (delay > 0 ? "&not_before_ms=\(start.dueAt)" : "") + (replaces ? "&replace=true" : "")
+        var options = (delay > 0 ? "&not_before_ms=\(start.dueAt)" : "") + (replaces ? "&replace=true" : "")
+        if !turnsStale { options += "&stale_after_s=0" }
         let body = wrap(payload, entries: plan.map { adopt($0, for: match) })
         watch(match)
         if let poller { return poller.start(match) }
@@ -233,9 +236,11 @@ import Foundation
         expect(title, event, of: match, alerting)
         let alert = alerting == .quiet ? "" : #","alert":{"title":"\#(title)","body":"Now"}"#
         (match.state, match.lastEventAt) = (lastEvent, timeline.now)
+        match.updatedAt = timeline.now
         if let poller { return poller.publish(event, to: match, alerting, title: title) }
         let payload = #"{"aps":{"event":"\#(event)","content-state":{"number":\#(lastEvent)}\#(alert)}}"#
-        post(match, "events?fallback=\(alerting == .alertWithFallback)", wrap(payload, entries: entries))
+        let options: String = turnsStale || event == "end" ? "" : "&stale_after_s=0"
+        post(match, "events?fallback=\(alerting == .alertWithFallback)\(options)", wrap(payload, entries: entries))
     }
 
     private func control(_ action: String, of match: Match, for user: String) {

@@ -132,10 +132,10 @@ import Wire
             copies ?? .distantFuture)
     }
 
-    /// Those of `carillon init`, with renewal.
+    /// The built-in defaults, with Android.
     private static func ownerSettings(splitThreshold: Int?) -> OwnerSettings {
         var owner = OwnerSettings(apps: [StoryNode.app])
-        owner.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 27_000_000)
+        owner.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 0)
         owner.androidApps = [0]
         owner.appsWithBuiltInIdleTime = [0]
         owner.lifecycles[0] = LifecycleOptions(

@@ -62,7 +62,8 @@ import CarillonAPI
         ]
         let fields = lists.filter { !$1.isEmpty }.map { #""\#($0)":[\#($1.joined(separator: ","))]"# }
         let attributes = #""attributes_type":"StoryAttributes","attributes":{"run":\#(match.number)}"#
-        call(match, isEnd: false, alert + fields + [attributes], result)
+        let options: [String] = match.turnsStale ? [attributes] : [attributes, #""stale_after_s":0"#]
+        call(match, isEnd: false, alert + fields + options, result)
     }
 
     private func call(_ match: Match, isEnd: Bool, _ fields: [String], _ result: String) {

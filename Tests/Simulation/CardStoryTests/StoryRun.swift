@@ -61,6 +61,7 @@ import CarillonPrimitives
             timeline, activities: Set(names), splitThreshold: story.splitThreshold, nodeCount: story.nodeCount,
             repeatsPriority5: !story.traits.isDisjoint(with: [.lockedPhones, .repeats]))
         let backend = StoryBackend(timeline, node, polls: story.traits.contains(.polling))
+        backend.turnsStale = !story.traits.contains(.neverStale)
         let handsets = story.phones.enumerated().map {
             Handset(timeline, index: $0, version: $1, isIdle: story.traits.contains(.idlePhones))
         }

@@ -27,6 +27,7 @@ struct StoryWriter {
         writer.writeSetting()
         if seed >= firstPollingSeed { writer.story.traits.insert(.polling) }
         if seed % 1_000_000 % 17 == 2 { writer.story.traits.insert(.lockedPhones) }
+        if seed % 5 < 2 { writer.story.traits.insert(.neverStale) }
         if seed % 4 == 3 { writer.split() }
         if isMatchDay(seed: seed) { return writer.matchDays() }
         writer.writeOpening()

@@ -288,7 +288,7 @@ struct CardStatus {
         case "time-limit":
             DiagnosisFinding(
                 fact: "iOS has ended the card of \(key.link) after 8 hours.",
-                advice: "Set `renew_after_ms` to renew cards in time. \(restart)")
+                advice: "The next event renews a stale card. For others, set `renew_after_ms`. \(restart)")
         case "dismissed": DiagnosisFinding(fact: "The user dismissed the card of \(key.link).", advice: restart)
         case "ended-by-app":
             DiagnosisFinding(isCause: false, fact: "The app has ended the card of \(key.link).", advice: restart)

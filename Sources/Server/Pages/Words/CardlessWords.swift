@@ -50,7 +50,7 @@ struct CardlessWords {
 
     private func remedy(_ reason: String) -> String? {
         switch reason {
-        case "time-limit": "Set `renew_after_ms` to renew cards in time."
+        case "time-limit": "The next event renews a stale card. For others, set `renew_after_ms`."
         case "removed-or-time-limit": "An activity that lasts longer needs a new card before then."
         case "token-lost": "A token is retired when its card or the app is removed. `carillon why USER` has more."
         case "no-start-token", "limited": Words.start(reason, on: platform).advice

@@ -122,14 +122,14 @@ import Wire
         #expect(stadium.started == (identifies ? ["ann", "ann", "bob", "tablet"] : ["ann", "bob"]))
     }
 
-    @Test func aStartLosesItsOwnChannelOnIOS17AndAStaleDateThatHasPassed() {
+    @Test func aStartLosesItsOwnChannelOnIOS17AndIsNeverStale() {
         var (stadium, start) = (match(identifies: true), Stadium.start())
         start.audience?.followsChannel = true
         start.payload = Array(
             #"{"aps":{"event":"start","attributes":{},"input-push-channel":"Q0g=","stale-date":1700000000}}"#.utf8)
         stadium.deliver(start)
         #expect(stadium.starts.filter { $0.has("input-push") }.map(\.address) == ["bob"])
-        #expect(stadium.starts.count { !$0.has("stale-date") } == 2)
+        #expect(stadium.starts.count { $0.staleDate ?? 0 > $0.item.expirationSeconds } == 2)
         #expect(stadium.driver.starts() == ["iphone pending", "iphone channel"])
     }
 

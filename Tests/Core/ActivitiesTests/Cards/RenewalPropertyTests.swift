@@ -80,6 +80,7 @@ import Testing
         let fans = Flight.users.enumerated().map { Stadium.fan($1, os: $0 % 2 == 0 ? "17.2" : "18.2") }
         var flight = Flight(
             stadium: Stadium(renewAfter: Stadium.renewalAge, fans: fans), random: SplitMix64(seed: UInt64(seed)))
+        for user in Flight.users { flight.stadium.listCards(of: user, []) }
         for start in seed % 3 > 0 ? [Stadium.start()] : Flight.users.map({ Stadium.start($0, user: $0) }) {
             flight.stadium.deliver(start)
         }

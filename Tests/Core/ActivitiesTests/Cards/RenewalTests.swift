@@ -13,9 +13,10 @@ import Wire
 @Suite struct RenewalTests {
     private let age: Int64 = Stadium.renewalAge
 
-    /// Ann has a card with a token, and Bob one on the channel.
+    /// Ann has a card with a token, and Bob one on the channel. His app lists its cards.
     private func flight() -> Stadium {
         var stadium = Stadium(renewAfter: age, fans: [Stadium.fan("ann", os: "17.2"), Stadium.fan("bob")])
+        stadium.listCards(of: "bob", [])
         stadium.deliver(Stadium.start())
         stadium.report("ann", 1)
         return stadium
@@ -26,7 +27,7 @@ import Wire
         stadium.deliver(Stadium.start())
         stadium.driver.now.wall -= 25 * Stadium.hour
         stadium.deliver(Stadium.event("1"))
-        stadium.run(after: Stadium.renewalAge)
+        stadium.run(after: 8 * Stadium.hour + 60_000)
         #expect(stadium.cards == ["ann1", "ann2"])
     }
 
@@ -64,6 +65,7 @@ import Wire
         stadium.run()
         stadium.report("ann", 1, end: .dismissed)
         stadium.report("ann", 1, end: .dismissed, hasToken: false)
+        stadium.listCards(of: "bob", [2])
         stadium.report("bob", 1, end: .dismissed, hasToken: false)
         stadium.deliver(Stadium.event("4"))
         #expect(stadium.receivers(of: "state-4") == ["ann2"])
@@ -94,7 +96,7 @@ import Wire
         #expect(stadium.cards.contains("bob3") != dismissed)
     }
 
-    @Test func anUnconfirmedRenewalIsTriedSixTimesAndAnAbandonedActivityIsForgotten() {
+    @Test func anUnconfirmedRenewalIsSentOnceAndAnAbandonedActivityIsForgotten() {
         var stadium = flight()
         stadium.run(after: age)
         stadium.report("ann", 1, end: .ended)
@@ -102,7 +104,7 @@ import Wire
             stadium.wait(Stadium.hour)
             stadium.respond()
         }
-        #expect(stadium.starts.filter { $0.address == "ann" }.map(\.generation) == Array(1...7))
+        #expect(stadium.starts.filter { $0.address == "ann" }.map(\.generation) == [1, 2])
         #expect(stadium.starts.count { $0.address == "bob" } == 10)
         #expect(stadium.driver.core.cards.records.plans.isEmpty)
     }
@@ -129,7 +131,7 @@ import Wire
             stadium.deliver(start)
         }
         stadium.listCards(of: "bob", [])
-        stadium.run(after: 8 * Stadium.hour)
+        stadium.run(after: 7 * Stadium.hour)
         stadium.crash()
         stadium.deliver(Stadium.event("1"))
         #expect(stadium.cards == ["ann1", "bob1"])
@@ -144,23 +146,58 @@ import Wire
         #expect(stadium.starts.suffix(1).allSatisfy { $0.isSilentStart && $0.has("state-1") })
     }
 
-    @Test func aStartWithoutRoomForItsLabelIsRefused() {
-        var stadium = Stadium(renewAfter: age, fans: [Stadium.fan("ann")])
-        var start = Stadium.start("s", user: "ann")
-        for (size, refusals) in [(3_950, 1), (3_800, 0)] {
-            let text = String(repeating: "x", count: size)
-            start.payload = Array(#"{"aps":{"event":"start","attributes":{"a":"\#(text)"},"alert":"Go"}}"#.utf8)
-            #expect(stadium.publish(start).count == refusals)
-        }
+    @Test func aRenewalIsRepeatedOnlyIfItIsKnownToBeLost() {
+        var stadium = flight()
+        stadium.wait(age)
+        stadium.respond(.expired)
+        stadium.run(after: age / 32)
+        stadium.run(after: Stadium.hour)
+        #expect(stadium.starts.filter { $0.address == "ann" }.map(\.generation) == [1, 3])
+        stadium.listCards(of: "ann", [1])
+        stadium.run(after: 6_000)
+        #expect(stadium.starts.filter { $0.address == "ann" }.map(\.generation) == [1, 3, 4])
+    }
+
+    @Test func aCardThatNothingCanRemoveIsRenewedOnceIOSHasEndedIt() {
+        var stadium = Stadium(renewAfter: age, fans: [Stadium.fan("bob")])
+        stadium.deliver(Stadium.start())
+        stadium.run(after: age)
+        stadium.run(after: 8 * Stadium.hour - age)
+        #expect(stadium.cards == ["bob1"])
+        stadium.run(after: 60_000)
+        #expect(stadium.cards == ["bob1", "bob2"])
+    }
+
+    @Test func withoutTheSettingEventsAreRenewedOnDevicesThatListTheirCards() {
+        var stadium = Stadium(renewAfter: 0, fans: ["ann", "bob"].map { Stadium.fan($0, os: "17.2") })
+        stadium.listCards(of: "ann", [])
+        stadium.deliver(Stadium.start())
+        for user in ["ann", "bob"] { stadium.report(user, 1) }
+        stadium.run(after: age)
+        stadium.run(after: Stadium.hour)
+        #expect(stadium.cards == ["ann1", "ann2", "bob1"])
+    }
+
+    @Test(arguments: [false, true]) func aStaleActivityIsRenewedAtItsNextEvent(losesToken: Bool) {
+        var stadium = Stadium(renewAfter: age, staleAfter: 3_600, fans: [Stadium.fan("ann", os: "17.2")])
+        stadium.deliver(Stadium.start())
+        stadium.report("ann", 1)
+        stadium.run(after: age)
+        stadium.crash()
+        stadium.run(after: 10_000)
+        stadium.run(after: Stadium.hour)
+        if losesToken { stadium.report("ann", 1, end: .ended) }
         stadium.run()
         #expect(stadium.cards == ["ann1"])
+        stadium.deliver(Stadium.event("1"))
+        #expect(stadium.cards == ["ann1", "ann2"] && stadium.starts.last?.has("state-1") == true)
     }
 
     @Test func aLargeAudienceIsRenewedInPiecesAcrossAHandoff() {
         var stadium = Stadium(renewAfter: age, fans: (0..<3_000).map { Stadium.fan("f\($0)") })
         stadium.deliver(Stadium.start())
         stadium.arrived = []
-        stadium.wait(age)
+        stadium.wait(8 * Stadium.hour + 60_000)
         #expect((1...2_304).contains(stadium.inLanes.count))
         stadium.handOff()
         stadium.run()

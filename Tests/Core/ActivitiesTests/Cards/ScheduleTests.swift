@@ -34,7 +34,7 @@ import Wire
         #expect(Set(airport.arrived.map(\.item.event)) == [.start, .update])
         #expect(airport.arrived.allSatisfy { $0.has("state-gate") && $0.isStale(at: hour + 1) })
         airport.advance(to: hour + 7)
-        #expect(!airport.hasEnded && airport.cards.contains("aa2"))
+        #expect(!airport.hasEnded && !airport.cards.contains("aa2"), "a stale activity is not renewed")
         airport.advance(to: hour + 8)
         #expect(airport.hasEnded && airport.effects.outcomes.contains("s apns_accepted"))
     }
@@ -63,6 +63,7 @@ import Wire
     }
 
     @Test(arguments: [false, true]) mutating func aNewStartTakesThePlaceOfAnUnsentOne(cancels: Bool) {
+        airport = .airport(LifecycleOptions(endAfterIdleSeconds: 28_800))
         airport.schedule("old", at: 30)
         airport.deliver(Stadium.event("gate"))
         airport.advance(to: 20)
@@ -80,6 +81,7 @@ import Wire
     }
 
     @Test mutating func cancellingTheFirstStartLeavesTheOthersAlone() {
+        airport = .airport(LifecycleOptions(endAfterIdleSeconds: 28_800))
         airport.schedule("a", at: 5)
         airport.schedule("b", for: "bb", at: 5)
         #expect(airport.change(.cancel, "a") == "1")
@@ -207,7 +209,8 @@ extension Stadium {
     fileprivate static func time(_ hours: Int64) -> Int64 { CoreDriver.start + hours * hour }
 
     fileprivate static func airport(
-        _ lifecycle: LifecycleOptions = LifecycleOptions(staleAfterSeconds: 3_600, endAfterIdleSeconds: 28_800)
+        _ lifecycle: LifecycleOptions = LifecycleOptions(
+            staleAfterSeconds: 3_600, endAfterIdleSeconds: 28_800, startExpirationSeconds: 1_800)
     ) -> Stadium {
         var settings = OwnerSettings(apps: ["shop"])
         settings.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 13 * hour / 2)

@@ -31,7 +31,7 @@ import Wire
         // Only a card on a channel is renewed without its phone's report.
         guard os == "18.2" else { return }
         stadium.add([reinstalled])
-        stadium.run(after: Stadium.renewalAge + Stadium.hour / 6)
+        stadium.run(after: 8 * Stadium.hour + Stadium.hour / 6)
         #expect(stadium.cards == ["ann1", "ann2", "ann3", "ann4"])
     }
 

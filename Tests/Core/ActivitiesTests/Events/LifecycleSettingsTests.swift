@@ -29,7 +29,7 @@ import Wire
     }
 
     @Test(arguments: [EventKind.start, .update]) func aRetryAfterACrashIsRepeatedAndKeepsItsDate(kind: EventKind) {
-        var stadium = make(LifecycleOptions(staleAfterSeconds: 60))
+        var stadium = make(LifecycleOptions(staleAfterSeconds: 60, startExpirationSeconds: 10))
         let event: PublishInput = kind == .start ? Stadium.start("e", user: "late") : Stadium.event("e")
         stadium.publish(event)
         stadium.wait(20_000)
@@ -38,9 +38,7 @@ import Wire
         #expect(stadium.driver.core.context.outbox.counters.repeated == 1)
         stadium.add([Stadium.fan("late")])
         stadium.run()
-        // A start gets its date when it leaves, which is in the second after its timestamp.
-        let since: Int64 = kind == .start ? (stadium.arrived.last?.item.timestampSeconds ?? 0) + 1 : zero
-        #expect(stadium.arrived.last?.has(#""stale-date":\#(since + 60)"#) == true)
+        #expect(stadium.arrived.last?.staleDate == zero + 60)
     }
 
     @Test func aScheduledEventCountsFromItsTime() {

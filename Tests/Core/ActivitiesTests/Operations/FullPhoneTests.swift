@@ -203,7 +203,8 @@ import Wire
         stadium.run(after: (isKnown ? 6 : 8) * Stadium.hour - 60_000)
         #expect(orders.isEmpty)
         stadium.run(after: 180_000)
-        #expect(orders.count == 1 && stadium.starts.count == (isKnown ? 2 : 1))
+        // The known card's renewal has waited for the place too.
+        #expect(orders.count == 1 && stadium.starts.count == (isKnown ? 3 : 1))
     }
 
     @Test(arguments: [nil, ReportedCard.Status.ended]) mutating func onlyRunningCardsCount(other: ReportedCard.Status?)

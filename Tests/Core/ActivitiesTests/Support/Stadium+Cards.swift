@@ -10,9 +10,12 @@ extension Stadium {
     static let hour: Int64 = 3_600_000
     static let renewalAge: Int64 = 27_000_000
 
-    init(renewAfter age: Int64, fans: [DeviceUpdate]) {
+    init(renewAfter age: Int64, staleAfter seconds: Int32? = nil, fans: [DeviceUpdate]) {
         var settings = OwnerSettings(apps: ["shop"])
         settings.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: age)
+        if let seconds {
+            settings.lifecycles[0] = LifecycleOptions(staleAfterSeconds: seconds, startExpirationSeconds: 1_800)
+        }
         self.init(driver: CoreDriver(settings: settings))
         add(fans)
     }

@@ -42,7 +42,7 @@ import Wire
         target.wait(10_000)
         try target.restore(source.export())
         target.deliver(Stadium.event("1"))
-        target.run(after: Stadium.renewalAge)
+        target.run(after: 8 * Stadium.hour + 120_000)
         #expect(target.cards == ["aa2", "bb2"])
     }
 
@@ -241,7 +241,7 @@ import Wire
         target.add([DeviceUpdate("bb/pad", token: "dd", topics: ["red"])])
         target.deliver(Stadium.start("again"))
         target.deliver(Stadium.event("1"))
-        target.run(after: Stadium.renewalAge)
+        target.run(after: 8 * Stadium.hour + 120_000)
         #expect(target.cards == ["aa2", "cc2"])
     }
 

@@ -3,7 +3,8 @@ import Wire
 /// How an app's cards are identified and renewed. The cards of an app without a policy are neither identified nor
 /// tracked.
 package struct CardPolicy: Hashable, Sendable {
-    /// The age at which a card is replaced by a new one, to outlast iOS's eight-hour limit. 0 turns renewal off.
+    /// The age at which a card is replaced by a new one, to outlast iOS's eight-hour limit. With 0, only
+    /// the cards of `put`, and those of devices that list their cards, are renewed (`renewing`).
     package let renewAfterMilliseconds: Int64
     /// The name of a string field in the start's `attributes` into which each card's identity is also written; nil for
     /// none.

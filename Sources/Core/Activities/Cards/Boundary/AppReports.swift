@@ -15,6 +15,7 @@ package struct AppReports {
     let records: StartRecords
     let limits: StartLimits
     let editor: CardEditor
+    let staleDates: StaleDateSender
 
     /// Records in the device's `CardRecord` that its app has registered an update token. If the token is certainly for
     /// this instance, a start that is still in its lane is recalled, because it would create a second card.
@@ -28,6 +29,7 @@ package struct AppReports {
         }
         let wasSending: Bool = plan.ledger.status(at: ordinal).phase == .sending
         records.scheduleRenewal(at: ordinal, in: plan)
+        staleDates.noteToken(token.destination, at: ordinal, in: plan)
         let event: CardEvent = .tokenRegistered(generation: input.generation, isCertain: isCertain)
         guard editor.apply(event, at: ordinal, in: plan).contains(.store) else { return }
         if !plan.ledger.hasCards, registry.table.hasEndedTopics,

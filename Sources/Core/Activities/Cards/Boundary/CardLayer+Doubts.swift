@@ -23,16 +23,8 @@ extension CardLayer {
     }
 
     private func doubts(about start: StartRequest) -> [PhoneDoubt] {
-        let record: EventRecord = start.storedEvent.record
-        let payload: [UInt8] = Array(record.payload)
-        let own: [PhoneDoubt] = PhoneDoubt.all(in: payload).filter {
+        PhoneDoubt.all(in: Array(start.storedEvent.record.payload)).filter {
             !(start.options.isLasting && $0.isOfIncompleteAlert)
         }
-        let kept: Int32 = record.lifecycle?.startExpirationSeconds ?? 0
-        let expiry: Int64 = min(
-            record.dueAtMilliseconds.seconds + (kept > 0 ? Int64(kept) : context.settings.storedSeconds),
-            (record.expiresAtMilliseconds ?? .distantFuture).seconds)
-        let staleAt: Int64? = (try? JSONValue(parsing: payload.span))?["aps"]?["stale-date"]?.integer
-        return staleAt ?? .max < expiry ? own + [.staleStart] : own
     }
 }

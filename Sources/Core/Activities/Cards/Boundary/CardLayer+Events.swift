@@ -1,5 +1,6 @@
 package import CarillonActivityTypes
 import CarillonCoreTypes
+import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
 package import CarillonKeys
@@ -26,7 +27,7 @@ extension CardLayer {
                 at: .producerStarts, of: event.producer, fixed: Fault(.producerLimit, detail, at: "update_tokens"))
         }
         if let policy = context.settings.cardPolicies[event.app],
-            let fault = CardLabel.fault(of: event, attribute: policy.attribute)
+            let fault = CardLabel.fault(of: event, attribute: policy.attribute, isNeeded: needsLabel(event))
         {
             return fault
         }
@@ -41,6 +42,20 @@ extension CardLayer {
         else { return nil }
         let detail: String = "this node has reached its limit of \(most) topic starts; raise limits.topic_starts"
         return context.settings.refusal(at: .topicStarts, fixed: Fault(.producerLimit, detail))
+    }
+
+    /// Whether the start is only for devices that need its `CardLabel`. If it has others too, it goes to those.
+    private func needsLabel(_ start: PublishInput) -> Bool {
+        guard let targets = start.targets ?? start.audience.map({ StartTargets($0) }), targets.topics.isEmpty else {
+            return false
+        }
+        let table: DeviceTable = registry.table
+        let devices: [DeviceName] = targets.recipients.flatMap { table.devices(of: $0, app: start.app) }
+        return !devices.isEmpty
+            && devices.allSatisfy {
+                table.profileWithoutTopics(of: $0)?.cardsReportedAt ?? .zero > .zero
+                    || table.provider(of: $0).subscribesAtStart
+            }
     }
 
     /// How many devices follow the start's topics, as an estimate of the start records that it will add. From 1,000 on,
@@ -170,12 +185,14 @@ extension CardLayer {
         }
     }
 
-    /// Plans the repeats of an event on its instance's channels. Call it when the event is released for the first time.
+    /// Plans what follows an event: its repeats on the instance's channels, and the renewals that have waited for it.
+    /// Call it when the event is released for the first time.
     package func noteBroadcast(of event: StoredEvent, _ keyState: KeyState) {
-        guard !keyState.isChannel, !keyState.subscribers.channels.isEmpty, event === keyState.current, !event.isStart,
-            let plan = records[keyState]
-        else { return }
-        repeater.noteBroadcast(in: plan, isEnd: event.isEnd)
+        guard !keyState.isChannel, event === keyState.current, !event.isStart, let plan = records[keyState] else {
+            return
+        }
+        if !event.isEnd { reviewer.noteUpdate(event, in: plan) }
+        if !keyState.subscribers.channels.isEmpty { repeater.noteBroadcast(in: plan, isEnd: event.isEnd) }
     }
 
     /// Settles an end that was just released, if it came before the start and so will find no card.

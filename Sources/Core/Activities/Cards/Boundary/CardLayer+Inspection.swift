@@ -71,20 +71,13 @@ extension CardLayer {
         return events.scheduler.exhaustedApps.contains(keyState.account.app) ? .budget(.app) : .response
     }
 
-    /// The `stale-date` of the activity's current state as `device` has it; nil if it has none. Without a `device`, it
-    /// is the date on the phones that were started first.
+    /// When the state on `device` turns stale; nil if it never does. Without a `device`, it is the activity's current
+    /// state. They differ only while each device has the state of its own start.
     package func staleTime(of keyState: KeyState, on device: DeviceName? = nil) -> WallTime? {
-        guard let record = keyState.current?.record, record.event != .end else { return nil }
-        let plan: StartPlan? = records[keyState]
-        let sent: CardRecord? = device.flatMap { plan?.ledger.ordinal(of: $0) }.flatMap { plan?.ledger.record(at: $0) }
-        var start: Moment = context.now
-        start.wall = sent?.card?.sentAt ?? sent?.since ?? plan?.anchor?.dueAt ?? .zero
-        // A start that was sent after the state was published carries a stale date that counts from its own sending.
-        let isLater: Bool = start.wall > record.acceptedAtMilliseconds
-        let payload: [UInt8] = (isLater ? StaleDate.refreshed(in: record, now: start) : nil) ?? Array(record.payload)
-        guard let date = RawObject(RawObject(payload)?["aps"] ?? [])?["stale-date"] else { return nil }
-        return Double(String(decoding: date, as: UTF8.self)).flatMap {
-            Int64(exactly: ($0 * 1_000).rounded()).map(WallTime.init(milliseconds:))
-        }
+        guard let current = keyState.current, !current.isEnd else { return nil }
+        guard let device, let plan = records[keyState] else { return StaleDate.time(in: current.record) }
+        let card: Card? = plan.ledger.ordinal(of: device).flatMap(plan.ledger.card)
+        let request: StartRequest? = audiences.request(including: device, card: card, in: plan)
+        return StaleDate.time(in: (request?.latestState ?? current).record)
     }
 }

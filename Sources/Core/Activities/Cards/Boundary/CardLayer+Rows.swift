@@ -80,6 +80,7 @@ extension CardLayer {
     package func dropWithdrawn() {
         fallbacks.dropUnserved()
         repeater.dropUnserved()
+        staleDates.dropUnserved()
     }
 
     // MARK: Deletion

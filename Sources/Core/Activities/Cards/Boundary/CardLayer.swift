@@ -15,7 +15,11 @@ package final class CardLayer {
     package let requests: CardRequests
     package let schedules: ScheduleEditor
     package let queries: CardQueries
-    package let erasure: CardErasure
+    package var erasure: CardErasure {
+        CardErasure(
+            registry: registry, events: events, records: records, editor: selector.editor, limits: limits,
+            reconciler: reconciler)
+    }
     package var exporter: CardExporter { CardExporter(records: records, channels: channels, frozen: frozen.counter) }
     package let importer: CardImporter
 
@@ -29,6 +33,7 @@ package final class CardLayer {
     let eventFallbacks: EventFallbacks
     let channels: ActivityChannels
     let repeater: BroadcastRepeater
+    let staleDates: StaleDateSender
     let selector: StartSelector
     let sender: StartSender
     let audiences: Audiences
@@ -49,6 +54,7 @@ package final class CardLayer {
         limits = StartLimits(context: context, records: records, index: index, registry: registry, audiences: audiences)
         channels = ActivityChannels(context: context, keys: events.keys, settler: events.settler)
         repeater = BroadcastRepeater(context: context, channels: channels, scheduler: events.scheduler)
+        staleDates = StaleDateSender(context: context, tokens: tokens, audiences: audiences)
         let timetable = Timetable(context: context, events: events)
         let conditions = StartConditions(context: context, registry: registry, channels: channels, timetable: timetable)
         let collector = FactCollector(context, registry, tokens, audiences, limits, conditions)
@@ -88,14 +94,12 @@ package final class CardLayer {
             context: context, registry: registry, keys: events.keys, records: records, editor: editor,
             reconciler: reconciler, repeater: repeater, subscriptions: subscriptions)
         reports = AppReports(
-            context: context, registry: registry, tokens: tokens, records: records, limits: limits, editor: editor)
+            context: context, registry: registry, tokens: tokens, records: records, limits: limits, editor: editor,
+            staleDates: staleDates)
         succession = CardSuccession(tokens: tokens, records: records, collector: collector, editor: editor)
         queries = CardQueries(
             registry: registry, records: records, index: index, conditions: conditions, sender: sender,
             collector: collector, frozen: frozen.counter)
-        erasure = CardErasure(
-            registry: registry, events: events, records: records, editor: editor, limits: limits,
-            reconciler: reconciler)
         importer = CardImporter(
             context: context, events: events, records: records, limits: limits, reconciler: reconciler,
             channels: channels, frozen: frozen)
@@ -109,7 +113,7 @@ package final class CardLayer {
     /// When this layer next has work. Without `mayRelease`, only pending writes count.
     package func deadline(mayRelease: Bool) -> BootTime {
         guard mayRelease else { return records.flushAt }
-        let starts: BootTime = min(reconciler.deadline, reviewer.deadline, repeater.deadline)
+        let starts: BootTime = min(reconciler.deadline, reviewer.deadline, repeater.deadline, staleDates.deadline)
         return min(min(records.flushAt, starts), eventFallbacks.deadline, resender.deadline)
     }
 
@@ -160,6 +164,7 @@ package final class CardLayer {
             fallbacks.retry()
             channels.deleteDue()
             repeater.repeatDue()
+            staleDates.sendDue()
         }
         overdue.reportDue()
         frozen.sweep()
@@ -173,9 +178,11 @@ package final class CardLayer {
     /// Whether any lane has a start or a fallback notification from this owner.
     package var isSending: Bool { sender.isSending || !fallbacks.inFlight.isEmpty }
 
-    /// Applies a lane's report about a start, a fallback notification or a repeated end.
+    /// Applies a lane's report about a start, a fallback notification, a repeated end or a stale date.
     package func settle(_ report: LaneReport) {
-        guard report.offer.subject != .reminder else { return repeater.settle(report) }
+        guard report.offer.subject != .reminder else {
+            return report.destination.kind == .token ? staleDates.settle(report) : repeater.settle(report)
+        }
         guard report.destination.kind == .startToken else { return fallbacks.settle(report) }
         reconciler.settle(report)
     }

@@ -66,6 +66,7 @@ final class FactCollector {
         (wanted.isByTopic, wanted.loadedAt) = (request.hasTopics, request.loadedAt ?? .zero)
         wanted.isClosed = request.closure != nil || request.storedEvent.isExpired(now: context.now)
         (wanted.hasFallback, wanted.choosesChannel) = (request.options.fallback, request.wantsChannel)
+        if let policy = wanted.policy { wanted.lacksRoomForLabel = !request.hasRoomForLabel(under: policy) }
         return wanted
     }
 
@@ -97,6 +98,7 @@ final class FactCollector {
         if plan.hasEnded(now: context.now) { wanted.stage = .ended }
         var draft: Draft = draft(of: name, wanted, sent, request, in: plan)
         draft.seen.missingSince = ordinal.flatMap { plan.missingSince[$0] }
+        if let ordinal, let card = sent.card, let request { addStaleness(of: card, at: ordinal, request, to: &draft) }
         if let event, let token = draft.token.flatMap({ tokens.active[$0] }) {
             draft.seen.hasLateToken =
                 !event.counts(token) && token.followsSinceMilliseconds >= event.record.dueAtMilliseconds
@@ -131,6 +133,15 @@ final class FactCollector {
                 wanted: draft.wanted, sent: sent, seen: draft.seen, isStartInLane: isStartInLane, now: now),
             name: name, device: draft.device, formerNames: draft.formerNames, provider: draft.provider, request: request
         )
+    }
+
+    /// Adds what decides whether an old card's renewal waits for the activity's next event.
+    private func addStaleness(of card: Card, at ordinal: Int, _ request: StartRequest, to draft: inout Draft) {
+        guard let policy = draft.wanted.policy, policy.renews, draft.seen.phone.limitsCardLifetime else { return }
+        let age: Int64 = min(policy.renewAfterMilliseconds, Tolerance.lifetime - Tolerance.lifetimeMargin)
+        guard card.isRenewing || card.sentAt + age <= now else { return }
+        draft.wanted.isStale = StaleDate.time(in: request.latestState.record) ?? .distantFuture <= now
+        draft.seen.hadTokenWhenDue = request.plan.heldRenewals[ordinal] == card.generation
     }
 
     /// Whether a sign-out has taken the card away. If a device signs out while it is outside the audience, its record
@@ -182,6 +193,7 @@ final class FactCollector {
         if let profile {
             wanted.isMuted = isMuted(name, in: plan)
             seen = read(profile, for: plan)
+            if seen.listsCards { wanted.policy = wanted.policy?.renewing }
             if table.isFull(name), seen.listsCards, context.featureLevel.supports(.fullPhones) { seen.room = .full }
             seen.mayLackLaterList =
                 seen.reportedAt < plan.anchor?.loadedAt ?? .zero && seen.room != .full

@@ -194,9 +194,12 @@ final class EventFallbacks {
 
     private func ordinaryToken(ifCardless device: DeviceName, _ pass: Pass) -> DeviceToken? {
         guard let token = registry.table.token(of: device, .ordinaryToken, []) else { return nil }
-        // The card may have shown the alert just before it was ended, as to make room for its successor.
+        // The card may have shown the alert just before it was ended, as to make room for its successor. One that
+        // iOS had ended has not, as when this event renews it.
         if let ended = pass.plan.endedTokens?[device], pass.event.storedEvent.counts(ended),
-            ended.sent >= pass.event.storedEvent.originalSequence
+            ended.sent >= pass.event.storedEvent.originalSequence,
+            !Seen.Capabilities(ended.destination.provider).hasEnded(
+                cardStartedAt: ended.followsSinceMilliseconds, by: now.wall)
         {
             return nil
         }

@@ -35,7 +35,7 @@ struct Card: Hashable, Sendable {
     /// attributes.
     var request: UInt64 = 0
     var sentAt: WallTime = .zero
-    /// When APNs stops trying to deliver the start.
+    /// When APNs stops trying to deliver the start; 0 for a renewal that it has certainly not taken.
     var expiresAt: WallTime = .zero
     /// Numbers the starts that the device has had for this instance, from 1. It is 0 if the app started the card
     /// itself.
@@ -70,6 +70,7 @@ struct Card: Hashable, Sendable {
     /// False if the app started the card, or if it only records a producer's end and the generations of a former name.
     var wasSent: Bool { generation > 0 && request != 0 }
     var isRenewing: Bool { attempts > 0 }
+    var isUndeliveredRenewal: Bool { isRenewing && expiresAt == .zero }
     var isReplacing: Bool { isRenewing || hasPredecessor }
     /// Whether the start is sent again unless the phone confirms it.
     var isRetried: Bool { isRenewing || repeats > 0 }

@@ -199,6 +199,8 @@ struct CardRecord: Hashable {
         } else if case .givenBack(let former, _) = answer, !sent.isRetired {
             next = former
             if former?.isReplacing == true { next?.confirm(sent.confirmed) }
+        } else if answer != .unknown, sent.isRenewing {
+            next?.expiresAt = .zero
         }
         return next == sent ? [] : setCard(next)
     }

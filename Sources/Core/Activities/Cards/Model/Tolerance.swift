@@ -42,7 +42,7 @@ enum Tolerance {
     static let laneRetry: Int64 = second
     /// For how long the hourly limit may hold a start back. Other cards can use up the first hour after it.
     static let limitWait: Int64 = 2 * hour
-    /// How many starts one renewal sends. Each adds a card to a phone that never reports its tokens.
+    /// How many starts one renewal sends, if each is known to have created no card.
     static let renewalAttempts: UInt8 = 6
     /// The least time for one of them, in which an online phone can register the new token.
     static let renewalAttemptMin: Int64 = 5 * second
@@ -56,6 +56,14 @@ enum Tolerance {
     /// For this long before its time limit, a card leaves a free place to those that have run out. Otherwise all five
     /// would be started for each place, and use up the phone's budget.
     static let lastStretch: Int64 = 30 * minute
+
+    // MARK: Stale dates
+
+    /// How long after its expiry a start may turn stale at the earliest. APNs may deliver it at the last moment.
+    static let staleMargin: Int64 = 15 * second
+    /// How long after a start the update with its true stale date follows at the earliest, which gives it a higher
+    /// timestamp.
+    static let staleDateLag: Int64 = 3 * second
 
     // MARK: Alerts
 

@@ -21,6 +21,8 @@ final class BroadcastRepeater {
         fileprivate var broadcastAt: BootTime = .distantPast
         /// The instance's end, once the next instance has begun.
         fileprivate var end: EventRecord?
+        /// The start whose true stale date the channels lack, while the instance has had no update.
+        fileprivate var postdatedStart: StoredEvent?
 
         fileprivate init(_ keyState: KeyState, instance: UInt32) {
             self.keyState = keyState
@@ -52,17 +54,32 @@ final class BroadcastRepeater {
     /// When `repeatDue` next has work; `.distantFuture` if it has none.
     var deadline: BootTime { timers.first.map { max($0.time, now + 1) } ?? .distantFuture }
 
-    /// Notes a start on a channel that APNs has accepted, or may have. `state` is the `originalSequence` of the event
-    /// whose state it carries.
-    func noteStart(in plan: StartPlan, state: UInt64, expiresAt: WallTime, isLate: Bool) {
+    /// Notes a start on a channel that APNs has accepted, or may have.
+    func noteStart(_ start: StartPlan.Attempt, in plan: StartPlan, expiresAt: WallTime, isLate: Bool) {
         let current: StoredEvent? = plan.keyState.current
-        let lacksBroadcast: Bool = current.map { $0.isReleased && !$0.isStart && $0.originalSequence != state } ?? false
+        var lacksBroadcast: Bool =
+            current.map { $0.isReleased && !$0.isStart && ($0.originalSequence != start.state || start.isPostdated) }
+            ?? false
+        if start.isPostdated, current?.isStart == true {
+            let repeats: Repeats = repeats(of: plan)
+            if repeats.schedule.dueAt == nil { repeats.postdatedStart = sharedStart(in: plan) }
+            lacksBroadcast = repeats.postdatedStart != nil
+        }
         change(repeats(of: plan)) {
             $0.noteStart(
                 expiresAt: context.now.bootTime(of: expiresAt), isOutdated: lacksBroadcast || !plan.isCurrent,
                 isLate: isLate,
                 now: now)
         }
+    }
+
+    /// The latest start on the instance's channels; nil if their states differ, since one broadcast reaches all cards.
+    private func sharedStart(in plan: StartPlan) -> StoredEvent? {
+        let starts: [StoredEvent] = plan.someRequests(64).filter { $0.wantsChannel && !$0.isCancelled }
+            .map(\.storedEvent).filter { $0.isDue(now: context.now) }
+        let states = Set<[UInt8]?>(
+            starts.map { RawObject(RawObject(Array($0.record.payload))?["aps"] ?? [])?["content-state"] })
+        return states.count == 1 ? starts.max { $0.originalSequence < $1.originalSequence } : nil
     }
 
     /// Notes the first release of the instance's newest state.
@@ -160,6 +177,11 @@ final class BroadcastRepeater {
     private func send(_ repeats: Repeats) {
         let keyState: KeyState = repeats.keyState
         let own: [ChannelSubscriber] = keyState.channels(of: repeats.instance)
+        if let start = repeats.postdatedStart, keyState.instance == repeats.instance,
+            let item = StaleDateSender.item(following: start, of: keyState, in: context)
+        {
+            return sendStaleDate(item, to: own, repeats)
+        }
         let current: StoredEvent? = keyState.current.flatMap { $0.isReleased && !$0.isRetired ? $0 : nil }
         guard let state = repeats.end ?? current?.record, state.instance == repeats.instance, state.event != .start,
             state.expiresAtMilliseconds ?? .distantFuture > context.now.wall, !own.isEmpty
@@ -174,6 +196,17 @@ final class BroadcastRepeater {
         }
         if state.event == .end || repeats.schedule.servesFanOut { scheduler.countResend(of: state, keyState) }
         change(repeats) { $0.noteRepeat(isEnd: state.event == .end, now: now) }
+        repeats.broadcastAt = now
+    }
+
+    private func sendStaleDate(_ update: PushItem, to channels: [ChannelSubscriber], _ repeats: Repeats) {
+        for channel in channels {
+            var item: PushItem = update
+            if channel.account.scope == .channelUnstored { item.expirationSeconds = 0 }
+            inLanes[channel.destination] = repeats
+            context.buffer.afterWrites(repeats.keyState.shard, .offer(item, [channel.destination]))
+        }
+        change(repeats) { $0.noteRepeat(isEnd: false, now: now) }
         repeats.broadcastAt = now
     }
 

@@ -81,19 +81,21 @@ struct CardLabel {
         }
     }
 
-    static func fault(of start: PublishInput, attribute: String?) -> Fault? {
+    /// Why the start cannot take its label. One that is too large goes without it, unless the label `isNeeded` or
+    /// `card_attribute` asks for it.
+    static func fault(of start: PublishInput, attribute: String?, isNeeded: @autoclosure () -> Bool) -> Fault? {
         if let attribute, let aps = RawObject(RawObject(start.payload)?["aps"] ?? []),
             text(of: RawObject(aps["attributes"] ?? [])?[attribute]) == nil
         {
             return Fault(.badField, "attributes.\(attribute) must be a string, because card_attribute names it")
         }
-        guard !fits(start.payload, activity: start.key.name, targets: start.targets, attribute: attribute) else {
-            return nil
-        }
+        guard !fits(start.payload, activity: start.key.name, targets: start.targets, attribute: attribute),
+            attribute != nil || isNeeded()
+        else { return nil }
+        let cause: String = attribute == nil ? "its devices need it to identify their cards" : "card_attribute"
         let detail: String =
             "the start exceeds \(RequestKind.start.payloadBytesMax) bytes once attributes.carillon is added "
-            + "(\(attribute == nil ? "identify_cards" : "card_attribute")); "
-            + "shorten the alert, the attributes or the state"
+            + "(\(cause)); shorten the alert, the attributes or the state"
         return Fault(.tooLarge, detail)
     }
 

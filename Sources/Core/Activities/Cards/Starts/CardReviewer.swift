@@ -65,7 +65,9 @@ final class CardReviewer {
 
     /// Whether a card of the activity is still to be renewed.
     func isRenewing(_ keyState: KeyState) -> Bool {
-        guard let plan = records[keyState], records.policy(of: plan)?.renews == true else { return false }
+        guard let plan = records[keyState], plan.hasCardsToRenew || records.policy(of: plan)?.renews == true else {
+            return false
+        }
         return !plan.hasEnded(now: context.now) && !conditions.isAbandoned(plan)
             && plan.cardChecks.contains { $0 < .distantFuture }
     }
@@ -179,6 +181,21 @@ final class CardReviewer {
         return ordinals.count
     }
 
+    private func noteRenewal(_ facts: CardFacts, at ordinal: Int, in plan: StartPlan) {
+        guard facts.rules.renews, facts.seen.phone.limitsCardLifetime, let card = facts.sent.card else { return }
+        plan.hasCardsToRenew = true
+        guard facts.wanted.isStale else { return }
+        plan.awaitsFreshState = true
+        if facts.seen.hasToken { plan.heldRenewals.updateValue(card.generation, forKey: ordinal) }
+    }
+
+    /// Checks the cards whose renewal has waited for this update, unless it is stale too.
+    func noteUpdate(_ update: StoredEvent, in plan: StartPlan) {
+        guard plan.awaitsFreshState, StaleDate.time(in: update.record) ?? .distantFuture > now else { return }
+        plan.awaitsFreshState = false
+        records.schedule.checkAll(of: plan, at: now)
+    }
+
     /// Runs `CardRules` for one `CardRecord`, and applies the resulting changes. Returns the decision if it is about a
     /// start, which the caller carries out; otherwise nil.
     private func review(_ ordinal: Int, in plan: StartPlan) -> Due? {
@@ -195,6 +212,7 @@ final class CardReviewer {
             if facts.rules.wanted.audience == .left, facts.sent.phase.mayHaveCard {
                 audiences.noteKeptCard(of: name, in: plan)
             }
+            noteRenewal(facts, at: ordinal, in: plan)
             if let time = facts.rules.missingSince(after: decision) {
                 plan.missingSince.updateValue(time, forKey: ordinal)
             } else {

@@ -3,23 +3,38 @@ import CarillonPrimitives
 import LiveActivity
 import Wire
 
-/// Keeps a card from being stale when it appears.
+/// Reads and changes the `stale-date` of a state.
+///
+/// iOS drops a start that is stale when it arrives, so a start is *postdated*: it turns stale only after it has
+/// expired. The true date follows in an update (`StaleDateSender`).
 enum StaleDate {
-    /// The event's payload with its `stale-date` adjusted for a start that is sent now; nil if it needs no change. A
-    /// date from `stale_after_s` counts from now. One that the producer set stays until it has passed, and is then left
-    /// out.
-    static func refreshed(in record: EventRecord, now: Moment) -> [UInt8]? {
-        guard !hasDefault(record) else {
-            let time = WallTime(seconds: now.wallSeconds)
-            return time > record.dueAtMilliseconds ? payload(of: record, countingFrom: time) : nil
+    /// When the event's state turns stale; nil if it never does.
+    static func time(in record: EventRecord) -> WallTime? {
+        guard let date = text(in: record), let seconds = Double(String(decoding: date, as: UTF8.self)) else {
+            return nil
         }
-        guard var root = RawObject(Array(record.payload)), var aps = RawObject(root["aps"] ?? []),
-            let date = aps["stale-date"].flatMap({ Double(String(decoding: $0, as: UTF8.self)) }),
-            date <= Double(now.wallSeconds)
-        else { return nil }
-        aps["stale-date"] = nil
-        root["aps"] = aps.bytes
-        return root.bytes
+        return Int64(exactly: (seconds * 1_000).rounded()).map(WallTime.init(milliseconds:))
+    }
+
+    /// The earliest stale date of a start that APNs stores until `expiry`.
+    static func earliest(forStartExpiringAt expiry: WallTime) -> WallTime { expiry + Tolerance.staleMargin }
+
+    /// The event's payload with the stale date `time`; nil if its own is no earlier, or it has none.
+    static func postdating(_ record: EventRecord, to time: WallTime) -> [UInt8]? {
+        guard Self.time(in: record) ?? .distantFuture < time else { return nil }
+        return setting(Array(String(time.secondsRoundedUp).utf8), in: record)
+    }
+
+    /// The event's payload without the date of `stale_after_s`; nil if it has no such date.
+    static func removingDefault(from record: EventRecord) -> [UInt8]? {
+        hasDefault(record) ? setting(nil, in: record) : nil
+    }
+
+    /// An update with the state and the true stale date of a start; nil if that has no date.
+    static func update(following start: EventRecord) -> TimelinePayload? {
+        guard let date = text(in: start) else { return nil }
+        let entry: [UInt8] = Array(#"{"aps":{"event":"update","stale-date":"#.utf8) + date + Array("}}".utf8)
+        return TimelinePayload(entry: entry, newest: Array(start.payload), kind: .device)
     }
 
     /// The payload with the date that `stale_after_s` gives an event that is due at `time`. Its layout stays valid.
@@ -39,6 +54,19 @@ enum StaleDate {
     private static func hasDefault(_ record: EventRecord) -> Bool {
         record.lifecycle.map { $0.payloadHash != RecentEvents.content(of: Array(record.payload), record.layout) }
             ?? false
+    }
+
+    private static func text(in record: EventRecord) -> [UInt8]? {
+        let payload: [UInt8] = Array(record.payload)
+        guard let aps = range(of: "aps", in: payload, within: payload.indices) else { return nil }
+        return range(of: "stale-date", in: payload, within: aps).map { Array(payload[$0]) }
+    }
+
+    private static func setting(_ date: [UInt8]?, in record: EventRecord) -> [UInt8]? {
+        guard var root = RawObject(Array(record.payload)), var aps = RawObject(root["aps"] ?? []) else { return nil }
+        aps["stale-date"] = date
+        root["aps"] = aps.bytes
+        return root.bytes
     }
 
     private static func range(of name: StaticString, in json: [UInt8], within bounds: Range<Int>) -> Range<Int>? {

@@ -37,6 +37,16 @@ struct StartComposer {
         }
     }
 
+    /// The push of one variant.
+    struct Push {
+        var item: PushItem
+        /// The `originalSequence` of the event whose state it carries.
+        let state: UInt64
+        let isOnChannel: Bool
+        /// Whether its stale date is later than that of its state.
+        let isPostdated: Bool
+    }
+
     /// The first iOS version with channels and `input-push-token`.
     static let channelsSince: UInt8 = 18
 
@@ -98,27 +108,48 @@ struct StartComposer {
         return variant
     }
 
-    /// Returns the push, the `originalSequence` of the event whose state it carries, and whether the card gets a
-    /// channel. If attributes and newest state are too large together, the start keeps its own state, and the newest
-    /// follows as an update.
-    func start(_ variant: Variant) -> (item: PushItem, state: UInt64, isOnChannel: Bool) {
-        let record = request.storedEvent.record
-        let merged = update.flatMap {
-            payload(variant, update: StaleDate.refreshed(in: $0.record, now: now) ?? Array($0.record.payload))
+    /// Builds a variant's push. If attributes and newest state are too large together, the start keeps its own state,
+    /// and the newest follows as an update.
+    func start(_ variant: Variant) -> Push {
+        let record: EventRecord = request.storedEvent.record
+        var item: PushItem = item(Array(record.payload), record.layout, variant)
+        if let seconds = storedSeconds(of: variant) {
+            (item.expirationSeconds, item.expiresAtMilliseconds) = (now.wallSeconds + seconds, nil)
         }
-        let built = merged ?? payload(variant, update: nil)
-        let sent: StartPayload? = completed(built?.bytes ?? Array(record.payload), variant) ?? built
-        var item = item(sent?.bytes ?? Array(record.payload), sent?.layout ?? record.layout, variant)
+        // Android shows a card that is stale already, so it gets the true date at once.
+        let expiry: WallTime = max(now.wall, WallTime(seconds: item.expirationSeconds))
+        let earliest: WallTime =
+            variant.provider == .apns ? StaleDate.earliest(forStartExpiringAt: expiry) : .distantPast
+        let merged: StartPayload? = update.flatMap { payload(variant, update: $0.record, staleFrom: earliest) }
+        let built: StartPayload? = merged ?? payload(variant, update: nil, staleFrom: earliest)
+        if let sent = completed(built?.bytes ?? item.payload, variant) ?? built {
+            (item.payload, item.layout) = (sent.bytes, sent.layout)
+        }
         // Have the sender strip the alert if the silent payload could not be built. It must not be shown again, even if
         // APNs then refuses the start.
         item.quiet = variant.isQuiet && (built == nil || variant.provider.deduplicates)
         item.collapseID = SipHash.hash(
             request.keyState.key.with(instance: record.instance).bytes[...], seed: (UInt64(variant.generation), 0))
-        let state = (merged == nil ? nil : update?.originalSequence) ?? record.originalSequence
-        request.keyState.noteStart(carrying: state, omitting: merged == nil ? update : nil, now: now)
-        if variant.subscription == .token || variant.subscription == .neither { return (item, state, false) }
-        guard case .channel = variant.subscription else { return (item, state, request.options.followsChannel) }
-        return (item, state, built != nil)
+        let carried: EventRecord = (merged == nil ? nil : update?.record) ?? record
+        let isPostdated: Bool = StaleDate.time(in: carried) ?? .distantFuture < earliest
+        request.keyState.noteStart(
+            carrying: carried.originalSequence, omitting: merged == nil || isPostdated ? update : nil, now: now)
+        let isOnChannel: Bool =
+            switch variant.subscription {
+            case .token, .neither: false
+            case .unchanged: request.options.followsChannel
+            case .channel: built != nil
+            }
+        return Push(item: item, state: carried.originalSequence, isOnChannel: isOnChannel, isPostdated: isPostdated)
+    }
+
+    /// For how many seconds APNs is to store a renewal, or another push of a published start that has expired. Nil for
+    /// other pushes, which use the published expiry.
+    private func storedSeconds(of variant: Variant) -> Int64? {
+        let own = Int64(request.storedEvent.record.lifecycle?.startExpirationSeconds ?? 0)
+        let usual: Int64 = own > 0 ? own : storedSeconds
+        if case .renewal = variant.purpose { return usual }
+        return request.storedEvent.isExpired(now: now) ? usual : nil
     }
 
     /// The start of a `put` with a complete alert. Nil if it has one already, or would become too large.
@@ -132,7 +163,8 @@ struct StartComposer {
     /// The ordinary notification that stands in for the start; nil if the start has no alert.
     func fallback(_ variant: Variant) -> PushItem? {
         let plain = Variant(subscription: .unchanged, alert: variant.alert, registrant: variant.registrant)
-        let start = payload(plain, update: nil)?.bytes ?? Array(request.storedEvent.record.payload)
+        let start =
+            payload(plain, update: nil, staleFrom: .distantPast)?.bytes ?? Array(request.storedEvent.record.payload)
         guard let payload = FallbackPayload(start: start) else { return nil }
         var item = item(payload.bytes, payload.layout, variant)
         // No newer event will replace a fallback, so it needs an expiry to end its lane's retries.
@@ -140,15 +172,24 @@ struct StartComposer {
         return item
     }
 
-    /// Builds the start's payload for a variant, with the state of `update` if given. Nil if the published payload
-    /// needs no change, or if the result would be too large.
-    private func payload(_ variant: Variant, update: [UInt8]?) -> StartPayload? {
-        let refreshed: [UInt8]? = StaleDate.refreshed(in: request.storedEvent.record, now: now)
+    /// Builds the start's payload for a variant, with the state of `update` if given, and with a stale date no earlier
+    /// than `earliest`. A default date that does not fit is left out. Nil if the published payload needs no change, or
+    /// if the result would be too large.
+    private func payload(_ variant: Variant, update: EventRecord?, staleFrom earliest: WallTime) -> StartPayload? {
+        let own: EventRecord = request.storedEvent.record
+        let state: EventRecord = update ?? own
+        let postdated: [UInt8]? = StaleDate.postdating(state, to: earliest)
         guard
-            update != nil || refreshed != nil || variant.alert != nil || variant.subscription != .unchanged
+            update != nil || postdated != nil || variant.alert != nil || variant.subscription != .unchanged
                 || variant.generation > 0 || variant.isQuiet
         else { return nil }
-        let start: [UInt8] = refreshed ?? Array(request.storedEvent.record.payload)
+        func carrying(_ bytes: [UInt8]) -> StartPayload? {
+            payload(variant, start: update == nil ? bytes : Array(own.payload), update: update == nil ? nil : bytes)
+        }
+        return carrying(postdated ?? Array(state.payload)) ?? StaleDate.removingDefault(from: state).flatMap(carrying)
+    }
+
+    private func payload(_ variant: Variant, start: [UInt8], update: [UInt8]?) -> StartPayload? {
         func build(_ label: CardLabel?) -> StartPayload? {
             let labeled: [UInt8] =
                 label?.added(to: start, isQuiet: variant.isQuiet)

@@ -167,9 +167,7 @@ final class StartConditions {
         else { return false }
         // The updates and the end may go only to the producer's own channel, which this activity knows nothing about.
         if request.options.followsChannel, state.isStart { return false }
-        return CardLabel.fits(
-            Array(request.storedEvent.record.payload), activity: keyState.key.name, targets: request.targets,
-            attribute: context.settings.cardPolicies[request.plan.ledger.app]?.attribute)
+        return request.hasRoomForLabel(under: request.plan.policy(context.settings) ?? .init(renewAfterMilliseconds: 0))
     }
 
     func isAbandoned(_ plan: StartPlan) -> Bool {

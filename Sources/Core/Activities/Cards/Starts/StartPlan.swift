@@ -21,6 +21,8 @@ final class StartPlan {
         let offeredAt: BootTime
         /// `StoredEvent.originalSequence` of the event whose state it carries.
         let state: UInt64
+        /// Whether its stale date is later than that state's.
+        var isPostdated: Bool = false
         /// Whether it is no longer wanted, because its token was removed or the device has the activity already.
         var isObsolete: Bool = false
         /// Whether the registry must be told if the provider accepts the start, which renews the token or clears its
@@ -54,6 +56,7 @@ final class StartPlan {
         var ledger: StartLedger
         var pages = StartPages()
         var missingSince = LargeMap<Int, WallTime>()
+        var heldRenewals = LargeMap<Int, UInt16>()
         var moves = LargeMap<Int, CardHolders.Move>()
         var uncommittedMoves = UncommittedMoves()
         var requests = LargeMap<UInt64, StartRequest>()
@@ -103,6 +106,12 @@ final class StartPlan {
     var notifiesUsers: Bool = false
     /// Whether an update has asked for fallback notifications. It is not stored.
     var hasSentFallbacks: Bool = false
+    /// Whether a review has found a card that is renewed, now or later. It is not stored.
+    var hasCardsToRenew: Bool = false
+    /// Whether a card's renewal waits for the next event, because the activity is stale. It is not stored.
+    var awaitsFreshState: Bool = false
+    /// Whether this owner has sent a start with a later stale date than that of its state.
+    var hasPostdatedStarts: Bool = false
     /// When a scheduled start last became due.
     var lastScheduledAt: WallTime = .zero
     /// The sum of the starts' `StartRequest.unrecordedCount`.
@@ -131,6 +140,12 @@ final class StartPlan {
     var missingSince: LargeMap<Int, WallTime> {
         @inline(__always) _read { yield tables.missingSince }
         @inline(__always) _modify { yield &tables.missingSince }
+    }
+    /// The generation of each card that had an update token while its renewal waited for the next event, by position in
+    /// `ledger`. That event can cost it the token, if iOS has ended the card meanwhile.
+    var heldRenewals: LargeMap<Int, UInt16> {
+        @inline(__always) _read { yield tables.heldRenewals }
+        @inline(__always) _modify { yield &tables.heldRenewals }
     }
     /// The records that phones have left for other names.
     var moves: LargeMap<Int, CardHolders.Move> {

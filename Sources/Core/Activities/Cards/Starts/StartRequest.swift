@@ -49,6 +49,7 @@ final class StartRequest {
     private var packedTally = Tally()
     /// Whether the published payload already says whether the card gets a channel or an update token.
     let choosesSubscription: Bool
+    private var fitsLabel: Bool?
     /// `StartTime.number` of its producer, by which the hourly limit counts.
     let producer: UInt32
     var channelsMax: Int = .max
@@ -144,6 +145,21 @@ final class StartRequest {
     }
     /// Whether it names a single user or device. Its `EventRecord` then holds that name too.
     var isSingle: Bool { !options.user.isEmpty || !options.device.isEmpty }
+
+    /// The activity's latest update or, if it has had none, this start.
+    var latestState: StoredEvent { keyState.current.flatMap { $0.record.event == .update ? $0 : nil } ?? storedEvent }
+
+    /// Whether the start fits into a push with its `CardLabel`, if need be without a default stale date.
+    func hasRoomForLabel(under policy: CardPolicy) -> Bool {
+        if let fitsLabel { return fitsLabel }
+        func fits(_ payload: [UInt8]) -> Bool {
+            CardLabel.fits(payload, activity: keyState.key.name, targets: targets, attribute: policy.attribute)
+        }
+        let record: EventRecord = storedEvent.record
+        let hasRoom: Bool = fits(Array(record.payload)) || StaleDate.removingDefault(from: record).map(fits) == true
+        fitsLabel = hasRoom
+        return hasRoom
+    }
 
     /// When the start is due to be sent.
     var dueAt: WallTime { storedEvent.record.dueAtMilliseconds }

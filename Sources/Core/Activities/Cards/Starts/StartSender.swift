@@ -61,6 +61,7 @@ final class StartSender {
         var composer = StartComposer(
             request, update: update, storedSeconds: context.settings.storedSeconds, cardAttribute: policy?.attribute,
             now: now)
+        let identifies: Bool = policy.map(request.hasRoomForLabel) ?? false
         var groups = LargeMap<StartComposer.Variant, [StartChoice]>()
         let settings: OwnerSettings = context.settings
         let isSilenced: Bool = context.silencesAlert(of: event, keyState)
@@ -72,28 +73,25 @@ final class StartSender {
             let hasChannels: Bool = !settings.isInOtherEnvironment(choice.token.destination)
             var variant = composer.variant(
                 for: choice.device, token: choice.token, hasChannels: hasChannels, isMuted: choice.isMuted)
-            variant.adapt(to: choice, after: plan.ledger.card(at: choice.ordinal), identifies: policy != nil)
+            variant.adapt(to: choice, after: plan.ledger.card(at: choice.ordinal), identifies: identifies)
             if isSilenced { (variant.isQuiet, variant.alert) = (true, nil) }
             groups.change(variant, from: []) { $0.append(choice) }
         }
         keyState.numberOffer()
         var offers: [OwnerEffect] = []
         for (variant, group) in groups.all {
-            let built = composer.start(variant)
-            var item = built.item
+            let push: StartComposer.Push = composer.start(variant)
+            var item: PushItem = push.item
             item.offer = Offer(event: event.originalSequence, number: keyState.offerCount, counts: counts)
             item.isBulk = choices.count > Self.smallChunkMax || plan.attempts.count > Self.smallChunkMax
             if context.settings.traces, counts, event.tally.offered == 0 {
                 context.outbox.emit(.stage(TraceID(event, of: keyState), .admitted))
                 item.traceMark = event.record.eventMark
             }
-            if let seconds = storedSeconds(of: variant, request, isOnChannel: built.isOnChannel) {
-                (item.expirationSeconds, item.expiresAtMilliseconds) = (now.wallSeconds + seconds, nil)
-            }
             let card: CardAddress? = subscriptions.address(of: variant, request)
             item.envelope = card.map { CardEnvelope(CardEnvelopes.content(of: $0, start: event, in: keyState)) }
-            begin(group, of: request, item, state: built.state, isOnChannel: built.isOnChannel, card: card)
-            recordOffer(to: group, of: request, variant, item, isOnChannel: built.isOnChannel)
+            begin(group, of: request, push, offer: item.offer, card: card)
+            recordOffer(to: group, of: request, variant, item, isOnChannel: push.isOnChannel)
             offers.append(.offer(item, group.map(\.token.destination)))
         }
         // The start has the alert of its call's update. If that went to nobody, only an intent tells the next owner not
@@ -121,19 +119,6 @@ final class StartSender {
             .answered(.givenBack(former: card, reason: nil), .first, subscribes: true), at: choice.ordinal, in: plan)
         limits.uncount(plan.ledger.device(at: choice.ordinal), for: request, after: card)
         records.schedule.check(choice.ordinal, in: plan, at: now.wall + 1_000)
-    }
-
-    /// For how many seconds APNs is to store a renewal, or another push of a published start that has expired. Nil for
-    /// other pushes, which use the published expiry.
-    private func storedSeconds(of variant: StartComposer.Variant, _ request: StartRequest, isOnChannel: Bool) -> Int64?
-    {
-        let own = Int64(request.storedEvent.record.lifecycle?.startExpirationSeconds ?? 0)
-        let usual: Int64 = own > 0 ? own : context.settings.storedSeconds
-        guard case .renewal(let attempt) = variant.purpose, let policy = records.policy(of: request.plan) else {
-            return request.storedEvent.isExpired(now: now) ? usual : nil
-        }
-        // A renewal on a channel is not retried once APNs has accepted it, so it is stored as long as any start.
-        return isOnChannel ? usual : policy.timeout(ofAttempt: attempt) / 1_000
     }
 
     /// The update whose state the start carries, normally the newest. While that is unreleased, an older one that is
@@ -178,19 +163,20 @@ final class StartSender {
     }
 
     private func begin(
-        _ group: [StartChoice], of request: StartRequest, _ item: PushItem, state: UInt64, isOnChannel: Bool,
-        card: CardAddress?
+        _ group: [StartChoice], of request: StartRequest, _ push: StartComposer.Push, offer: Offer, card: CardAddress?
     ) {
+        let (item, state, isOnChannel): (PushItem, UInt64, Bool) = (push.item, push.state, push.isOnChannel)
         let plan = request.plan
         plan.keyHandle = item.keyHandle
+        if push.isPostdated { plan.hasPostdatedStarts = true }
         busy.updateValue(plan, forKey: item.keyHandle)
         if state != request.storedEvent.originalSequence {
             plan.keyState.storedEvent(originalSequence: state)?.noteSentToOthers()
         }
         for choice in group {
             let attempt = StartPlan.Attempt(
-                request: request, ordinal: choice.ordinal, offer: item.offer.number, offeredAt: now.boot,
-                state: state,
+                request: request, ordinal: choice.ordinal, offer: offer.number, offeredAt: now.boot,
+                state: state, isPostdated: push.isPostdated,
                 renewsToken: !request.hasTopics
                     || registry.needsRenewal(
                         registeredAt: choice.token.registeredAtMilliseconds, fault: choice.token.fault),
@@ -203,8 +189,8 @@ final class StartSender {
             request.windows[choice.token.destination.provider].acquire()
             plan.attemptCounts[choice.token.destination.provider] += 1
         }
-        if !item.offer.counts { request.storedEvent.noteSentToOthers() }
-        if item.offer.counts {
+        if !offer.counts { request.storedEvent.noteSentToOthers() }
+        if offer.counts {
             request.storedEvent.addDestinations(group.count)
             request.storedEvent.enterLanes(group.count)
         }
@@ -247,7 +233,7 @@ final class StartSender {
         if mayArrive, let time = attempt.channelStartExpiresAt {
             // An audience's cards are renewed together, as they were started.
             let isLate: Bool = if case .renewal = attempt.purpose { false } else { !report.offer.counts }
-            repeater.noteStart(in: plan, state: attempt.state, expiresAt: time, isLate: isLate)
+            repeater.noteStart(attempt, in: plan, expiresAt: time, isLate: isLate)
         }
         defer { if provider.subscribesAtStart { subscriptions.release(report.destination, after: attempt) } }
         guard plan.isCurrent else {

@@ -138,10 +138,10 @@ final class StartRecords {
     }
 
     /// Schedules the renewal check at least a second ahead, so that starts which the lanes give back cannot loop.
+    /// Every card gets it, because its device may list its cards by then.
     func scheduleRenewal(at ordinal: Int, in plan: StartPlan) {
-        guard let card = plan.ledger.card(at: ordinal), let time = policy(of: plan)?.renewalTime(of: card) else {
-            return
-        }
+        guard let card = plan.ledger.card(at: ordinal), let time = policy(of: plan)?.renewing.renewalTime(of: card)
+        else { return }
         let soon: WallTime = context.now.wall + 1_000
         schedule.check(ordinal, in: plan, at: context.now.isFarBefore(stored: card.sentAt) ? soon : max(time, soon))
     }

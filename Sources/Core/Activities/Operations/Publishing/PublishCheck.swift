@@ -70,11 +70,9 @@ final class PublishCheck {
         let policy = LifecyclePolicy(
             defaults: defaults ?? LifecycleOptions(), idle: IdlePolicy(for: event, context: context), now: now.wall,
             nextEntry: timelines.nextEntry(after: event, keyState, instance: instance))
-        return policy.apply(to: event).flatMap { dated in
-            // The added stale date makes the payload larger, so a start's limits are checked again.
-            if dated.event == .start, let fault = cards.limitFault(for: dated, keyState) { return .failure(fault) }
+        return policy.apply(to: event).map { dated in
             event = dated
-            return .success(instance)
+            return instance
         }
     }
 

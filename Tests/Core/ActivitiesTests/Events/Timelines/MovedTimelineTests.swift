@@ -43,6 +43,7 @@ import Wire
         site.add([Stadium.fan("ann")])
         var start = Stadium.start("a", user: "ann").carrying(.at(2_000, "late"))
         (start.lifecycle.staleAfterSeconds, start.lifecycle.isStaleFromEvent) = (60, isFromEvent)
+        start.lifecycle.startExpirationSeconds = 30
         // The entry's own setting is about its own stale date.
         start.timeline?[0].lifecycle.isStaleFromEvent = !isFromEvent
         book(start)

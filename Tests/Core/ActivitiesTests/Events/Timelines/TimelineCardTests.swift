@@ -96,6 +96,7 @@ import Wire
     @Test mutating func aStartThatIsBroughtForwardStaysFreshUntilTheNextEntry() {
         var early: PublishInput = start("a", at: 9_000).carrying(.at(10_000, "x"))
         early.lifecycle.staleAfterSeconds = 60
+        early.lifecycle.startExpirationSeconds = 30
         stadium.deliver(early)
         #expect(change(.move(notBeforeMilliseconds: WallTime(milliseconds: CoreDriver.start + 100_000))).isEmpty)
         stadium.visit(100)

@@ -37,14 +37,15 @@ import Wire
         #expect(dates == [300, 900])
     }
 
-    @Test func aLaterStartHasTheDateUntilItHasPassed() throws {
+    @Test func aLaterStartHasTheDateUntilItWouldArriveStale() throws {
         try poller.cluster.addFollowers(1..<4)
         for users in [#""u1""#, #""u1","u2""#, #""u1","u2","u3""#] {
-            try poller.put(1, staleAt(300), #""users":[\#(users)],"attributes_type":"T""#)
+            try poller.put(1, staleAt(300), #""users":[\#(users)],"attributes_type":"T","start_expiration_s":60"#)
             poller.wait(seconds: 200)
         }
         let starts = zip(dates, poller.pushes()).filter { $1.contains("start") }
-        #expect(starts.first?.0 == 300 && starts.last?.0 == nil && starts.last?.1 == "3 start 1")
+        #expect(starts.first?.0 == 300 && starts.last?.1 == "3 start 1")
+        #expect((475...480).contains(starts.last?.0 ?? 0))
     }
 
     @Test(arguments: [#""stale_at_ms":1800000000"#, #""stale_at_ms":1800000000000,"stale_after_s":60"#])

@@ -24,6 +24,14 @@ struct PhoneState {
         return seen.phone.hasEnded(cardStartedAt: max(card.sentAt, seen.tokenSince ?? card.expiresAt), by: now)
     }
 
+    /// Whether the card's time is up, and the phone's list shows that it has gone.
+    var isListedAsRunOut: Bool {
+        guard let card = sent.card, presence == .missing(.certain) || presence == .gone(atTimeLimit: true) else {
+            return false
+        }
+        return seen.phone.hasEnded(cardStartedAt: card.sentAt, by: now)
+    }
+
     /// Whether the card runs, while updates still go to a predecessor that has stopped.
     var hasLostPredecessor: Bool {
         guard presence == .running, awaitsSuccessorToken, seen.isComplete, let card = sent.card else { return false }
@@ -70,9 +78,10 @@ struct PhoneState {
     /// Whether the token or channel that gets the updates is still that of an older card.
     private var awaitsSuccessorToken: Bool { sent.card?.awaitsOwnToken == true && !seen.phone.subscribesAtStart }
 
-    /// Whether the card has waited for room until iOS ended it, so that APNs has refused its token since.
+    /// Whether the card has waited for room or for an event until iOS ended it, so that it has lost its token since.
     private func hasLostTokenAtTimeLimit(_ card: Card) -> Bool {
         guard seen.phone.hasEnded(cardStartedAt: card.sentAt, by: now) else { return false }
+        if seen.hadTokenWhenDue { return true }
         return switch presence {
         case .arrived: true
         case .running: seen.room.isScarce && now < card.sentAt + Tolerance.lifetime + Tolerance.limitWait

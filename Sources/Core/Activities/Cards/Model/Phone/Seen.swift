@@ -29,7 +29,9 @@ struct Seen {
     var tokenSince: WallTime?
     /// Whether the phone has registered itself between that token and its last list, which so cannot have crossed.
     var hasTokenBeforeList: Bool = false
-    /// Whether that token came only after the event whose fallback is being decided, and so got it without its alert.
+    /// Whether the card had an update token while its renewal waited for the activity's next event.
+    var hadTokenWhenDue: Bool = false
+    /// Whether the token came only after the event whose fallback is being decided, and so got it without its alert.
     var hasLateToken: Bool = false
     /// Whether the device's update token shows that the app has started this instance itself.
     var startedItself: Bool = false
@@ -68,6 +70,8 @@ struct Seen {
     var isUnsubscribed: Bool { phone.subscribesAtStart && !hasToken }
     var hasToken: Bool { tokenSince != nil }
     var listsCards: Bool { reportedAt > .zero }
+    /// Whether the app knows its cards by their `CardLabel`, so that one without it would get no updates.
+    var needsLabel: Bool { listsCards || phone.subscribesAtStart }
     var runningGenerations: [UInt16] { cards.filter { $0.status == .running }.map(\.generation) }
     var listsRunningCard: Bool { cards.contains { $0.status == .running } }
     var listsCurrentCard: Bool { cards.contains(where: \.isCurrent) }

@@ -66,7 +66,7 @@ extension CardRules {
         switch sent.phase {
         case .closed, .revoked: return false
         case .sending, .sent, .showing:
-            if phone.hasLostPredecessor { return false }
+            if phone.hasLostPredecessor || phone.isListedAsRunOut { return false }
             return hasLiveToken || sent.followsChannel && !phone.isPastTimeLimit
         case .waiting, .failed, .withdrawn, .signedOut:
             if hasLiveToken, !hasTokenOfStoppedCard { return true }

@@ -12,14 +12,35 @@ extension CardRules {
         if phone.presence.isMissing, let time = repeatTime(ofDroppedRenewal: card) {
             return time <= now ? start(.repeated, .startLost) : .wait(phone.condition, until: time)
         }
-        guard let time = renewalTime(of: card) else { return .wait(phone.condition) }
+        guard let (time, attempt) = nextRenewal(of: card, phone.presence) else { return .wait(phone.condition) }
         guard time <= now else { return .wait(phone.condition, until: time) }
+        // The backend may have abandoned the activity. Its next event has the rules asked again.
+        if wanted.isStale { return .wait(phone.isListedAsRunOut ? .timeLimit : phone.condition) }
         switch (phone.presence, seen.room) {
         case (.running, .contested) where leavesPlaceToOthers(card, dueSince: time):
             return .wait(phone.condition, until: Card.latestEnd(ifSentAt: card.sentAt))
         default:
-            return phone.hasSignOfCard ? start(.renewal(attempt: card.attempts + 1), .renewing) : .wait(phone.condition)
+            return phone.hasSignOfCard ? start(.renewal(attempt: attempt), .renewing) : .wait(phone.condition)
         }
+    }
+
+    /// The next start that renews the card; nil if there is none. A start that may have created a card is not sent
+    /// again, because every attempt would add one to a phone whose app reports nothing.
+    private func nextRenewal(of card: Card, _ presence: Presence) -> (time: WallTime, attempt: UInt8)? {
+        guard let renewalAge, seen.phone.limitsCardLifetime else { return nil }
+        if card.isRenewing {
+            let isLost: Bool = card.isUndeliveredRenewal || presence.isMissing && presence != .missing(.outdated)
+            if isLost { return renewalTime(of: card).map { ($0, card.attempts + 1) } }
+            // A card on a channel works without a sign from its phone, and so is renewed in its own time.
+            guard card.isOnChannel || presence == .arrived else { return nil }
+        }
+        let due: WallTime = card.sentAt + renewalAge
+        return (canRemove(card) ? due : max(due, Card.latestEnd(ifSentAt: card.sentAt)), 1)
+    }
+
+    /// Whether the card can be taken off the screen once it has a successor: by its app, or by an end to its own token.
+    private func canRemove(_ card: Card) -> Bool {
+        seen.listsCards || seen.hasToken && !card.isOnChannel && !card.awaitsOwnToken
     }
 
     /// Whether the card has missed its renewal, and is in its `Tolerance.lastStretch`.
@@ -32,7 +53,7 @@ extension CardRules {
     /// When to repeat a renewal that a full phone has dropped, if another card has stopped since its list; nil if the
     /// next attempt comes first. The phone no longer counts as full, so nothing else notices the old card's time limit.
     private func repeatTime(ofDroppedRenewal card: Card) -> WallTime? {
-        guard renews, seen.room.hasOpenedUp, seen.listsRunningCard, sent.since <= seen.reportedAt,
+        guard renews, !wanted.isStale, seen.room.hasOpenedUp, seen.listsRunningCard, sent.since <= seen.reportedAt,
             let old = card.predecessor
         else { return nil }
         let time: WallTime = Card.latestEnd(ifSentAt: old.sentAt)

@@ -61,6 +61,8 @@ extension CardRules {
     }
 
     private func mayRepeat(_ card: Card) -> Bool {
+        // The card is so old that a repeat would renew it.
+        if wanted.isStale { return false }
         if wanted.isClosed, card.isFirstOrItsRepeat { return false }
         let wouldListStoppedCard: Bool = seen.reportedAt < card.sentAt + Tolerance.listMemory
         return renews || wouldListStoppedCard

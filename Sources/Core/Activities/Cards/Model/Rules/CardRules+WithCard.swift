@@ -14,7 +14,7 @@ extension CardRules {
             close(listed, generation)
         case (_, .running) where seen.reportedAt > sent.since: confirmation
         case (.dismissed, _): .wait(.dismissed)
-        case (.ended, .gone(atTimeLimit: true)) where !renews: .wait(.timeLimit)
+        case (.ended, .gone(atTimeLimit: true)) where !renews || wanted.isStale: .wait(.timeLimit)
         case (.ended, .gone): withdrawal(.starting)
         case (.ended, _): decideAfterEndByApp()
         }
@@ -57,6 +57,7 @@ extension CardRules {
         if seen.wasMisdirected { return takesDevice ? .record(.misdirected, .starting) : withdrawal(.starting) }
         switch presence {
         case .gone(atTimeLimit: true) where !renews: return .record(.listedClosed(.ended, endsToken: false), .timeLimit)
+        case .gone(atTimeLimit: true) where wanted.isStale && !card.isRetired: return .wait(.timeLimit)
         case .gone: return withdrawal(.starting)
         case .running where awaitsListing(card): return confirmation
         default: return nil

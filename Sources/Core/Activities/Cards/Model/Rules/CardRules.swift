@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonPrimitives
+import Codes
 
 /// Decides what one device needs for one activity (Docs/Internals/Starts.md). Starts, repeats, renewal, fallbacks, the
 /// phones' checks and `why` all ask here. It is pure.
@@ -67,6 +68,7 @@ struct CardRules {
         guard let token = wanted.startToken else { return .noStartToken }
         if let fault = token.fault, !wanted.mayTryToken { return .refused(reason: fault.name) }
         if let limit = wanted.reachedLimit { return .refused(reason: limit.rawValue) }
+        if wanted.lacksRoomForLabel, seen.needsLabel { return .refused(reason: Code.tooLarge.slug) }
         if seen.room == .full, !seen.listsRunningCard { return .phoneFull }
         // An unknown limit is no obstacle yet, because choosing a start is what gets it looked up.
         return wanted.isLimited == true ? .limited : nil

@@ -71,6 +71,11 @@ struct Wanted {
     var mayTryToken: Bool = false
     /// Whether an update or an end has followed the start.
     var hasUpdate: Bool = false
+    /// Whether the state that a start would carry is past its stale date. It is looked up only for a card that is old
+    /// enough to be renewed.
+    var isStale: Bool = false
+    /// Whether the start is too large to take a `CardLabel`.
+    var lacksRoomForLabel: Bool = false
     /// The limit on tokens that the start would exceed by adding a subscriber, as on Android.
     var reachedLimit: StartLimit?
     /// Whether the device's last start failed because its node had no Firebase service account, or one of another
