@@ -21,14 +21,14 @@ import Wire
         return StoryPush(to: address, body: Array(body.utf8))
     }
 
-    @Test func cardsAreRenewedOnChannelsAndTokens() throws {
+    @Test func cardsAreRenewedIfTheOldOnesCanBeRemoved() throws {
         var (_, story, checks) = try run(.renewal)
-        for (phone, isOnChannel) in [(story.phones[2], true), (story.phones[3], false)] {
-            let cards: [StoryPhone.Card] = phone.cards.filter { $0.activity == 0 }
-            #expect(cards.map(\.generation) == [1, 2, 3])
-            #expect(cards.map(\.hasEnded) == [true, true, false])
-            #expect(cards.allSatisfy { $0.isOnChannel == isOnChannel })
-        }
+        let withToken: [StoryPhone.Card] = story.phones[3].cards.filter { $0.activity == 0 }
+        #expect(withToken.map(\.generation) == [1, 2, 3])
+        #expect(withToken.map(\.hasEnded) == [true, true, false])
+        #expect(withToken.allSatisfy { !$0.isOnChannel })
+        // Its app lists no cards, so nothing could remove the old one.
+        #expect(story.phones[2].cards.filter { $0.activity == 0 }.map(\.isOnChannel) == [true])
         for (generation, title, text) in [(2, "", "generation 2 twice"), (9, "Goal", "with an alert")] {
             let label: String = #"{"activity":"story1","instance":1,"generation":\#(generation),"channel":false}"#
             let fields: String = #""attributes":{"carillon":\#(label)},"alert":{"title":"\#(title)"}"#

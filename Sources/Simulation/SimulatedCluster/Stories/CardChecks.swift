@@ -28,6 +28,7 @@ struct CardChecks {
         }
         // Repeats and restarts may come at any age.
         guard !phone.listsCards else { return nil }
+        if cards.last?.isOnChannel == true { return "is renewed beside a card that nothing can remove" }
         let age: Int64 = story.now - activity.events[0].sentAt
         return story.renews && age + story.clockError >= Story.renewalMilliseconds ? nil : "is renewed after \(age) ms"
     }
@@ -55,7 +56,11 @@ struct CardChecks {
         {
             return "is on a muted phone that alerted at \(phone.alertedAt) ms"
         }
-        if story.renews, newest.startedAt < settled - Story.renewalMilliseconds {
+        // Only a list shows that a fault has lost a renewal, and only an app that lists its cards removes one on a
+        // channel.
+        let isDueAfterFaults: Bool = newest.startedAt + Story.renewalMilliseconds > story.calmAt + story.clockError
+        let isRenewed: Bool = story.renews && (phone.listsCards || !newest.isOnChannel && isDueAfterFaults)
+        if isRenewed, newest.startedAt < settled - Story.renewalMilliseconds {
             return "has not been renewed since \(newest.startedAt) ms"
         }
         let shown: [UInt16] = cards.filter { !$0.hasEnded && $0.startedAt < settled }.map(
