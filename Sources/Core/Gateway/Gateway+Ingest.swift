@@ -294,8 +294,7 @@ extension Gateway {
                 warnings = [warning] + warnings.prefix(ProducerProtocol.findingsMax - 1)
             }
             if core.owner.pauses.isPaused(app) { warnings.insert(.pushesPaused, at: 0) }
-            warnings += settings.phoneNotes(app: app, nowMilliseconds: now.wall)
-                .findings(of: publish, review.report)
+            warnings += PhoneNotes.findings(of: publish, review.report)
             if review.isStart, !settings.repeatsPriority5, publish.priority != 10 {
                 warnings.append(.unrepeatedPriority5)
             }

@@ -26,7 +26,7 @@ extension Gateway {
                 reachesAndroid: settings.androidApps.contains(app), linkAttribute: settings.linkAttributes[app])
             if let warning = warning(ofStart: publish, app, core) { warnings.insert(warning, at: 0) }
             if core.owner.pauses.isPaused(app) { warnings.insert(.pushesPaused, at: 0) }
-            warnings += review.notes(settings.phoneNotes(app: app, nowMilliseconds: now.wall))
+            warnings += review.notes
             if !settings.repeatsPriority5, publish.priority != 10 { warnings.append(.unrepeatedPriority5) }
             let call = Call(
                 caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt,

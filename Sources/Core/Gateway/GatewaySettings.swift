@@ -20,9 +20,7 @@ package struct GatewaySettings: Sendable {
     package var androidApps: Set<UInt16> = []
     /// The name of the start attribute that holds a card's link, by app index, for the apps that set `card_attribute`.
     package var linkAttributes: [UInt16: String] = [:]
-    /// These three are the owner's settings that decide the notes of an ack.
-    package var lifecycles: [UInt16: LifecycleOptions] = [:]
-    package var storedSeconds: Int64 = 0
+    /// The owner's setting, which decides a note of an ack.
     package var repeatsPriority5: Bool = false
     /// Who may use which app and name.
     package var access: AccessControl

@@ -73,11 +73,10 @@ struct PutReview {
     }
 
     /// The start's alert is completed, and an `end` takes the latest state, so neither is in doubt.
-    func notes(_ notes: PhoneNotes) -> [WireFinding] {
-        var found: [WireFinding] = notes.findings(of: publish, event.report).filter {
+    var notes: [WireFinding] {
+        let found: [WireFinding] = PhoneNotes.findings(of: publish, event.report).filter {
             $0.rule != PhoneDoubt.endWithoutState.rawValue
         }
-        if let start, notes.mayArriveStale(publish, start.report) { found.append(WireFinding(note: .staleStart)) }
         return found.map(Self.reworded).filter { !isUsual($0) }
     }
 

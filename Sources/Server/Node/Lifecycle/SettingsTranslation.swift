@@ -170,8 +170,6 @@ extension GatewaySettings {
         androidApps = OwnerSettings(settings).androidApps
         let owner = OwnerSettings(settings)
         linkAttributes = owner.cardPolicies.compactMapValues(\.attribute)
-        lifecycles = owner.lifecycles
-        storedSeconds = owner.storedSeconds
         repeatsPriority5 = owner.repeatsPriority5
         gatherMilliseconds = Int64(settings.delivery.gatherMilliseconds)
         if settings.limits.frameBytes < LimitSettings().frameBytes {

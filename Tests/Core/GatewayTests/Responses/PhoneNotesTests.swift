@@ -11,7 +11,7 @@ import Wire
     @Test(arguments: [
         (alert, []), (#""alert":{}"#, []), (#""alert":{"title":"t","body":"b"}"#, ["alert-without-sound"]),
         (#""alert":{"sound":"default"}"#, ["alert-without-title", "alert-without-body"]),
-        (start + #","start_expiration_s":601"#, ["start-may-be-stale"]), (start + #","start_expiration_s":600"#, []),
+        (start + #","start_expiration_s":601"#, []),
     ])
     func aPutIsNoted(fields: String, notes: [String]) throws {
         let poller = try Poller()
