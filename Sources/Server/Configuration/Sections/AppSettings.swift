@@ -156,8 +156,8 @@ extension AppSettings: NamedSection {
         .integer(
             "end_after_idle_s", \.endAfterIdleSeconds, 0...2_592_000,
             """
-            End an activity or channel that has had no event for this long. 0 turns this off. Permanent channels are \
-            exempt.
+            End an activity that has had no event for this long. 0 turns this off. Unless you set this, an update \
+            event reopens such an activity. Your own channels end only if their events ask for it.
             """),
         .integer(
             "start_expiration_s", \.startExpirationSeconds, 0...2_592_000,
