@@ -206,7 +206,8 @@ final class StartRequest {
             if finding != .apnsAccepted { finding = isAccepted ? .apnsAccepted : .unknown }
         } else if hasFailed || record.phase.state == .dismissed || record.phase.state == .ended {
             finding = finding ?? .failed(reason: record.phase.state.name)
-        } else {
+        } else if record.phase != .sending || storedEvent.inLanes == 0 {
+            // This start's own push is no running card: the lane's report says what became of it.
             storedEvent.noteFoundRunning()
         }
     }

@@ -216,10 +216,36 @@ final class StartSender {
             plan.attempts = LargeMap()
         }
         if attempt.renewsToken, report.isAccepted { noteUse(of: report.destination, by: attempt.request) }
+        if !report.mayHaveArrived, hasNewToken(after: report, attempt) { return retry(attempt, after: report) }
         guard report.mayHaveArrived, !report.isAccepted else { return conclude(attempt, by: report, in: plan) }
         var doubtful: LaneReport = report
         doubtful.outcome = .unknown
         return conclude(attempt, by: doubtful, in: plan)
+    }
+
+    /// Whether a first start has failed only for its token, and the device has registered one since. The walk has
+    /// skipped that registration, because this start was still in its lane.
+    private func hasNewToken(after report: LaneReport, _ attempt: StartPlan.Attempt) -> Bool {
+        let isDead: Bool = if case .gone = report.outcome { true } else { false }
+        let (request, plan): (StartRequest, StartPlan) = (attempt.request, attempt.request.plan)
+        guard isDead || report.isGivenBack && attempt.isObsolete, attempt.purpose == .first, request.closure == nil,
+            plan.isCurrent, plan.ledger.record(at: attempt.ordinal).phase == .sending,
+            let token = registry.table.startToken(
+                of: plan.ledger.device(at: attempt.ordinal), for: request.options.attributesType),
+            token.destination.provider == report.destination.provider
+        else { return false }
+        guard isDead else { return true }
+        return token.destination != report.destination
+            && token.registeredAtMilliseconds >= now.wallTime(of: attempt.offeredAt)
+    }
+
+    /// Concludes the attempt as one that its lane gave back unsent, which queues the device again.
+    private func retry(_ attempt: StartPlan.Attempt, after report: LaneReport) -> StartRequest {
+        var wanted: StartPlan.Attempt = attempt
+        wanted.isObsolete = false
+        var givenBack: LaneReport = report
+        givenBack.outcome = .superseded
+        return conclude(wanted, by: givenBack, in: attempt.request.plan)
     }
 
     private func conclude(_ attempt: StartPlan.Attempt, by report: LaneReport, in plan: StartPlan) -> StartRequest {
