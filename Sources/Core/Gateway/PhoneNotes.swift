@@ -22,7 +22,7 @@ extension WireFinding {
     /// Use it only while `GatewaySettings.repeatsPriority5` is off.
     static var unrepeatedPriority5: WireFinding {
         var note = WireFinding(note: .lowPriority)
-        note.text += " Or turn on `budget.app.repeat_priority_5`, which needs frequent updates."
+        note.text += " Or turn on `budget.app.repeat_priority_5`."
         return note
     }
 

@@ -28,8 +28,8 @@ import Testing
         arguments: [true, false], [[], [.infrequentUpdates], [.infrequentUpdates, .bareReports]] as [Set<Story.Trait>])
     func nothingIsLostToRepeats(byTopic: Bool, phones: Set<Story.Trait>) async {
         let audience: Audience = byTopic ? .topic("red") : .user("alice")
-        let without = await StoryRun.play(busyHour(for: audience, phones), isRefereed: false)
-        let with = await StoryRun.play(busyHour(for: audience, phones.union([.repeats])), isRefereed: false)
+        let without = await StoryRun.play(busyHour(for: audience, phones.union([.noRepeats])), isRefereed: false)
+        let with = await StoryRun.play(busyHour(for: audience, phones), isRefereed: false)
         #expect(without.failure == nil && with.failure == nil)
         // The third phone hears only broadcasts.
         #expect(with.arrivals.count { $0.contains("rings") } == (byTopic ? 24 : 16))

@@ -15,9 +15,9 @@ struct Story: Equatable {
         case slowPushes = "every push takes 3 s"
         /// Of priority-5 pushes that come together, only the last applies.
         case idlePhones = "phones are idle"
-        /// No priority-5 push applies, and the nodes have `repeat_priority_5`.
+        /// No priority-5 push applies.
         case lockedPhones = "phones are locked"
-        case repeats = "the nodes repeat priority 5"
+        case noRepeats = "repeat_priority_5 is off"
         /// The phones have a small budget for priority 10.
         case infrequentUpdates = "frequent updates are off"
         /// The nodes learn neither that setting nor the phones' lists of cards.

@@ -41,6 +41,7 @@ import Wire
             seeds: names.filter { $0 != name }.map { Seed(name: $0, control: $0) })
         (settings.coordinator.placedOnly, settings.coordinator.leaseMilliseconds) = (shards, Self.never)
         settings.core.repeatsPriority5 = repeatsPriority5
+        settings.admission.priority10PerHour = 60
         // The node's side of a lease lasts for a minute at most.
         settings.mutant = .sendWithoutLease
         settings.consensus.electionMilliseconds = Self.never...Self.never + 1
@@ -137,6 +138,7 @@ import Wire
         var owner = OwnerSettings(apps: [StoryNode.app])
         owner.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 0)
         owner.androidApps = [0]
+        owner.appsReservingChannels = [0]
         owner.appsWithBuiltInIdleTime = [0]
         owner.lifecycles[0] = LifecycleOptions(
             staleAfterSeconds: 3_600, dismissAfterSeconds: -1, endAfterIdleSeconds: 28_800,

@@ -46,7 +46,7 @@ import Wire
     /// With three nodes, a split activity has a partition on each, and requests enter at random nodes.
     init(
         _ timeline: Timeline, activities: Set<String>, splitThreshold: Int?, nodeCount: Int = 1,
-        repeatsPriority5: Bool = false
+        repeatsPriority5: Bool = true
     ) {
         let keys = activities.compactMap { Key(app: Self.app, kind: .activity, name: $0) }
         let seed: UInt64 = 0x0707_0707_0707_0707

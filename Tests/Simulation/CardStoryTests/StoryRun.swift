@@ -59,7 +59,7 @@ import CarillonPrimitives
         let names = story.steps.compactMap { if case .backend(let name, _) = $0.action { name } else { nil } }
         let node = StoryNode(
             timeline, activities: Set(names), splitThreshold: story.splitThreshold, nodeCount: story.nodeCount,
-            repeatsPriority5: !story.traits.isDisjoint(with: [.lockedPhones, .repeats]))
+            repeatsPriority5: !story.traits.contains(.noRepeats))
         let backend = StoryBackend(timeline, node, polls: story.traits.contains(.polling))
         backend.turnsStale = !story.traits.contains(.neverStale)
         let handsets = story.phones.enumerated().map {

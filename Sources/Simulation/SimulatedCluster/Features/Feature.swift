@@ -54,8 +54,8 @@ package enum Feature: String, CaseIterable, Sendable {
     case olderNodes = "older-nodes"
     case splitAudiences = "split-audiences"
 
-    /// The settings that `carillon init` writes.
-    static let newInstallation: Set<Feature> = [
+    /// The built-in defaults, and the right that `carillon init` gives.
+    static let defaults: Set<Feature> = [
         .identifyCards, .defaultDates, .idleEnds, .priorityLimit, .repeatPriority5, .reserveChannels, .makesChannels,
     ]
 }

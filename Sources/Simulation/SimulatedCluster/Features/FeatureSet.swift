@@ -25,12 +25,8 @@ package struct FeatureSet: Hashable, Sendable {
         // An export doubles the length of a run.
         var all = Set(Feature.allCases.filter { dice.chance(perMille: $0 == .export ? perMille / 2 : perMille) })
         if all.isDisjoint(with: [.events, .put]), dice.chance(perMille: 500) { all.insert(.events) }
-        // Most clusters run with all of a new installation's settings, or with none.
-        switch dice.below(5) {
-        case 0: all.formUnion(Feature.newInstallation)
-        case 1: all.subtract(Feature.newInstallation)
-        default: break
-        }
+        // Most clusters turn none of the defaults off.
+        if dice.below(5) < 3 { all.formUnion(Feature.defaults) }
         return FeatureSet(all)
     }
 

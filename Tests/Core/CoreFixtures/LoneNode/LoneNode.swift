@@ -53,7 +53,7 @@ final class LoneNode {
     var pushes: [(item: PushItem, destination: Destination)] = []
 
     init(
-        owner: OwnerSettings = OwnerSettings(apps: ["shop"]), priority10PerHour: Int? = nil,
+        owner: OwnerSettings = .builtIn(app: "shop"), priority10PerHour: Int? = 60,
         _ change: (inout GatewaySettings) -> Void = { _ in }
     ) {
         var coreSettings = NodeCoreSettings(core: owner, clusterName: "test", voters: ["n1"])
@@ -69,6 +69,7 @@ final class LoneNode {
                 producers: ["scores": scores, ProducerProtocol.phoneCaller: phones],
                 admins: ["ops": .init(apps: ["*"], prefixes: [""], devices: [""], starts: [""])], insecure: false),
             linters: AppLinters([[AppLinters.Rule(linter: PayloadLinter(inspector: PayloadInspector()))]]))
+        settings.repeatsPriority5 = owner.repeatsPriority5
         change(&settings)
         gateway = Gateway(settings)
         core.use(settings.access, now: now)
@@ -350,5 +351,20 @@ extension GatewayMessage {
         case .devices(_, let document): String(decoding: document, as: UTF8.self)
         default: "\(self)"
         }
+    }
+}
+
+extension OwnerSettings {
+    /// The settings of an app whose section has only its identity.
+    static func builtIn(app: String) -> OwnerSettings {
+        var settings = OwnerSettings(apps: [app])
+        settings.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 0)
+        settings.lifecycles[0] = LifecycleOptions(
+            staleAfterSeconds: 3_600, dismissAfterSeconds: -1, endAfterIdleSeconds: 28_800,
+            startExpirationSeconds: 1_800)
+        settings.appsWithBuiltInIdleTime = [0]
+        settings.appsReservingChannels = [0]
+        settings.repeatsPriority5 = true
+        return settings
     }
 }

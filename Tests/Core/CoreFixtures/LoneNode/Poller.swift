@@ -12,12 +12,13 @@ final class Poller {
     let cluster: SplitCluster
     private(set) var ack: Ack?
     private(set) var nack: Nack?
+    private var statesAtPriority5: [Destination: Int64] = [:]
 
     init(
-        identifiesCards: Bool = true, priority10PerHour: Int? = nil, _ change: (inout OwnerSettings) -> Void = { _ in }
+        identifiesCards: Bool = true, priority10PerHour: Int? = 60, _ change: (inout OwnerSettings) -> Void = { _ in }
     ) throws {
         cluster = try SplitCluster(priority10PerHour: priority10PerHour) { settings in
-            if identifiesCards { settings.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 0) }
+            if !identifiesCards { settings.cardPolicies[0] = nil }
             change(&settings)
         }
     }
@@ -68,10 +69,10 @@ final class Poller {
     }
 
     /// The pushes since the last call, such as `1 update 5 Goal`: the number of the token, the event or `notification`,
-    /// the state and the title of the alert.
+    /// the state and the title of the alert. It leaves out the repeats for locked phones.
     func pushes() -> [String] {
         defer { node.pushes = [] }
-        return node.pushes.map { item, destination in
+        return node.pushes.filter { !isRepeat($0.item, to: $0.destination) }.map { item, destination in
             let payload = item.payload
             let aps = (try? JSONValue(parsing: payload.span))?["aps"]
             let token = Int(String(decoding: destination.address.suffix(5), as: UTF8.self)).map(String.init)
@@ -82,5 +83,15 @@ final class Poller {
             ]
             return words.compactMap(\.self).filter { !$0.isEmpty }.joined(separator: " ")
         }
+    }
+
+    /// Whether the push, without an alert, repeats at priority 10 the state that the last one had at priority 5.
+    private func isRepeat(_ item: PushItem, to destination: Destination) -> Bool {
+        let payload = item.payload
+        let aps = (try? JSONValue(parsing: payload.span))?["aps"]
+        let state = aps?["event"]?.string == "update" ? aps?["content-state"]?["n"]?.integer : nil
+        defer { statesAtPriority5[destination] = item.priority == 5 ? state : nil }
+        let hasAlert = !item.quiet && aps?["alert"] != nil
+        return item.priority == 10 && !hasAlert && state != nil && statesAtPriority5[destination] == state
     }
 }

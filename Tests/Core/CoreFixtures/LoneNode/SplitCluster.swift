@@ -12,9 +12,9 @@ final class SplitCluster {
     private var eventCount: Int = 0
 
     init(
-        gatherMilliseconds: Int64 = 0, priority10PerHour: Int? = nil, _ change: (inout OwnerSettings) -> Void = { _ in }
+        gatherMilliseconds: Int64 = 0, priority10PerHour: Int? = 60, _ change: (inout OwnerSettings) -> Void = { _ in }
     ) throws {
-        var settings = OwnerSettings(apps: ["shop"])
+        var settings = OwnerSettings.builtIn(app: "shop")
         (settings.partitions.threshold, settings.partitions.countMin, settings.partitions.ownersMin) = (20, 4, 1)
         change(&settings)
         node = LoneNode(owner: settings, priority10PerHour: priority10PerHour) {

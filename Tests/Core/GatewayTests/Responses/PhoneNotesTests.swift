@@ -22,7 +22,7 @@ import Wire
     }
 
     @Test func theDefaultPriorityIsNotedOnceAndAnEndOnlyForItsAlert() throws {
-        let poller = try Poller()
+        let poller = try Poller { $0.repeatsPriority5 = false }
         var notes: [[String]?] = []
         for state in 1...2 {
             try poller.put(state)
@@ -40,7 +40,7 @@ import Wire
     }
 
     @Test(arguments: [false, true]) func ofEventsOnlyAStartNotesPriority5(isUrgent: Bool) throws {
-        let cluster = try SplitCluster()
+        let cluster = try SplitCluster { $0.repeatsPriority5 = false }
         var isNoted: [Bool] = []
         let start: String = #","topics":["t"]"# + (isUrgent ? #","priority":10"# : "")
         for (event, fields) in [("start", start), ("update", #","priority":5"#)] {
@@ -65,6 +65,7 @@ import Wire
             poller.wait(seconds: 2)
         }
         #expect(notes == [[], [], ["priority-lowered"], [], ["priority-lowered"], []])
-        #expect(poller.node.pushes.map(\.item.priority) == [10, 10, 5, 10, 5])
+        // The last push repeats the newest state.
+        #expect(poller.node.pushes.map(\.item.priority) == [10, 10, 5, 10, 5, 10])
     }
 }

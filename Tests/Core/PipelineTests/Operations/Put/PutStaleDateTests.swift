@@ -28,7 +28,7 @@ import Wire
 
     @Test func aFixedDateCostsNoPushEvenAfterItHasPassed() throws {
         try poller.startCard()
-        #expect(try poller.put(1, staleAt(300)) == "opened")
+        #expect(try poller.put(1, staleAt(300), #""priority":10"#) == "opened")
         for _ in 0..<5 {
             poller.wait(seconds: 90)
             #expect(try poller.put(1, staleAt(300)) == "unchanged" && poller.warnings == [])
@@ -58,7 +58,8 @@ import Wire
         try poller.startCard()
         try poller.put(1, staleAt(300), #""timeline":[\#(poller.entry(20, from: origin * 1_000, #""state":{}"#))]"#)
         poller.wait(seconds: 30)
-        #expect(dates.count == 2 && dates[0] == 300 && (110...112).contains(dates.last.flatMap(\.self) ?? 0))
+        #expect(dates.first == 300)
+        #expect((110...112).contains(dates.last.flatMap(\.self) ?? 0))
     }
 
     @Test func itWaitsForTheUpgrade() throws {
