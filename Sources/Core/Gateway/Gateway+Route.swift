@@ -225,6 +225,7 @@ extension Gateway {
             input.destination.environment = Destination.Environment(registration.environment)
             (input.producer, input.keysMax, input.tokensMax) = (call.user, limits.names, limits.updateTokens)
             input.generation = registration.generation
+            input.isOutsideClaim = registration.isOutsideClaim && call.user.isOfPhones
             input.setRun(named: registration.run)
             return .request(
                 isNew ? .register(input) : .unregister(input, end: registration.reason.map(ActivityEnd.init)))

@@ -56,6 +56,18 @@ import Wire
         }
     }
 
+    @Test(arguments: [("tokens", #"{"token":"a1"}"#), ("tokens/remove", #"{"token":"a1"}"#), ("tokens/remove", "")])
+    func theOwnerIsToldOfATokenOutsideTheClaim(route: String, body: String) throws {
+        for (name, isOutside) in [("anna", false), ("annabel", true)] {
+            let sent = try message("POST activities/\(name)/\(route)", body, claims: #""activities":["anna"]"#)
+            switch try ProducerMessage.decode(sent.frames()).get() {
+            case .register(let request), .unregister(let request): #expect(request.isOutsideClaim == isOutside)
+            case .devices(let request): #expect(request.isOutsideClaim == isOutside)
+            default: Issue.record("the request is not about a token")
+            }
+        }
+    }
+
     @Test func aRefusalSaysHowToWriteAPrefix() throws {
         let claims = #""activities":["match"]"#
         #expect(try refusal("GET channels/match-7", claims: claims)?.contains("sign 'match*'") == true)

@@ -39,9 +39,21 @@ class RefusedPhoneTests(unittest.TestCase):
     def why(self, text):
         return self.bench.run(f"why {text}", statuses=(0, 1))
 
+    def test_a_pushed_card_needs_no_claim(self):
+        bench = self.bench
+        phone = bench.add_phone("abel", device_id="d", token=self.sign("abel"))
+        bench.send("order/8", "start", {"step": 1}, "user=abel")
+        wait_for("the token", lambda: bench.call(f"GET {APP}/activities/order%2F8")["token_count"] == 1)
+        bench.send("order/8", "update", {"step": 2})
+        bench.expect(phone, "state", [{"step": 2}])
+        self.assertEqual(self.post(self.sign("bea"), "activities/order%2F8/tokens", {"token": "cd" * 32}), 403)
+
     def test_a_token_outside_the_claims(self):
         bench = self.bench
-        phone = bench.add_phone("anna", device_id="d", token=self.sign("anna"))
+        phone = bench.add_phone("anna", kit=False)
+        start_token = bench.phone(phone)["start_token"]
+        bench.call(f"POST {APP}/devices", {"user": "anna", "device": "d", "start_token": start_token})
+        self.assertEqual(self.post(self.sign("anna"), "activities/order%2F9/tokens", {"token": "ef" * 32}), 403)
         bench.send("order/9", "start", {"step": 1}, "user=anna")
         wait_for("the refusal", lambda: self.why("anna").startswith("Carillon refused the update token for order/9"))
         for text in ("anna", "order/9"):
@@ -55,6 +67,7 @@ class RefusedPhoneTests(unittest.TestCase):
         self.assertIn("phone-not-allowed", lines[0])
         self.assertNotIn("anna", lines[0])
         # Once the token has arrived, here from the backend, the refusal explains nothing.
+        bench.expect(phone, "state", [{"step": 1}])
         token = bench.control("device", device=bench.phone(phone)["device"])["activities"][0]["token"]
         bench.call(f"POST {APP}/activities/order%2F9/tokens", {"token": token, "user": "anna", "device": "d"})
         wait_for("the token", lambda: "refused the update token" not in self.why("anna") + self.why("order/9"))

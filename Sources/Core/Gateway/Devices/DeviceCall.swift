@@ -63,6 +63,7 @@ final class DeviceCall {
             Array(rights.caller.utf8), limits.names, limits.updateTokens
         )
         input.generation = request.generation
+        input.isOutsideClaim = request.isOutsideClaim && input.producer.isOfPhones
         return input
     }
 

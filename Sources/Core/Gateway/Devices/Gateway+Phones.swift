@@ -3,6 +3,7 @@ import CarillonCluster
 import CarillonCoreTypes
 import CarillonOwner
 import CarillonPrimitives
+import Codes
 import Wire
 
 /// Routes the requests of phones in batches. A start makes a whole audience report within seconds, and a request that
@@ -11,6 +12,12 @@ extension Gateway {
     /// Queues a phone's request. One about the update token of an activity that is not split is routed at once.
     mutating func gather(_ request: ProducerMessage, _ call: Call, _ core: NodeCore, now: Moment) {
         let activity: Target? = request.targetOfPhonesToken
+        if let activity, request.isOutsideClaim, !core.featureLevel.supports(.formerStarts) {
+            // A node that has just started does not know the cluster's level yet.
+            let fault: Fault = core.route(activity.name, now: now).isNowhere ? Fault(.overloaded) : .outsideClaim
+            let nack = Nack(fault.code, sequence: request.sequence, detail: fault.detail, field: fault.place)
+            return finish(pending(request.sequence, .activity, call), .nack(nack))
+        }
         if let activity, core.owner.split(of: activity.name) == nil { return carry(request, call, core, now: now) }
         phoneQueue.add(PhoneQueue.Entry(request: request, call: call, since: arrivedAt), isToken: activity != nil)
         if phoneQueue.isFull { releasePhones(core, now: now) }
@@ -49,6 +56,14 @@ extension Gateway {
 }
 
 extension ProducerMessage {
+    fileprivate var isOutsideClaim: Bool {
+        switch self {
+        case .register(let registration), .unregister(let registration): registration.isOutsideClaim
+        case .devices(let request): request.isOutsideClaim
+        default: false
+        }
+    }
+
     /// The activity in which a phone registers or removes its update token; nil for any other request.
     fileprivate var targetOfPhonesToken: Target? {
         switch self {

@@ -56,16 +56,44 @@ package struct PhoneRequest {
     /// Converts the request to the `ProducerMessage` that the core handles. Throws if the body is invalid, or names a
     /// user, device, activity or topic that the JWT's `claims` do not allow.
     func message(body: JSONValue, _ claims: PhoneClaims, sequence: Int64) throws(Refused) -> ProducerMessage {
-        for (kind, name) in call.members.dropFirst() where !claims.activities.covers(Array(name.utf8)) {
-            throw Self.refusal(of: Array(name.utf8), by: claims.activities, field: kind)
-        }
+        let outsideClaim: Refused? = refusalOfName(by: claims)
+        if let outsideClaim, action != .register, action != .report { throw outsideClaim }
         let fields: [JSONValue.Member] = try Self.fields(of: body, claims)
         if action == .updateDevice { return try deviceUpdate(fields, claims, sequence: sequence) }
         let request = HTTPRequest(method: "", target: "", body: Self.encode(fields))
         guard case .ask(let items) = try call.order(request, first: sequence, nowMilliseconds: 0).get(),
             let item = items.first
         else { throw Self.refusal(.internalTrouble, "") }
-        return try item.get()
+        let message: ProducerMessage = try item.get()
+        guard let outsideClaim else { return message }
+        // Only the activity's owner knows whether it has started a card on this phone.
+        guard let marked = Self.markAsOutsideClaim(message) else { throw outsideClaim }
+        return marked
+    }
+
+    /// The refusal of the path's activity or channel; nil if the path has none, or the claim covers it.
+    private func refusalOfName(by claims: PhoneClaims) -> Refused? {
+        guard let (kind, name) = call.members.dropFirst().first, !claims.activities.covers(Array(name.utf8)) else {
+            return nil
+        }
+        return Self.refusal(of: Array(name.utf8), by: claims.activities, field: kind)
+    }
+
+    /// Nil unless the message registers or removes an update token.
+    private static func markAsOutsideClaim(_ message: ProducerMessage) -> ProducerMessage? {
+        switch message {
+        case .register(var registration) where registration.kind == .update:
+            registration.isOutsideClaim = true
+            return .register(registration)
+        case .unregister(var registration) where registration.kind == .update:
+            registration.isOutsideClaim = true
+            return .unregister(registration)
+        case .devices(var request):
+            guard case .removeUpdateTokens = request.action else { return nil }
+            request.isOutsideClaim = true
+            return .devices(request)
+        default: return nil
+        }
     }
 
     /// The body's fields, with `user` and `device` from `claims`. Throws if the body names another.
@@ -149,6 +177,16 @@ package struct PhoneRequest {
     private static func refusal(in message: GatewayMessage) -> Nack? {
         if case .nack(let nack) = message { return nack }
         return message.devicesDocument.flatMap { BulkResult($0).errors.first }.map { Nack(line: $0.fault) }
+    }
+
+    /// The HTTP response for the phone. It explains a refusal that is due to the `claims`.
+    package func response(to message: GatewayMessage, _ claims: PhoneClaims) -> HTTPResponse {
+        if case .nack(let nack) = message, nack.known == .phoneNotAllowed, nack.field == "activity",
+            let refused = refusalOfName(by: claims)
+        {
+            return refused.response
+        }
+        return Self.response(message, isAboutCard: isAboutCard)
     }
 
     /// Converts the cluster's response to the HTTP response for the phone, without details about nodes or other

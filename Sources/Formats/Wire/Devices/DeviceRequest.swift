@@ -36,6 +36,8 @@ public struct DeviceRequest: Hashable, Sendable {
     package var keepsOwners: Bool = false
     /// For `removeUpdateTokens`: the generation of the card whose tokens are removed; nil if the request gives none.
     package var generation: UInt16?
+    /// For `removeUpdateTokens`: as `Registration.isOutsideClaim`.
+    package var isOutsideClaim: Bool = false
 
     package init(sequence: Int64 = 0, app: String, _ action: Action, user: String = "", device: String = "") {
         (self.sequence, self.app, self.action, self.user, self.device) = (sequence, app, action, user, device)
@@ -174,6 +176,7 @@ extension DeviceRequest {
             let reason =
                 try header.text("reason").isEmpty ? nil : header.requireWord("reason", Registration.Reason.self)
             action = .removeUpdateTokens(try Self.activity(&header), reason)
+            isOutsideClaim = try header.flag("outside_claim")
             generation = try header.integer("generation", in: 0...Int64(UInt16.max)).map { UInt16($0) }
         } else {
             let type = try header.text("attributes_type", limit: ProducerProtocol.attributesTypeBytesMax)
@@ -220,6 +223,7 @@ extension DeviceRequest {
         header.text("user", user)
         header.text("device", device)
         header.flag("from_admin", isFromAdmin)
+        header.flag("outside_claim", isOutsideClaim)
         header.flag("keep_owners", keepsOwners)
         header.integer("generation", generation.map { Int64($0) })
         switch action {

@@ -43,6 +43,8 @@ public struct Registration: Hashable, Sendable {
     public var device: String
     /// For `unregister` of an update token: the reason, if one was given.
     public var reason: Reason?
+    /// Set by the phone listener if the phone's JWT lacks the activity, so that its owner checks for a started card.
+    package var isOutsideClaim: Bool = false
 
     /// Creates the registration of an update token. `CarillonProducer` assigns `sequence` when it sends it.
     public init(
@@ -122,6 +124,7 @@ public struct Registration: Hashable, Sendable {
         self.target = target
         generation = try header.integer("generation", in: 0...Int64(UInt16.max)).map { UInt16($0) }
         run = try header.label("run")
+        isOutsideClaim = try header.flag("outside_claim")
         let word = try header.text("reason", limit: 32)
         guard word.isEmpty || Reason(rawValue: word) != nil else {
             throw header.fault("reason", "must be dismissed or ended")
@@ -143,6 +146,7 @@ public struct Registration: Hashable, Sendable {
         header.text("run", run)
         // With `strict`, an older node refuses `run` instead of silently ignoring it.
         header.flag("strict", !run.isEmpty)
+        header.flag("outside_claim", isOutsideClaim)
         header.string("token", token.digits)
         header.text("environment", environment?.rawValue ?? "")
         if kind != .update { header.string("kind", kind.rawValue) }

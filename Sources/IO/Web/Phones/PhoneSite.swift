@@ -163,7 +163,7 @@ final class PhoneSite: HTTPHandler {
         release(request)
         intake.quotas.withLock { $0.settle(request.chain.call, request.phone, by: response) }
         guard !PhoneRequest.isOverload(response) else { return finish(request, with: spreadRefusal()) }
-        let reply: HTTPResponse = PhoneRequest.response(response, isAboutCard: request.chain.call.isAboutCard)
+        let reply: HTTPResponse = request.chain.call.response(to: response, request.phone)
         let limit: Fault? = PhoneRequest.sharedLimit(in: response)
         if reply.status >= 500, let limit { request.exchange.noteTurnedAway(limit.detail) }
         finish(request, with: record(reply, to: request.chain.call, from: request.phone.sender, isLimit: limit != nil))

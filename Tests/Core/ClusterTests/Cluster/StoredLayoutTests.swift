@@ -91,6 +91,7 @@ import Wire
             case .anchor, .request: StartRequestRow(value)?.record != nil
             case .names: StartPageRows.decodeNames(value)?.count == 2
             case .states: StartPageRows.decodeStates(value)?.states.map(\.state) == [.channel, .refused]
+            case .formerStart: StartRowKey(key).flatMap { FormerStart($0, value: value) } != nil
             case nil: false
             }
         default: false

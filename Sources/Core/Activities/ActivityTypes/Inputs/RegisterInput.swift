@@ -1,4 +1,5 @@
 package import CarillonDelivery
+package import Codes
 package import Wire
 
 /// A request to register or unregister an activity's update token.
@@ -24,6 +25,9 @@ package struct RegisterInput: Hashable, Sendable {
     package var device: [UInt8]
     /// Name of the producer that registers the token. A registration may create the activity's key.
     package var producer: [UInt8] = []
+    /// Whether a phone asks whose JWT lacks the activity. It may register and report only a card that a push has
+    /// started on it.
+    package var isOutsideClaim: Bool = false
     /// The most keys that the producer may have created on this node.
     package var keysMax = Int.max
     /// The most update tokens that the producer may have registered on this node.
@@ -46,6 +50,12 @@ package struct RegisterInput: Hashable, Sendable {
 
     /// The device that the token is on.
     package var deviceName: DeviceName { DeviceName(app: destination.app, user: user, device: device) }
+}
+
+extension Fault {
+    /// Refuses a request that `isOutsideClaim`. The phone listener knows it by its field, and explains the claim.
+    package static let outsideClaim = Fault(
+        .phoneNotAllowed, "no card of this activity was started on the device", at: "activity")
 }
 
 extension [UInt8] {

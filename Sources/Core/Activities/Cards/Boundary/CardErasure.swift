@@ -22,7 +22,8 @@ package struct CardErasure {
     }
 
     fileprivate enum Kind {
-        case plans, startTimes
+        case activities, plans, formerStartTables, startTimes
+        case formerStarts(FormerStarts.Table)
         case requests(StartPlan)
         case ledger(StartPlan)
     }
@@ -34,13 +35,15 @@ package struct CardErasure {
     let limits: StartLimits
     let reconciler: StartReconciler
 
-    /// The table of all activities that have starts. Visiting one yields the tables of its published starts and of its
-    /// devices.
-    package var activities: Table { Table(kind: .plans) }
+    /// The table that leads to those of each activity: its published starts, its devices and its former starts.
+    package var activities: Table { Table(kind: .activities) }
     package var startTimes: Table { Table(kind: .startTimes) }
 
     package func count(of table: Table) -> Int {
         switch table.kind {
+        case .activities: 1
+        case .formerStartTables: records.formerStarts.tables.count
+        case .formerStarts(let table): table.starts.count
         case .plans: records.plans.count
         case .requests(let plan): plan.requests.count
         case .ledger(let plan): plan.ledger.count
@@ -52,6 +55,14 @@ package struct CardErasure {
     /// times are removed right here, in the shards for which `mayChange` is true.
     package func visit(_ table: Table, at position: Int, mayChange: (UInt16) -> Bool) -> Finding? {
         switch table.kind {
+        case .activities: return .tables([Table(kind: .formerStartTables), Table(kind: .plans)])
+        case .formerStartTables:
+            return .tables([Table(kind: .formerStarts(records.formerStarts.tables.entry(at: position).value))])
+        case .formerStarts(let table):
+            // The activity stays, because its present run may be for others.
+            let start: FormerStart = table.starts.entry(at: position).value
+            if covers(start), mayChange(table.keyState.shard) { records.formerStarts.remove(start, from: table) }
+            return nil
         case .plans:
             let plan: StartPlan = records.plans.entry(at: position).value
             return .tables([Table(kind: .ledger(plan)), Table(kind: .requests(plan))])
@@ -109,6 +120,12 @@ package struct CardErasure {
         let revoked: Card? = start.card?.revocation == nil ? nil : start.card?.card
         let isLaterEnd: Bool = revoked?.sentAt ?? .distantPast > time + DeviceRegistry.skewMilliseconds
         return start.sinceMilliseconds <= time || registry.table.slot(of: start.name) == nil && !isLaterEnd
+    }
+
+    /// Whether a former start is to be erased. As for a start record, its date may have advanced.
+    func covers(_ start: FormerStart) -> Bool {
+        guard let time = registry.erasureTime(of: start.name) else { return false }
+        return start.since <= time || registry.table.slot(of: start.name) == nil
     }
 
     /// Removes all but `recipients` from a published start's audience, and rewrites the rows that hold the start.

@@ -13,8 +13,19 @@ package struct CardExporter {
     /// The channels that Carillon has created for topic starts, in all of this node's shards and in no order.
     package var links: [(shard: UInt16, key: Key, row: ActivityChannelRow)] { channels.rows }
 
-    /// The export sections of an instance's starts and start records, with three consecutive IDs from `firstID`.
+    /// The export sections of an instance's starts and start records, and of the former starts, with four consecutive
+    /// IDs from `firstID`.
     package func sections(of keyState: KeyState, instance: UInt32, firstID: UInt64) -> [ExportSection] {
+        let own: [ExportSection] = planSections(of: keyState, instance: instance, firstID: firstID)
+        guard let table = records.formerStarts.tables[keyState] else { return own }
+        let former = ExportSection(id: firstID + 3, count: table.starts.count) { index in
+            let start: FormerStart = table.starts.entry(at: index).value
+            return start.instance < instance ? TransferRecord(start, of: keyState.key) : nil
+        }
+        return own + [former]
+    }
+
+    private func planSections(of keyState: KeyState, instance: UInt32, firstID: UInt64) -> [ExportSection] {
         guard let plan = records[keyState], plan.instance == instance else { return [] }
         let (key, rules): (Key, FreezeRules) = (keyState.key, frozen.rules(for: plan))
         return [
@@ -46,6 +57,20 @@ extension TransferRecord {
             return entry
         }
         self = .audience(record)
+    }
+
+    /// A start record of an earlier instance; nil if its token has come.
+    fileprivate init?(_ start: FormerStart, of key: Key) {
+        guard start.tokenMark == nil else { return nil }
+        var record = Start()
+        record.key = key
+        record.instance = start.instance
+        record.user = start.name.user
+        record.device = start.name.device
+        record.state = StartState.overdue.name
+        record.since = start.since.milliseconds
+        record.marks = CardMarks.sent.rawValue
+        self = .start(record)
     }
 
     fileprivate init?(startAt ordinal: Int, in plan: StartPlan, of key: Key, _ rules: FreezeRules) {

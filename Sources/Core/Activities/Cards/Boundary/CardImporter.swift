@@ -74,6 +74,21 @@ package struct CardImporter {
         return true
     }
 
+    /// Keeps an imported start record of an earlier instance, if its token has not come. Returns whether it is new.
+    package func add(former start: TransferRecord.Start, as state: StartState, to keyState: KeyState) -> Bool {
+        let since = WallTime(milliseconds: start.since)
+        let status = StoredStatus(state: state, marks: CardMarks(rawValue: start.marks), since: since)
+        let record = CardRecord(status, start.card.map(StoredCard.init))
+        let number: UInt64 = FNV1a.hash([UInt8(truncatingIfNeeded: start.user.count)] + start.user + start.device)
+        // The IDs of plans are far above any instance.
+        let former = FormerStart(
+            id: FormerStart.ID(plan: UInt64(start.instance), number: number),
+            name: DeviceName(app: keyState.account.app, user: start.user, device: start.device),
+            instance: start.instance, isLabeled: record.generation > 0, since: since)
+        guard record.lacksToken, !former.isOutdated(now: now) else { return false }
+        return records.formerStarts.add(former, to: keyState)
+    }
+
     package func isLinked(_ channel: Key, to instance: UInt32) -> Bool { channels.isLinked(channel, to: instance) }
 
     package func link(_ channel: Key, _ row: ActivityChannelRow, in shard: UInt16, to keyState: KeyState?) {

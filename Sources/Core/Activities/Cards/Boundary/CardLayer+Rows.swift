@@ -21,7 +21,7 @@ extension CardLayer {
             guard let end = row.end, let keyState else { continue }
             repeater.resume(end, of: keyState, instance: row.instance)
         }
-        return orphans
+        return orphans + loadFormerStarts(rows)
     }
 
     /// Finishes loading a key's starts, and closes those that data loss has made unsafe. Call it before
@@ -52,6 +52,7 @@ extension CardLayer {
     package func isQuiet(_ shard: UInt16) -> Bool {
         !sender.isSending(in: shard) && !fallbacks.inFlight.hasAny(of: shard, pauses: context.pauses)
             && !records.hasUnwritten(in: shard)
+            && !records.formerStarts.backlogs.contains { $0.keyState.shard == shard }
     }
 
     /// The key's events without an outcome, including the starts that were added to it.
@@ -64,6 +65,7 @@ extension CardLayer {
     /// Drops a key's starts and card records from memory, when it is forgotten or its shard has moved. The rows stay.
     package func unload(_ keyState: KeyState) {
         if let plan = records[keyState] { remove(plan) }
+        records.formerStarts.unload(keyState)
         sender.abandon(keyState)
     }
 
@@ -97,7 +99,11 @@ extension CardLayer {
 
     /// Drops the cards and channels of a key. The caller must `delete` or `abandon` the rows that are returned.
     package func forget(_ keyState: KeyState) -> CardRemains? {
-        let rest: CardRemains? = records[keyState].map(delete)
+        var rest: CardRemains? = records[keyState].map(delete)
+        if case let former = records.formerStarts.rowKeys(of: keyState), !former.isEmpty {
+            rest = rest ?? CardRemains(rowKey: keyState.rowKey, shard: keyState.shard)
+            rest?.startRows += former
+        }
         channels.forget(keyState)
         sender.deleteReservedRows(of: keyState)
         unload(keyState)
@@ -108,6 +114,7 @@ extension CardLayer {
     package func forget(_ keyState: KeyState, before instance: UInt32) -> CardRemains? {
         guard let plan = records[keyState], plan.instance != instance else { return nil }
         reconciler.close(plan)
+        keepFormerStarts(of: plan)
         repeater.keepEnd(of: plan)
         channels.noteEnd(of: keyState, at: context.now.wall)
         return delete(plan)

@@ -112,6 +112,7 @@ package final class CardLayer {
 
     /// When this layer next has work. Without `mayRelease`, only pending writes count.
     package func deadline(mayRelease: Bool) -> BootTime {
+        guard records.formerStarts.backlogs.isEmpty else { return context.now.boot }
         guard mayRelease else { return records.flushAt }
         let starts: BootTime = min(reconciler.deadline, reviewer.deadline, repeater.deadline, staleDates.deadline)
         return min(min(records.flushAt, starts), eventFallbacks.deadline, resender.deadline)
@@ -169,6 +170,7 @@ package final class CardLayer {
         overdue.reportDue()
         frozen.sweep()
         limits.dropOldTimes()
+        continueFormerStarts()
         records.flushIfDue()
         records.finished.packAll(events.envelopes, now: context.now)
     }

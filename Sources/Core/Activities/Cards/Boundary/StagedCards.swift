@@ -8,6 +8,7 @@ package struct StagedCards {
     private(set) var starts: [(shard: UInt16, activity: [UInt8], start: DeviceStart)] = []
     private(set) var startTimes: [(name: DeviceName, times: [StartTime])] = []
     private(set) var startPlans: [(shard: UInt16, key: StartRowKey, row: RowContent)] = []
+    private(set) var formerStarts: [(shard: UInt16, key: StartRowKey, start: FormerStart)] = []
     private(set) var channels: [(shard: UInt16, key: Key, row: ActivityChannelRow)] = []
 
     package init() {}
@@ -24,7 +25,12 @@ package struct StagedCards {
         {
             startTimes.append(row)
         } else if kind == .startPlan, let key = StartRowKey(key) {
-            startPlans.append((shard, key, stored))
+            if key.part == .formerStart {
+                guard let start = FormerStart(key, value: value) else { return false }
+                formerStarts.append((shard, key, start))
+            } else {
+                startPlans.append((shard, key, stored))
+            }
         } else if kind == .activityChannel, let key = Key(nameBytes: key), apps[key.app] != nil,
             let row = ActivityChannelRow(value)
         {

@@ -29,6 +29,7 @@ final class StartRecords {
     private(set) var flushAt: BootTime = .distantFuture
     let finished = FinishedPlans()
     let schedule = CardSchedule()
+    let formerStarts: FormerStarts
     /// The devices that have yet to register an update token, by when their wait began. An entry is obsolete if `since`
     /// no longer matches its `CardRecord.since`.
     var tokenWaits = TimeLine<BootTime, (plan: StartPlan, ordinal: Int, since: WallTime, attributesType: [UInt8])>()
@@ -39,6 +40,7 @@ final class StartRecords {
 
     init(context: OwnerContext) {
         self.context = context
+        formerStarts = FormerStarts(context: context)
     }
 
     deinit {

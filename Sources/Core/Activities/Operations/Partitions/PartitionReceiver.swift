@@ -139,6 +139,7 @@ final class PartitionReceiver {
         assert(zip(feed.changes, feed.changes.dropFirst()).allSatisfy { $0.position < $1.position }, "not in order")
         if feed.lastPosition > start, opensNextRunInPlace(feed, of: keyState) {
             inspector.events.endTokensOfOpenRun(of: keyState, context: context)
+            inspector.cards.noteNextRunInPlace(of: keyState)
         }
         var position: Version = start
         for (index, change) in feed.changes.enumerated() where change.position > position {

@@ -145,6 +145,7 @@ package final class Putter {
             }
             if plan.keepsCards {
                 events.endTokensOfOpenRun(of: keyState, context: context)
+                cards.noteNextRunInPlace(of: keyState)
                 splits.noteNextRun(in: keyState)
                 keyState.changeCalls { $0.runBeganAt = keyState.lastSequence + 1 }
                 keyState.clearRevision()

@@ -36,8 +36,19 @@ package final class PhoneRules {
         self.cards = cards
     }
 
-    /// Refuses a phone's request that names an update token or a start of another user or device; otherwise nil.
+    /// Whether a phone asks outside its claim, and has no card of the activity that would entitle it to.
+    func lacksRight(_ input: RegisterInput) -> Bool {
+        guard input.isOutsideClaim else { return false }
+        guard let keyState = keys.states[input.key] else { return true }
+        let hasToken: Bool = tokens.knownInstance(input.destination, keyState) != nil && !namesUnownedToken(input)
+        if hasToken, !namesOtherToken(input) { return false }
+        return cards.startedCard(on: input.deviceName, in: keyState) == .nothing
+            && cards.formerStarts(meantBy: input, in: keyState).isEmpty
+    }
+
+    /// Refuses a phone's request that names an activity, an update token or a start of others; otherwise nil.
     func refusal(ofOthers input: RegisterInput) -> Fault? {
+        guard !lacksRight(input) else { return .outsideClaim }
         guard input.producer.isOfPhones, namesOtherStart(input) || namesOtherToken(input) else { return nil }
         return Fault(.phoneNotAllowed, "another device has this card", at: "token")
     }

@@ -146,7 +146,10 @@ package final class Registrar {
         let keyState: KeyState? = events.keys.states[request.key.base]
         let placer = TokenPlacer(request, keyState, tokens: events.tokens, cards: cards, now: now)
         let input: RegisterInput = placer.input
+        // This comes first, so that no other refusal tells the phone about the activity.
+        guard !phones.lacksRight(input) else { throw Refusal(.outsideClaim) }
         guard let placement = placer.placement else {
+            placer.noteTokenOfFormerStart()
             if let keyState { endIfReplaced(input, keyState) }
             throw instanceRefusal(input, keyState)
         }
@@ -154,6 +157,7 @@ package final class Registrar {
         // Apply a pending sign-out first, so that a token which it covers is not renewed as a known one.
         if signOuts.hasWork, let known = events.tokens.active[input.destination] { signOuts.stopIfSignedOut(known) }
         if input.producer.isOfPhones { try checkPhone(input, instance: placement.instance, keyState) }
+        placer.noteTokenOfFormerStart()
         if let keyState, let reply = admitIfKnown(input, placement, keyState) { return reply }
         return try admitNew(newToken(placer, placement, keyState), keyState)
     }

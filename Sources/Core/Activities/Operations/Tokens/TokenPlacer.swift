@@ -6,7 +6,7 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 
-/// Chooses the instance of one registration, by its `run` if it has one. It changes nothing.
+/// Chooses the instance of one registration, by its `run` if it has one, or by the start that created its card.
 struct TokenPlacer {
     /// The registration. A token that waits for a run keeps that, unless it is given another run or an instance.
     private(set) var input: RegisterInput
@@ -15,6 +15,10 @@ struct TokenPlacer {
     private let tokens: UpdateTokens
     private let cards: CardLayer
     private let now: Moment
+    /// The start of an earlier instance that the token may be of.
+    private var formerStart: FormerStart?
+    /// Where the token goes because of the start that created its card, whatever else it names.
+    private var placementByStart: TokenPlacement?
 
     init(_ input: RegisterInput, _ keyState: KeyState?, tokens: UpdateTokens, cards: CardLayer, now: Moment) {
         (self.input, self.keyState, self.tokens, self.cards, self.now) = (input, keyState, tokens, cards, now)
@@ -24,10 +28,14 @@ struct TokenPlacer {
         } else if input.instance == nil, keyState?.subscribers.awaitingRuns.isEmpty == false, let row, row.awaitsRun {
             self.input.run = row.run
         }
+        guard let keyState else { return }
+        if row == nil { formerStart = findFormerStart(in: keyState) }
+        if input.isOutsideClaim { confineToStartedRun(in: keyState) } else { keepFromOthersRun(in: keyState) }
     }
 
     /// Nil if the token names no run, and `KeyState.takesTokens` refuses its instance.
     var placement: TokenPlacement? {
+        if let placementByStart { return placementByStart }
         guard let run = input.run else { return instance.map(TokenPlacement.join) }
         return keyState?.tokenRunRules(now: now).place(tokenOf: run, origin) ?? .wait(.runNotOpen)
     }
@@ -37,6 +45,69 @@ struct TokenPlacer {
         guard input.run != nil else { return tokens.mayBeLate(input, keyState, placement.instance) }
         let isRestarted: Bool = keyState.map { cards.succession.hasStartedAgain(on: input.deviceName, in: $0) } ?? false
         return !TokenRunRules.mayReplace(in: placement, origin, isRestarted: isRestarted)
+    }
+
+    /// Records that the token is that of a former start, unless it goes to the newest instance or a later one. There it
+    /// may be another card's, and the former start's token may still come.
+    func noteTokenOfFormerStart() {
+        guard let keyState, let formerStart, placement?.wait == nil, placement?.instance ?? 0 < keyState.instance
+        else { return }
+        cards.noteToken(input.destination, of: formerStart, in: keyState)
+    }
+
+    private func findFormerStart(in keyState: KeyState) -> FormerStart? {
+        let starts: [FormerStart] = cards.formerStarts(meantBy: input, in: keyState)
+        guard !starts.isEmpty else { return nil }
+        let mark: UInt32 = TokenRow.mark(of: input.destination)
+        return starts.first { $0.tokenMark == mark }
+            ?? starts.last { start in
+                let isStartedByApp: Bool = start.isLabeled && input.generation == 0
+                let fitsRun: Bool = input.run == nil || input.run == start.run
+                let fitsInstance: Bool = input.instance == nil || input.instance == start.instance
+                return start.tokenMark == nil && !isStartedByApp && fitsRun && fitsInstance
+            }
+    }
+
+    /// Ends the card of an earlier run whose token names nothing, where it would get the states of other users.
+    private mutating func keepFromOthersRun(in keyState: KeyState) {
+        guard let formerStart, input.run == nil, input.instance == nil, !mayJoinNewest(formerStart, keyState) else {
+            return
+        }
+        guard keyState.takesTokens(of: formerStart.instance) else { return end() }
+        placementByStart = .join(formerStart.instance)
+    }
+
+    private func mayJoinNewest(_ start: FormerStart, _ keyState: KeyState) -> Bool {
+        // The token's card has been ended, and this is a retry.
+        guard start.tokenMark == nil else { return false }
+        if cards.awaitsToken(of: input.deviceName, in: keyState) { return true }
+        // After an end, the token would wait for a run whose audience nobody knows yet.
+        guard !keyState.isOver(keyState.instance, now: now) else { return false }
+        return !cards.isOutsideAudience(start, name: input.deviceName, in: keyState)
+    }
+
+    /// Lets a token outside the phone's claim join only the run that has started its card. It gets that run's name, so
+    /// that it does not carry on into the next.
+    private mutating func confineToStartedRun(in keyState: KeyState) {
+        if let row {
+            input.instance = nil
+            input.run = row.run
+            return
+        }
+        let latestRun: UInt64? = keyState.knownRuns(now: now).latest.run
+        let fitsRun: Bool = input.run == nil || input.run == latestRun
+        let fitsInstance: Bool = input.instance == nil || input.instance == keyState.instance
+        guard fitsRun, fitsInstance, formerStart?.tokenMark == nil,
+            cards.startedCard(on: input.deviceName, in: keyState) == .current
+        else { return end() }
+        input.run = latestRun
+        placementByStart = .join(keyState.instance)
+    }
+
+    /// The run decides which state the end carries, so it must be the card's own.
+    private mutating func end() {
+        input.run = formerStart?.run
+        placementByStart = .end
     }
 
     /// The token's row, if this activity has it.

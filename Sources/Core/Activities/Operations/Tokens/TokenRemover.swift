@@ -27,8 +27,12 @@ package final class TokenRemover {
 
     package func unregister(_ input: RegisterInput, _ end: ActivityEnd?) {
         guard let shard = context.writableShard(of: input.key, input.origin) else { return }
-        if let fault = phones.refusal(ofOthers: input) { return context.outbox.refuseWithoutRetry(input.origin, fault) }
-        guard !phones.namesUnownedToken(input) else {
+        // Several parts of a split activity get the request, and only one of them knows the card.
+        let isForOtherPart: Bool = phones.lacksRight(input) && events.keys.states[input.key]?.share != nil
+        if !isForOtherPart, let fault = phones.refusal(ofOthers: input) {
+            return context.outbox.refuseWithoutRetry(input.origin, fault)
+        }
+        guard !isForOtherPart, !phones.namesUnownedToken(input) else {
             // Keep a token that nothing shows to be this phone's. APNs will report it dead if the card is really gone.
             return context.buffer.respondAfterWrites(
                 shard, input.origin, .unregistered(wasKnown: false, instance: 0, tokens: 0))

@@ -68,6 +68,10 @@ extension RecordImporter {
         }
         guard start.instance <= keyState.instance else { throw conflict(keyState, start.instance) }
         let device = DeviceName(app: keyState.account.app, user: start.user, device: start.device)
+        if start.instance < keyState.instance, keyState.newest != nil {
+            guard !options.isDryRun, !registry.wasErased(device, since: erasableTime(of: start)) else { return false }
+            return cards.importer.add(former: start, as: state, to: keyState)
+        }
         guard start.instance == cards.queries.starts(of: keyState).instance,
             cards.queries.starts(of: keyState).start(on: device) == nil,
             !registry.wasErased(device, since: erasableTime(of: start))
