@@ -97,6 +97,31 @@ import Testing
         #expect(own.problemAtRest(mayHaveLostStarts: false) == nil)
     }
 
+    @Test func aLateTokenExcusesNeitherASecondRingOfItsCardNorAnotherUsersRun() throws {
+        var world = world([.put, .identifyCards], seed: 1, nodes: 1)
+        world.advance(to: 4_000)
+        let activity = try #require(world.story?.backends?.activities.first)
+        while activity.feed.readings.last?.isEnd != false {
+            try #require(world.time < 60_000)
+            world.advance(to: world.time + 100)
+        }
+        let latest = try #require(activity.feed.readings.last)
+        let outsider = PhoneCards(of: activity, place: activity.style.users)
+        for address in ["late", "other"] {
+            let origin = PhoneCards.Origin(run: 1, label: nil, start: nil)
+            let card = PhoneCards.Card(address: address, isOnChannel: false, origin: origin, run: 1, startedAt: 0)
+            card.mayBeSurplus = true
+            outsider.add(card)
+        }
+        let state = activity.context.state(latest.number)
+        let words = #""alert":{"title":"t","body":"7"}"#
+        let body = #"{"aps":{"timestamp":1,"event":"update","content-state":\#(state),\#(words)}}"#
+        let alert = StoryPush(to: "late", body: Array(body.utf8))
+        #expect(outsider.update(alert) == nil)
+        #expect(outsider.update(alert) == "sounds alert 7 twice")
+        #expect(outsider.problemAtRest(mayHaveLostStarts: true)?.contains("not []") == true)
+    }
+
     @Test func theChecksNoticeWhatAFaultyClusterWouldDo() throws {
         var world = world([.put, .identifyCards], seed: 1, nodes: 1)
         world.advance(to: 4_000)

@@ -232,6 +232,7 @@ final class BackendPhone {
             default: break
             }
             card.needsRegistration = false
+            card.registeredAt = requests.now
             let wasRestarted: Bool = activity.interruptions.restartsAllowed(in: card.run) > 0
             card.mayBeSurplus = card.binding == .none && card.origin != nil || card.binding != .instance && wasRestarted
         }

@@ -14,6 +14,9 @@ final class Interruptions {
     private var silentAt: Int64?
     /// The runs for which the present silence has been counted.
     private var countedRuns: Set<Int> = []
+    /// The epoch of the activity's shard, and the times at which it was found to have changed.
+    private var epoch: UInt64 = 0
+    private var epochChanges: [Int64] = []
     private let endsWhenIdle: Bool
     private let client: StoryClient
 
@@ -30,6 +33,16 @@ final class Interruptions {
     func restartsAllowed(in run: Int) -> Int { restarts[run] ?? 0 }
 
     func wasReset(in run: Int) -> Bool { resetRuns.contains(run) }
+
+    /// A change is found only at the next step, and a start can arrive long after it was sent.
+    func hasChangedOwner(from start: Int64, to end: Int64) -> Bool {
+        epochChanges.contains { $0 >= start - Story.latencyMilliseconds && $0 <= end + Story.latencyMilliseconds }
+    }
+
+    func record(epoch latest: UInt64) {
+        if latest != epoch, epoch != 0 { epochChanges.append(client.now) }
+        epoch = latest
+    }
 
     func recordCall(sentAt time: Int64) {
         calledAt = max(calledAt ?? time, time)

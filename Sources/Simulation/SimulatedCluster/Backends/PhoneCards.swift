@@ -29,9 +29,13 @@ final class PhoneCards {
         var awaitsRun: Bool = false
         /// The instance that its token has joined, if that named neither instance nor run.
         var joinedInstance: UInt32?
-        /// Whether it may stay beside another card (Docs/Put.md). Its token has named neither instance nor run, or only
-        /// a run whose cards may have been removed before.
+        /// Whether it may stay beside another card of a run that includes its user (Docs/Put.md). Its token has named
+        /// neither instance nor run, or only a run whose cards may have been removed before.
         var mayBeSurplus: Bool = false
+        /// When its token was acknowledged.
+        var registeredAt: Int64?
+        /// The alerts that it has sounded.
+        var alerts: Set<Int> = []
         var hasEnded: Bool = false
         /// Whether the app has taken it off the screen.
         var isRemoved: Bool = false
@@ -120,7 +124,7 @@ final class PhoneCards {
         } else if !isRepeat, startCount(of: earlier) > restartsAllowed(in: reading.run) {
             return "gets a second card of run \(reading.run)"
         }
-        return sound(push)
+        return sound(push, on: [card])
     }
 
     private func isRenewal(_ push: StoryPush, of earlier: [Card], _ reading: Feed.Reading) -> Bool {
@@ -154,7 +158,7 @@ final class PhoneCards {
         if push.isEnd, !push.isRemoval, !reading.isEnd, features.contains(.idleEnds) {
             activity.context.use.record(.idleEnds)
         }
-        return sound(push)
+        return sound(push, on: reached)
     }
 
     private func reading(of push: StoryPush) -> Feed.Reading? {
@@ -179,13 +183,16 @@ final class PhoneCards {
         return "gets state \(reading.number) of an ended run on a new card"
     }
 
-    private func sound(_ push: StoryPush) -> String? {
+    private func sound(_ push: StoryPush, on reached: [Card]) -> String? {
         guard push.hasAlert, let number = push.alertNumber else { return nil }
-        defer { alerts.append(number) }
-        // Each card of a phone rings.
-        if cards.count > 1, cards.contains(where: { $0.mayBeSurplus && ($0.number == push.number || !$0.hasEnded) }) {
-            return nil
+        let earlier: [Card] = cards.filter { $0.alerts.contains(number) }
+        defer {
+            alerts.append(number)
+            for card in reached { card.alerts.insert(number) }
         }
+        // If a run has started the phone too, nothing tells its card's token from the late one. Each card rings once.
+        let isOtherCard: Bool = !reached.contains { $0.alerts.contains(number) }
+        if isOtherCard, (earlier + reached).contains(where: \.mayBeSurplus) { return nil }
         return alerts.contains(number) && !activity.mayRingAgain(in: Feed.run(ofAlert: number))
             ? "sounds alert \(number) twice" : nil
     }
@@ -204,10 +211,17 @@ final class PhoneCards {
         let (states, wanted): ([Int], [Int]) = (shown.compactMap(\.number), isOwed ? [latest.number] : [])
         guard states != wanted else { return nil }
         if shown.isEmpty, mayLackCard(of: latest.run, mayHaveLostStarts: mayHaveLostStarts) { return nil }
-        let isUpToDate: Bool = Set(states) == [latest.number] && !latest.isEnd
-        if isUpToDate, shown.count(where: { !$0.mayBeSurplus }) <= wanted.count { return nil }
+        if Set(states) == Set(wanted), shown.count(where: { !$0.mayBeSurplus }) <= 1 { return nil }
+        if Set(states) == [latest.number], !latest.isEnd, shown.allSatisfy(mayHaveUnknownStart) { return nil }
         let addresses: String = shown.map { $0.address.prefix(8) }.joined(separator: " ")
         return "shows the states \(states), not \(wanted), on the cards [\(addresses)]"
+    }
+
+    /// Until an upgrade is complete, only the shard's owner knows which starts of earlier runs lack their token.
+    private func mayHaveUnknownStart(_ card: Card) -> Bool {
+        guard features.contains(.olderNodes), card.binding == .none, card.origin != nil, let end = card.registeredAt
+        else { return false }
+        return activity.interruptions.hasChangedOwner(from: card.startedAt, to: end)
     }
 
     /// After a reset, the late token of a finished run looks like an early one, and is removed only after an hour.

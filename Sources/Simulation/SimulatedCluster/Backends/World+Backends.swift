@@ -1,5 +1,9 @@
+internal import CarillonCluster
+internal import CarillonCoordination
 internal import CarillonCoreTypes
 internal import CarillonDelivery
+internal import CarillonOwner
+internal import Wire
 
 /// Connects the backends of a set of features to the world, and checks them at rest.
 extension World {
@@ -10,7 +14,16 @@ extension World {
         if !scheme.lostShards.isEmpty, backends.activities.contains(where: \.awaitsRecovery), isWhole {
             backends.repairLoss()
         }
+        if backends.use.drawn.contains(.olderNodes) { recordEpochs(of: backends) }
         backends.step(now: time, apple: &apple)
+    }
+
+    private func recordEpochs(of backends: Backends) {
+        guard let core = leader?.core else { return }
+        for activity in backends.activities {
+            guard let key = activity.context.target()?.name else { continue }
+            activity.interruptions.record(epoch: core.state.placement[core.owner.shard(of: key)].epoch)
+        }
     }
 
     /// Call it after each response.
