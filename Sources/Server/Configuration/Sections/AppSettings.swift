@@ -184,8 +184,8 @@ extension AppSettings: NamedSection {
             "renew_after_ms", \.renewAfterMilliseconds, 0...28_800_000,
             """
             Replace a card of this age by a quiet start, so that the activity outlasts the eight-hour limit of iOS. \
-            Use 27000000 (7.5 hours). With 0, only the cards of `put` are renewed, after 7.5 hours. Other values \
-            imply identify_cards.
+            Use 27000000 (7.5 hours). With 0, the cards of `put` and of devices that report their cards are renewed \
+            after 7.5 hours. Other values imply identify_cards.
             """),
         .boolean(
             "reuse_event_ids", \.reusesEventIDs,
