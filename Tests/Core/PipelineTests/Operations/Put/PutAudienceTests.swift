@@ -26,7 +26,7 @@ import Wire
         #expect(try poller.put(1, anna, go) == "unchanged" && poller.pushes() == [])
         #expect(try poller.put(1, #""users":["u2","u1"],"attributes_type":"T""#, go) == "updated")
         #expect(poller.pushes() == ["2 start 1 Go"])
-        poller.wait(seconds: 1_000)
+        poller.wait(seconds: 500)
         #expect(try poller.put(1, anna, go) == "unchanged" && poller.ack?.put?.cards == 2)
     }
 
@@ -113,9 +113,9 @@ import Wire
         #expect(poller.pushes() == ["1 start 1"])
     }
 
-    @Test func aCardIsRenewedByDefault() throws {
+    @Test func aCardThatIsNotStaleIsRenewedByDefault() throws {
         let poller = try poller()
-        try poller.put(1, anna, go)
+        try poller.put(1, anna, go, #""stale_after_s":0"#)
         try poller.startCard(1, user: 1, #","generation":1"#)
         poller.cluster.moveAll()
         _ = poller.pushes()
