@@ -1,3 +1,4 @@
+import CarillonActivityTypes
 import CarillonDelivery
 import Testing
 import Wire
