@@ -144,6 +144,18 @@ private final class Owners {
         #expect(owners.served() == [names[phone.mayMove ? 1 : 0]])
     }
 
+    @Test(arguments: orders) func aLoadedRegistrationTakesNoTokenFromAnotherDevice(names: [String]) {
+        let owners = Owners()
+        owners.loses = { _, _, _ in true }
+        owners.register(names[0], by: Self.phones)
+        owners.wait(100)
+        owners.register(names[1], device: "tablet", by: Self.phones)
+        owners.move(names[1], to: 2)
+        owners.loses = { _, _, _ in false }
+        owners.wait(3_000)
+        #expect(owners.served() == [names[0]])
+    }
+
     @Test(arguments: orders) func repeatsDoNotChangeWhoseTokenItIs(names: [String]) {
         let owners = Owners()
         owners.loses = { _, _, _ in true }

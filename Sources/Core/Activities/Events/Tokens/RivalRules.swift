@@ -33,9 +33,11 @@ package struct RivalRules {
 
     private func mayTake(_ taker: TokenClaim, from holder: TokenClaim, app: UInt16) -> Bool {
         guard let producer = taker.registrant else {
-            // It may be a phone's. A card rarely changes its user, so the safer guess is that it was.
+            // It may be a phone's. A card rarely changes its user or device, so the safer guess is that it was.
             let changesUser: Bool = !taker.user.isEmpty && !holder.user.isEmpty && taker.user != holder.user
-            return !changesUser && !isOfOtherProducer(holder, for: taker.creator, app: app)
+            let changesDevice: Bool =
+                !taker.device.isEmpty && !holder.device.isEmpty && !isOfSamePhone(holder, as: taker, app: app)
+            return !changesUser && !changesDevice && !isOfOtherProducer(holder, for: taker.creator, app: app)
         }
         guard !producer.isOfPhones || isOfSamePhone(holder, as: taker, app: app) else { return false }
         return !isOfOtherProducer(holder, for: producer, app: app)
