@@ -90,6 +90,18 @@ import Wire
         expectRemoval()
     }
 
+    @Test func aRunThatBeginsMeanwhileIsKept() {
+        begin(by: "user")
+        erase()
+        stadium.wait(1_000)
+        var next = Stadium.event("next")
+        next.begins = true
+        for event in [Stadium.event("last", .end), next] { stadium.send(.publish(event)) }
+        stadium.run()
+        #expect(!isStored("annabel"))
+        #expect(isStored("state-next"))
+    }
+
     @Test func aUserWhoJoinsMeanwhileKeepsTheActivity() {
         begin(by: "user")
         erase()

@@ -11,8 +11,10 @@ final class ErasureEnds {
     private struct Wait {
         let until: BootTime
         var tokens: [TokenEntry] = []
-        /// Whether the activity is to be forgotten afterwards.
-        var isClosing: Bool = false
+        /// If the activity is to be forgotten afterwards, its instance when that was decided.
+        var closingInstance: UInt32?
+
+        var isClosing: Bool { closingInstance != nil }
     }
 
     /// An outage of APNs or FCM delays an erasure by no more than this. An end that is in its lane by then is still
@@ -45,12 +47,12 @@ final class ErasureEnds {
     }
 
     /// Has `takeClosed` return the activity once all its ends are sent.
-    func close(_ keyState: KeyState) { change(keyState) { $0.isClosing = true } }
+    func close(_ keyState: KeyState) { change(keyState) { $0.closingInstance = keyState.instance } }
 
     /// Deletes the tokens' rows of the activities whose wait is over, and returns those of them that were closing. The
     /// caller must forget them in the same turn.
-    func takeClosed(now: BootTime) -> [KeyState] {
-        var closed: [KeyState] = []
+    func takeClosed(now: BootTime) -> [(keyState: KeyState, instance: UInt32)] {
+        var closed: [(keyState: KeyState, instance: UInt32)] = []
         for _ in 0..<Self.checksPerStep {
             guard deadline <= now, let keyState = checks.removeFirst()?.keyState, let wait = waits[keyState] else {
                 break
@@ -61,7 +63,7 @@ final class ErasureEnds {
             }
             waits.removeValue(forKey: keyState)
             for token in wait.tokens { ends.release(token) }
-            if wait.isClosing, keyState.isUsed { closed.append(keyState) }
+            if let instance = wait.closingInstance, keyState.isUsed { closed.append((keyState, instance)) }
         }
         return closed
     }

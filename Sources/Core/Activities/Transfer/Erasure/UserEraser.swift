@@ -72,7 +72,9 @@ package final class UserEraser {
     }
 
     package func step(now: BootTime) {
-        if ends.deadline <= now { ends.takeClosed(now: now).forEach(forgetIfUnchanged) }
+        if ends.deadline <= now {
+            for (keyState, instance) in ends.takeClosed(now: now) { forgetIfUnchanged(keyState, since: instance) }
+        }
         if !postponed.isEmpty, revisitAt <= now { revisit(now: now) }
         if scanAt <= now { scan(now: now) }
     }
@@ -162,9 +164,10 @@ package final class UserEraser {
         ends.hold(token)
     }
 
-    /// A card or user that has joined while the ends were sent needs a new decision, which another pass makes.
-    private func forgetIfUnchanged(_ keyState: KeyState) {
-        guard tokens(of: keyState).isEmpty, scope.coversWhole(keyState, hadTokens: true) else { return scanned = nil }
+    /// A card, user or run that has come while the ends were sent needs a new decision, which another pass makes.
+    private func forgetIfUnchanged(_ keyState: KeyState, since instance: UInt32) {
+        let isUnchanged: Bool = keyState.instance == instance && tokens(of: keyState).isEmpty
+        guard isUnchanged, scope.coversWhole(keyState, hadTokens: true) else { return scanned = nil }
         forget(keyState)
     }
 
