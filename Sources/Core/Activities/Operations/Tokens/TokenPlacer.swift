@@ -64,7 +64,9 @@ struct TokenPlacer {
                 let isStartedByApp: Bool = start.isLabeled && input.generation == 0
                 let fitsRun: Bool = input.run == nil || input.run == start.run
                 let fitsInstance: Bool = input.instance == nil || input.instance == start.instance
-                return start.tokenMark == nil && !isStartedByApp && fitsRun && fitsInstance
+                // A restart gives a device a second card, whose token shows by its generation that it was pushed.
+                let mayLackToken: Bool = start.tokenMark == nil || input.generation ?? 0 > 0
+                return mayLackToken && !isStartedByApp && fitsRun && fitsInstance
             }
     }
 
@@ -77,9 +79,11 @@ struct TokenPlacer {
         placementByStart = .join(formerStart.instance)
     }
 
+    /// Whether the token has come before, so that its card has been ended.
+    private var isRetry: Bool { formerStart?.tokenMark == TokenRow.mark(of: input.destination) }
+
     private func mayJoinNewest(_ start: FormerStart, _ keyState: KeyState) -> Bool {
-        // The token's card has been ended, and this is a retry.
-        guard start.tokenMark == nil else { return false }
+        guard !isRetry else { return false }
         if cards.awaitsToken(of: input.deviceName, in: keyState) { return true }
         // After an end, the token would wait for a run whose audience nobody knows yet.
         guard !keyState.isOver(keyState.instance, now: now) else { return false }
@@ -97,7 +101,7 @@ struct TokenPlacer {
         let latestRun: UInt64? = keyState.knownRuns(now: now).latest.run
         let fitsRun: Bool = input.run == nil || input.run == latestRun
         let fitsInstance: Bool = input.instance == nil || input.instance == keyState.instance
-        guard fitsRun, fitsInstance, formerStart?.tokenMark == nil,
+        guard fitsRun, fitsInstance, !isRetry,
             cards.startedCard(on: input.deviceName, in: keyState) == .current
         else { return end() }
         input.run = latestRun

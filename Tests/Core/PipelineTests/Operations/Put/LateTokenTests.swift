@@ -92,6 +92,13 @@ import Wire
         }
     }
 
+    @Test func theLateTokenOfASecondPushedCardJoinsNoRunEither() throws {
+        try passToOtherUser()
+        for generation in [1, 2] {
+            #expect(try poller.startCard(50 + generation, user: 50, #","generation":\#(generation)"#) == 0)
+        }
+    }
+
     @Test func otherCardsStillJoinTheOpenRun() throws {
         try passToOtherUser()
         #expect(try poller.startCard(71, user: 70) == 2)
