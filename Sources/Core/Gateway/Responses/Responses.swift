@@ -12,14 +12,7 @@ extension GatewayMessage {
         switch reply {
         case .acknowledged(let ack): self = .ack(Ack(ack, sequence: sequence))
         case .put(let response): self = .ack(Ack(response, sequence: sequence))
-        case .acknowledgedBoth(let channel, let activity):
-            var ack = Ack(channel, sequence: sequence)
-            ack.activity = Ack.Half(
-                instance: activity.instance, epoch: Int64(clamping: activity.version.epoch),
-                version: Int64(clamping: activity.version.sequence), repeated: activity.isRepeated)
-            if ack.warnings.isEmpty { ack.warnings = activity.warnings }
-            if ack.notes.isEmpty { ack.notes = activity.notes }
-            self = .ack(ack)
+        case .acknowledgedBoth(let channel, let activity): self = Self.jointAck(channel, and: activity, sequence)
         case .refused(let fault, let retry):
             self = .nack(
                 Nack(
@@ -67,6 +60,17 @@ extension GatewayMessage {
             }
         case .lossAccepted, .memberRemoved: self = Self.gone(sequence)
         }
+    }
+
+    /// The ack of an event that went to both a channel and an activity.
+    private static func jointAck(_ channel: Acknowledgement, and activity: Acknowledgement, _ sequence: Int64) -> Self {
+        var ack = Ack(channel, sequence: sequence)
+        ack.activity = Ack.Half(
+            instance: activity.instance, epoch: Int64(clamping: activity.version.epoch),
+            version: Int64(clamping: activity.version.sequence), repeated: activity.isRepeated)
+        if ack.warnings.isEmpty { ack.warnings = activity.warnings }
+        if ack.notes.isEmpty { ack.notes = activity.notes }
+        return .ack(ack)
     }
 
     private static func state(_ state: StateResponse, _ sequence: Int64) -> GatewayMessage {
