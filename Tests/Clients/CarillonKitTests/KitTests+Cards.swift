@@ -118,6 +118,7 @@ extension KitTests {
     @Test(arguments: [(17, "app://match?id=7"), (18, "app://é/\"7\"#score")])
     func aStringAttributeNamesTheCardThroughARenewal(ios: Int, url: String) async throws {
         let app = try await TestApp(app: "plugin", ios: ios)
+        await app.idle()
         try app.publishStart(attributes: ["url": url])
         try await app.wait { app.phone.scores.count == 1 && app.generations.first ?? 0 > 1 }
         let card = try #require(app.phone.activities.first?.card)

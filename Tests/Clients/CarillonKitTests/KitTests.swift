@@ -303,6 +303,8 @@ import Testing
     @Test(arguments: [17, 18])
     func aRenewalLeavesOneCardAndIsNoDismissal(ios: Int) async throws {
         let app = try await TestApp(app: "flight", ios: ios)
+        // A card on a channel is renewed early only if the app has listed its cards.
+        await app.idle()
         try app.publishStart()
         try await app.wait { app.generations.count == 1 && app.generations != [1] }
         #expect(app.phone.activities.first?.card?.channel == (ios == 18))

@@ -55,6 +55,8 @@ extension Stadium {
 @Suite struct ReplacedCardTests {
     private func channelCard(renewAfter age: Int64, _ outcome: LaneReport.Outcome = .accepted) -> Stadium {
         var stadium = Stadium(annOn: "18.2", renewAfter: age)
+        // Only an app that lists its cards can remove one from a channel, so that two may run side by side.
+        if age > 0 { stadium.list([:]) }
         stadium.publish(Stadium.start())
         stadium.wait(500)
         stadium.respond(outcome)

@@ -57,8 +57,8 @@ enum ActivityReportSamples {
         "platform":"s5", "token_faults":{"a":6}, "start_refusals":{"a":7}, "type_mismatch":{\(typeMismatch)},
         "is_channel_lost":true, "frozen":[{"cause":"channel-lost", "count":18, "repair":"replace",
         "lacks_channel":true}], "no_channel":"s8", "id_of_earlier_run":"s9", "stale_at_ms":10,
-        "priority_10_count":11, "priority_lowered_devices":19,
-        "priority_10_per_hour":12, "timeline":{"id":"t", "entries":[{"id":"e", "at_ms":1, "event":"end", "alert":true,
+        "priority_10_count":11, "priority_10_per_hour":12, "priority_lowered_devices":19,
+        "timeline":{"id":"t", "entries":[{"id":"e", "at_ms":1, "event":"end", "alert":true,
         "result":"sent", "handled_at_ms":2}]}, "notes":["s17"], "quarantine":"s13", "is_input_channel_unknown":true,
         "has_automatic_channel":true, "is_start_superseded":true, "type":"s14", "undecodable":"s15",
         "content_state":"s16"

@@ -36,8 +36,9 @@ import Wire
         cluster.wait(milliseconds: 8_000)
         if isEnded { #expect(try call("end") == "ack") }
         #expect(try (cluster.publish("update") == "ack") == !isEnded)
-        guard case .ack(let ack) = cluster.node.lastResponse else { return }
-        #expect(ack.notes.contains { $0.rule == "reopened-after-idle-end" })
-        #expect(try call("put") == "ack")
+        if case .ack(let ack) = cluster.node.lastResponse {
+            #expect(ack.notes.contains { $0.rule == "reopened-after-idle-end" })
+            #expect(try call("put") == "ack")
+        }
     }
 }

@@ -26,7 +26,7 @@ import Wire
         #expect(try poller.put(1, anna, go) == "unchanged" && poller.pushes() == [])
         #expect(try poller.put(1, #""users":["u2","u1"],"attributes_type":"T""#, go) == "updated")
         #expect(poller.pushes() == ["2 start 1 Go"])
-        poller.wait(seconds: 500)
+        poller.wait(seconds: 100)
         #expect(try poller.put(1, anna, go) == "unchanged" && poller.ack?.put?.cards == 2)
     }
 
