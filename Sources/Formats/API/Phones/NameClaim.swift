@@ -39,6 +39,6 @@ struct NameClaim {
         let refusal: String = "No entry in the claim `\(claim)` matches '\(text)'"
         guard let entry = names.first(where: { name.starts(with: $0.utf8) }) else { return refusal }
         return "\(refusal). '\(entry)' covers only that name and those below '\(entry)/'. "
-            + "If this phone may use every name that begins with it, sign '\(entry)*'"
+            + "Add the name, or sign '\(entry)*' if this phone may use every name that begins with it"
     }
 }
