@@ -25,11 +25,11 @@ extension SectionDescription {
         .plain(
             "environment.sandbox", EnvironmentSettings.preset(.sandbox),
             "Endpoints of Apple's development environment. The defaults rarely need changing.",
-            style: .commented(like: "environment.simulator")),
+            style: .like("environment.simulator")),
         .plain(
             "environment.production", EnvironmentSettings.preset(.production),
             "Endpoints of Apple's production environment. The defaults rarely need changing.",
-            style: .commented(like: "environment.simulator")),
+            style: .like("environment.simulator")),
         .named(
             "producer", ProducerSettings.self, "Rights and limits of the producer with certificate or token NAME.",
             example: "scores",

@@ -21,8 +21,6 @@ struct SectionDescription: Sendable {
         case explained
         /// The settings are printed without explanations, with a pointer to the named section, which explains them.
         case like(String)
-        /// As in `.like`, but the header is commented out too, because the defaults rarely need changing.
-        case commented(like: String)
     }
 
     /// The section's header without brackets: `delivery`, `budget.app`, or `node.NAME` when there can be several.

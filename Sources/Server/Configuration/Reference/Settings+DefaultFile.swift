@@ -63,9 +63,6 @@ extension Settings {
         case .like(let other):
             text += comment("These settings are described under [\(other)].")
             text += plainly(section.keys, section.values, at: section.examplePath)
-        case .commented(let other):
-            text += comment("These settings are described under [\(other)].")
-            text += "# " + plainly(section.keys, section.values, at: section.examplePath)
         }
         return text
     }

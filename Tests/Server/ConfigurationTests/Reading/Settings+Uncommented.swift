@@ -1,8 +1,8 @@
 @testable import CarillonConfiguration
 
 extension Settings {
-    /// The default file as it is once a user has removed the # before every setting and section.
+    /// The default file as it is once a user has removed the # before every setting.
     static var uncommentedDefaultFile: String {
-        defaultFile.replacing(/(?m)^# (\w+ = .+|\[environment\.\w+\])$/) { $0.output.1 }
+        defaultFile.replacing(/(?m)^# (\w+ = .+)$/) { $0.output.1 }
     }
 }
