@@ -64,8 +64,8 @@ extension EndToEnd {
             let good = TextFile.read(path)
             #expect(try trial.run(["config", "check"]).status == .success)
             try TextFile.write(
-                good.replacing("loops = 1", with: "lopps = 1").replacing("credit = 1000", with: "credit = 0")
-                    .replacing("prefixes = [", with: "prefixes = 7 #"), to: path)
+                good.replacing("# loops = 1", with: "lopps = 1").replacing("# credit = 1000", with: "credit = 0")
+                    .replacing("\nprefixes = [", with: "\nprefixes = 7 #"), to: path)
             let bad = try trial.run(["config", "check"])
             #expect(bad.status == .config)
             for line in ["lopps", "credit", "prefixes"] {

@@ -43,7 +43,7 @@ extension EndToEnd {
             try expectReports()
             try await expectDemotion(try await activity("order/1", tokens: 1, client, control), client)
 
-            let file = TextFile.read(cluster.configuration).replacing("cluster_per_second = 0", with: "# ")
+            let file = TextFile.read(cluster.configuration)
             let raised = file.replacing("\n[app.cricket]", with: "\n[app.cricket]\ncluster_per_second = 200")
             try TextFile.write(raised, to: cluster.configuration)
             #expect(try run("reload").status == .success)

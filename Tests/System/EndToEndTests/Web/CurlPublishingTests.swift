@@ -80,7 +80,8 @@ extension EndToEnd {
             let newest = Condition.Demand.field(name: "counter", value: .integer(1))
             try trial.control.wait(Condition(.channel(id), newest, activitiesMin: 3), timeoutMilliseconds: 20_000)
             #expect(try curl(trial, channel + "/events", token: token, event).body.contains(#""repeated":true"#))
-            #expect(try curl(trial, channel + "/state", token: token).body.hasSuffix(#","payload":\#(payload)}"#))
+            let state = try curl(trial, channel + "/state", token: token).body
+            #expect(state.replacing(/,"stale-date":\d+/, with: "").hasSuffix(#","payload":\#(payload)}"#))
 
             #expect(try curl(trial, channel + "/events", event).status == "401")
             let other = "/v1/apps/cricket/channels/secret/events"
