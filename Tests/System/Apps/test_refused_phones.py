@@ -43,7 +43,7 @@ class RefusedPhoneTests(unittest.TestCase):
         bench = self.bench
         phone = bench.add_phone("abel", device_id="d", token=self.sign("abel"))
         bench.send("order/8", "start", {"step": 1}, "user=abel")
-        wait_for("the token", lambda: bench.call(f"GET {APP}/activities/order%2F8")["token_count"] == 1)
+        wait_for("the token", lambda: bench.call(f"GET {APP}/activities/order%2F8")["tokens"])
         bench.send("order/8", "update", {"step": 2})
         bench.expect(phone, "state", [{"step": 2}])
         self.assertEqual(self.post(self.sign("bea"), "activities/order%2F8/tokens", {"token": "cd" * 32}), 403)

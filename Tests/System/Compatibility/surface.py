@@ -9,7 +9,7 @@ from typing import Any
 
 import put_data
 import stored_data
-from harness import APP, Cluster
+from harness import APP, Cluster, wait_for
 from stored_data import CHANNEL, DEVICE, ORDERS, payload
 
 SWIFT = "struct Order: ActivityAttributes { struct ContentState: Codable { var counter: Int } }"
@@ -102,6 +102,13 @@ def response(cluster: Cluster, line: str, body: Any = None, key: str = "") -> It
         yield from shape(f"http {line.replace(APP, '~')} {reply.status} $", json.load(reply))
 
 
+def has_counted_refusals(cluster: Cluster) -> bool:
+    """A busy node caches its status for a moment, so its metrics may be from before the last responses."""
+    with cluster.open("GET /metrics", listener="PROBES") as reply:
+        text = reply.read().decode()
+    return all(f'status="{status}"' in text for status in (400, 409, 422))
+
+
 def responses(cluster: Cluster) -> Iterator[str]:
     for request in stored_data.write(cluster, int(time.time())):
         if not any(path in request["line"] for path in ORDERS[1:3]):
@@ -123,6 +130,7 @@ def responses(cluster: Cluster) -> Iterator[str]:
         yield from response(cluster, f"POST {CHANNEL}/events?receipts=true", payload(2), "second")
         receipt = next(line for line in receipts if line.startswith(b"data:"))
         yield from shape("stream receipts $", json.loads(receipt[5:]))
+    wait_for("the refusals in the metrics", lambda: has_counted_refusals(cluster))
     for path in ("/live", "/ready", "/health", "/metrics"):
         with cluster.open(f"GET {path}", listener="PROBES") as reply:
             yield f"probe {path} {reply.status}"
