@@ -64,14 +64,14 @@ package struct MutantHunt: Sendable {
     package static let all: [MutantHunt] = consensus + membership + coordinator + shards + owner + gateway
 
     private static let consensus = [
-        MutantHunt(.voteNotPersisted, .votes, [.oneVotePerTerm], hint: 1),
+        MutantHunt(.voteNotPersisted, .votes, [.oneVotePerTerm], hint: 2),
         MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 1),
         MutantHunt(.majorityTooSmall, .none, [.oneLeaderPerTerm, .acceptedSurvives], hint: 1),
         MutantHunt(.staleTailAcknowledged, .tails, [.stateMachineSafety, .acceptedSurvives], hint: 2),
-        MutantHunt(.truncateNotSaved, .tails, [.logMatching], hint: 3),
+        MutantHunt(.truncateNotSaved, .tails, [.logMatching], hint: 2),
         MutantHunt(.commitEarlierTermWithoutNoOp, .tails, [.acceptedSurvives, .stateMachineSafety], hint: 2),
         MutantHunt(.ackBeforeSave, .none, [.acceptedSurvives], hint: 1),
-        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 3),
+        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 11),
         MutantHunt(.snapshotKeepsConflictingTail, .tails, [.logMatching, .stateMachineSafety], hint: 2),
         MutantHunt(.singleStepRuleDropped, .voters, [.oneLeaderPerTerm], hint: 2),
     ]
@@ -81,7 +81,7 @@ package struct MutantHunt: Sendable {
     ]
 
     private static let coordinator = [
-        MutantHunt(.noLeaseWaitAfterElection, .none, [.versionsAreUnique], hint: 3),
+        MutantHunt(.noLeaseWaitAfterElection, .none, [.versionsAreUnique], hint: 2),
         MutantHunt(.leaseNotBoundToGeneration, .none, [.restartIsSeen], hint: 1),
         MutantHunt(.reassignWithoutLeaseEnd, .none, [.versionsAreUnique], hint: 3),
         // This mutant breaks liveness, which I6 and I10 check.
@@ -90,56 +90,56 @@ package struct MutantHunt: Sendable {
         MutantHunt(.swapInUnsyncedLearner, .moves, nodes: 5, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(
             .leaseBeforeState, .none, faults: [.weather, .cuts, .crashes, .restarts, .slowDisks, .aimed],
-            [.versionsAreUnique], hint: 11),
+            [.versionsAreUnique], hint: 4),
         MutantHunt(.clockRuleDropped, .clocks, [.leaseBeforeWrite], hint: 2),
-        MutantHunt(.clockStepIgnored, .clocks, [.timestampsGrow, .leaseBeforeWrite], hint: 22),
+        MutantHunt(.clockStepIgnored, .clocks, [.timestampsGrow, .leaseBeforeWrite], hint: 64),
         MutantHunt(.zonesIgnored, .none, nodes: 5, [.oneOwnerPerEpoch], hint: 5),
         MutantHunt(.givenUpAtOnce, .none, nodes: 5, [.placementIsCalm], hint: 1),
         MutantHunt(.planFromNothing, .moves, nodes: 5, [.placementIsCalm], hint: 2),
-        MutantHunt(.foreignChannelAdopted, .none, [.channelsAreOwn], hint: 9),
+        MutantHunt(.foreignChannelAdopted, .none, [.channelsAreOwn], hint: 7),
     ]
 
     private static let shards = [
         MutantHunt(.copiesOnOwnerOnly, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.twoCopiesAreEnough, .none, nodes: 5, [.acknowledgedIsReplicated], hint: 7),
         MutantHunt(.noQuorumRead, .none, [.acknowledgedIsReplicated], hint: 2),
-        MutantHunt(.noEpochFence, .fence, [.acknowledgedIsReplicated], hint: 10),
+        MutantHunt(.noEpochFence, .fence, [.acknowledgedIsReplicated], hint: 12),
         MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsReplicated], hint: 3),
-        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsReplicated], hint: 3),
+        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsReplicated], hint: 27),
         MutantHunt(.lowestWatermarkWins, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.epochNotOpened, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.copiedBeforeStored, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.gapAccepted, .gaps, [.replicasAgree], hint: 1),
         MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 1),
         MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 1),
-        MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsReplicated], hint: 7),
-        MutantHunt(.countReusedAfterRestart, .none, faults: [.restarts, .slowDisks], [.versionsAreUnique], hint: 50),
+        MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsReplicated], hint: 3),
+        MutantHunt(.countReusedAfterRestart, .none, faults: [.restarts, .slowDisks], [.versionsAreUnique], hint: 2),
     ]
 
     private static let owner = [
         MutantHunt(.oldDirectoryTrusted, .disks, [.acknowledgedIsReplicated], hint: 3),
         MutantHunt(.retryLacksRows, .disks, [.replicasAgree, .acknowledgedIsReplicated], hint: 14),
-        MutantHunt(.sickDiskHidden, .disks, [.sickNodesAreRelieved], hint: 21),
+        MutantHunt(.sickDiskHidden, .disks, [.sickNodesAreRelieved], hint: 20),
         MutantHunt(.strandingHidden, .links, faults: [.offline], [.strandedNodesAreRelieved], hint: 1),
         MutantHunt(.sendWithoutLease, .none, [.leaseBeforeWrite, .versionsAreUnique], hint: 1),
         // This mutant breaks liveness, which I17 checks.
         MutantHunt(.noReassertion, .none, [.lastStateArrives], hint: 1),
         MutantHunt(.timesForgotten, .times, [.nothingIsEarly], hint: 3),
-        MutantHunt(.reassertionRings, .none, [.alertsOnce], hint: 3),
+        MutantHunt(.reassertionRings, .none, [.alertsOnce], hint: 1),
         MutantHunt(.stampFromClockOnly, .none, [.timestampsGrow, .deviceNeverGoesBack], hint: 1),
         MutantHunt(.staleStampSent, .none, [.timestampsGrow], hint: 1),
         MutantHunt(
             .lostAnswersGivenUp, .none, faults: [.resets, .apple, .outages], [.lastStateArrives, .responsesAreTrue],
-            hint: 1),
+            hint: 2),
         MutantHunt(.ackBeforeCommit, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(
-            .sendBeforeCommit, .none, [.timestampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 1),
+            .sendBeforeCommit, .none, [.timestampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 2),
         MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 2),
-        MutantHunt(.repeatsForgotten, .none, [.alertsOnce], hint: 12),
+        MutantHunt(.repeatsForgotten, .none, [.alertsOnce], hint: 4),
         MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 6),
         MutantHunt(.startSentAgain, .none, [.alertsOnce], hint: 12),
         MutantHunt(.registryForgotten, .none, [.acknowledgedIsReplicated], hint: 2),
-        MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 4),
+        MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 2),
         MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
         MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
         MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 13),
@@ -157,10 +157,10 @@ package struct MutantHunt: Sendable {
         MutantHunt(
             .lostEventsStayOpen, .none, faults: [.crashes, .restarts, .apple, .outages], chaosSeconds: 8,
             [.responsesAreTrue], hint: 2),
-        MutantHunt(.formerSendsDenied, .expiry, [.responsesAreTrue], hint: 2),
+        MutantHunt(.formerSendsDenied, .expiry, [.responsesAreTrue], hint: 3),
         // With three nodes all shards have the same replicas, and both halves are mostly copied together.
         MutantHunt(.secondHalfNotAwaited, .pairs, nodes: 5, [.acknowledgedIsReplicated], hint: 1),
-        MutantHunt(.fallbackAfterLostAnswer, .fallbacks, faults: [.resets, .apple], [.alertsOnce], hint: 4),
+        MutantHunt(.fallbackAfterLostAnswer, .fallbacks, faults: [.resets, .apple], [.alertsOnce], hint: 5),
         MutantHunt(.namesBeyondLimit, .limits, [.queuesAreBounded], hint: 1),
         MutantHunt(.eventIsNoUse, .memory, [.keysAreKept], hint: 1),
     ]
