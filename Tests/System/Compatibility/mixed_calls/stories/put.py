@@ -130,6 +130,8 @@ def put_after_an_end(play: Play) -> None:
 
 def put_repeated_through_every_node(play: Play) -> None:
     """The entry node computes the hashes by which the owner recognizes a repeat, so releases must agree on them."""
+    # APNs stores the start for longer than an hour. Since 0.11 it turns stale only after that, and so needs no note.
+    play.transcript.excused |= {"notes", "stale_at_ms"}
     ann = play.phone("ann")
     sign_in(play, ann)
     entry = {"at_ms": play.after(HOUR), "state": {"n": 9}, "alert": alert("Half time"), "alert_id": "half"}
