@@ -29,6 +29,14 @@ extension CardStoryTests {
         #expect(outcome.failure == nil && outcome.tally.checked[.verdicts] == 1, "\(outcome.failure ?? "")")
     }
 
+    @Test(.enabled(if: given == nil)) func aSignOutThatTheRegistryHasForgottenIsNoFailure() async throws {
+        let opening = "iOS 18; phone 0 signs in as alice; a5 starts for user alice; phone 0 turns Live Activities off"
+        let steps = "phone 0 signs in as a guest; after 6 h 42 min, a5 updates; after 4 h 26 min, nothing happens"
+        let outcome = await StoryRun.play(try Story(text: "\(opening); \(steps)"))
+        #expect(outcome.failure == nil)
+        #expect(outcome.tally.checked[.verdicts] == 1)
+    }
+
     @Test(.enabled(if: given == nil)) func aStaleCardsMissingTokenIsNamedAfterItsRenewal() async throws {
         let opening = "iOS 17; phone 0 signs in as a guest; phone 0 follows blue"
         let steps = "a1 starts for topic blue; a1 updates; after 6 h 35 min, nothing happens"

@@ -114,6 +114,8 @@ extension CardLayer {
         return switch decided {
         // A device that leaves a topic may keep its card, and a sign-out leaves all topics.
         case .unfollowed where [nil, .signedOut, .activitiesOff].contains(recorded): recorded
+        // The registry forgets a sign-out after some hours, and the device then merely seems to lack its token.
+        case .noStartToken where recorded?.isChosen == true && registry.table.slot(of: device) == nil: recorded
         case .notInAudience, .tooLate, .replaced, .activityEnded: recorded
         default: CardAbsence.Reason(rawValue: decided.rawValue)
         }
