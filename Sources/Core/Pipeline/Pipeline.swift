@@ -118,6 +118,10 @@ package final class Pipeline {
         if limits.sleepMillisecondsMax != nil { gateway.noteTime(now()) }
     }
 
+    /// Lets the core date the requests that were just read, before it serves them. The turn's `now` stays, because
+    /// timers that ran on a later time would miss the peers' responses that have arrived meanwhile.
+    private func noteRead(_ io: inout some PipelineIO) { core.owner.inputReadAt = io.readClocks().boot }
+
     /// Handles control messages between large pieces of work, so that pings do not wait behind those.
     private func repeatControl(_ io: inout some PipelineIO) {
         let now: Moment = io.readClocks()
@@ -135,6 +139,7 @@ package final class Pipeline {
             let step: ReadStep = io.receiveRequests(from: listener, atMost: limits.requestsPerStep, now: now)
             budget.spend(step.cost)
             hasMore = step.hasMore
+            noteRead(&io)
             performGatewayEffects(&io, now: now)
         } while hasMore && budget.hasRoom(nanoseconds: io.readNanoseconds())
         io.endRequests(from: listener, total: ReadStep(cost: budget.spent, hasMore: hasMore), now: now)
@@ -148,6 +153,7 @@ package final class Pipeline {
             limits, forwardsTaken: gateway.counters.forwardsTaken, nanoseconds: io.readNanoseconds())
         repeat {
             let step: ReadStep = io.receiveData(atMost: limits.framesPerStep, now: now)
+            noteRead(&io)
             performGatewayEffects(&io, now: now)
             guard step.hasMore else { return }
             budget.spend(bytes: step.cost)

@@ -23,6 +23,8 @@ final class ScriptedIO: PipelineIO {
     /// The numbers of requests and data frames that wait, and the nanoseconds that each takes.
     var (requests, frames, cost): (Int, Int, Int64) = (0, 0, 0)
     var frameBytes = 0
+    /// Runs in each step that reads requests or frames.
+    var whileReading: (ScriptedIO) -> Void = { _ in }
     /// What the next `flush` could not send.
     var unsent: [UInt64] = []
     var mailbox: [LaneOffer] = []
@@ -31,6 +33,8 @@ final class ScriptedIO: PipelineIO {
     private(set) var withdrawn: [UInt64] = []
     private(set) var controlReads = 0
     private var nanoseconds: Int64 = 0
+
+    init(pipeline: Pipeline) { self.pipeline = pipeline }
 
     init() {
         let core = NodeCore(
@@ -61,6 +65,7 @@ final class ScriptedIO: PipelineIO {
     func beginRequests(from listener: RequestSource, now: Moment) -> Bool { listener == .zeroMQ && requests > 0 }
 
     func receiveRequests(from listener: RequestSource, atMost count: Int, now: Moment) -> ReadStep {
+        whileReading(self)
         let taken = min(count, requests)
         for _ in 0..<taken {
             let hello = ProducerMessage.hello(Hello(sequence: 1, client: "test"))
@@ -75,6 +80,7 @@ final class ScriptedIO: PipelineIO {
     var hasData: Bool { frames > 0 }
 
     func receiveData(atMost count: Int, now: Moment) -> ReadStep {
+        whileReading(self)
         let taken = min(count, frames)
         (frames, nanoseconds) = (frames - taken, nanoseconds + Int64(taken) * cost)
         return ReadStep(cost: taken * frameBytes, hasMore: frames > 0)

@@ -134,10 +134,10 @@ package final class DeviceRegistry {
         store(signOut.row(of: name, app: app(of: name)))
     }
 
-    /// The current time, or just after the device's latest sign-out if that is later, as
-    /// when another node's clock is ahead.
+    /// The date of a sign-out, erasure or update token, by which other nodes order them. It is the request's arrival,
+    /// or just after the device's latest sign-out if that is later, as when another node's clock is ahead.
     package func timeAfterSignOut(of name: DeviceName) -> WallTime {
-        max(now.wall, (signOuts.covering(name)?.stopsUpTo ?? .distantPast) + 1)
+        max(context.arrival.wall, (signOuts.covering(name)?.stopsUpTo ?? .distantPast) + 1)
     }
 
     package func removeSignOut(of name: DeviceName) {
@@ -167,8 +167,8 @@ package final class DeviceRegistry {
     /// back.
     package func precedes(_ time: WallTime, signOutAt signOut: WallTime?) -> Bool {
         guard let signOut else { return false }
-        return time <= signOut
-            || signOut <= now.wall + Self.skewMilliseconds && now.isFarBefore(stored: time)
+        let clock: Moment = context.arrival
+        return time <= signOut || signOut <= clock.wall + Self.skewMilliseconds && clock.isFarBefore(stored: time)
     }
 
     package func hasSignedOut(_ device: DeviceName, since time: WallTime) -> Bool {

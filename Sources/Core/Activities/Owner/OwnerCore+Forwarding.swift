@@ -22,6 +22,10 @@ extension OwnerCore {
         get { context.maySend }
         set { context.maySend = newValue }
     }
+    package var inputReadAt: BootTime {
+        get { context.inputReadAt }
+        set { context.inputReadAt = newValue }
+    }
     package var knowsDevices: Bool {
         get { context.knowsDevices }
         set { context.knowsDevices = newValue }

@@ -43,6 +43,8 @@ package final class OwnerContext {
     package var shardsByOwner: () -> [[UInt16]] = { [] }
     /// The time of the input that is being handled.
     package var now = Moment(wall: .zero, boot: .zero)
+    /// When this node last finished reading requests. That is after `now` if the turn is slow or its thread stalled.
+    package var inputReadAt: BootTime = .distantPast
     /// A copy of `settings.mutant`, for cheap access on the path of every event.
     package let mutant: Mutant?
     package internal(set) var appIndex: [String: UInt16]
@@ -52,6 +54,10 @@ package final class OwnerContext {
     /// After an operator has declared a restore with `--restored`, events accepted before this time count as coming
     /// from the backup. They are not sent again, because devices may show newer ones.
     package var retiresBefore = WallTime.distantPast
+
+    /// A time by which the request that is being handled had arrived. `now` is when the turn began, which may be before
+    /// the request was sent, and even before another node served the caller's previous request.
+    package var arrival: Moment { now.advanced(byMilliseconds: max(inputReadAt, now.boot) - now.boot) }
 
     /// What a loaded shard may lack. `isPartial` means that an operator has accepted data loss in it.
     package func loss(isPartial: Bool) -> DataLoss {

@@ -95,6 +95,31 @@ import Wire
         #expect(node.core.status.tokenCounts(app: 0).all == 4)
     }
 
+    @Test(arguments: [false, true]) mutating func aTokenFromAfterTheStalledTurnBeganIsEnded(erases: Bool) {
+        node.send(.register(input("u9/phone", token: "new")))
+        node.commitAll()
+        registry.now = node.now.advanced(byMilliseconds: -500)
+        registry.core.inputReadAt = node.now.boot
+        let request: OwnerInput =
+            erases ? .devices(DeviceInput(origin: 1, .erase(DeviceName("u9/")))) : .signingOut("u9/phone", ends: true)
+        node.core.observe(registry: (registry.send(request) + registry.commitAll()).writes.map(\.content))
+        let out = node.endTurn() + node.commitAll() + node.wait(milliseconds: 2_000) + node.commitAll()
+        let ends = out.offers.filter { !$0.item.isRecall && $0.item.event == .end }
+        #expect(ends.flatMap(\.destinations) == [CoreDriver.token("new")])
+    }
+
+    @Test(arguments: ["u1/phone", "new"], [500, 20_000] as [Int64])
+    mutating func aTokenThatAStalledTurnReadsAfterTheSignOutStays(token: String, stall: Int64) {
+        registry.now = node.now.advanced(byMilliseconds: 200)
+        let rows = (registry.send(.signingOut("u1/phone", ends: true)) + registry.commitAll()).writes.map(\.content)
+        node.core.inputReadAt = node.now.boot + stall
+        node.send(.register(input("u1/phone", token: token)))
+        node.core.observe(registry: rows)
+        let out = node.endTurn() + node.commitAll()
+        #expect(!out.offers.contains { !$0.item.isRecall && $0.item.event == .end })
+        #expect(node.core.status.tokenCounts(app: 0).all == 4)
+    }
+
     @Test mutating func aGuestSignsTheFormerUserOut() {
         #expect(addresses(change(.updating([DeviceUpdate("/new", token: "s-u1/phone")]))) == ["u1/phone"])
         #expect(publish(2) == ["/phone", "u1/pad", "u2/phone"])

@@ -17,7 +17,7 @@ import Wire
 final class LoneNode {
     let core: NodeCore
     private(set) var gateway: Gateway
-    private var now = Moment(wallMilliseconds: 1_789_000_000_000, bootMilliseconds: 1_000)
+    private(set) var now = Moment(wallMilliseconds: 1_789_000_000_000, bootMilliseconds: 1_000)
     /// What connections were sent, in order: connection, request and answer, as `1/7 ack`.
     private var heard: [String] = []
     /// Whether APNs answers when it is asked for a channel.

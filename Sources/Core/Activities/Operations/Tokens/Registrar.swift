@@ -371,8 +371,8 @@ package final class Registrar {
         let keyState = known.keyState
         let former: Destination = known.destination
         known.renew(
-            now: now, environment: isOwn ? input.destination.environment : nil, run: isOwn ? input.run : nil,
-            label: isOwn ? TokenRow.Label(of: input) : nil)
+            now: context.arrival, environment: isOwn ? input.destination.environment : nil,
+            run: isOwn ? input.run : nil, label: isOwn ? TokenRow.Label(of: input) : nil)
         let changesHost: Bool =
             context.settings.isInOtherEnvironment(former) != context.settings.isInOtherEnvironment(known.destination)
         retention.noteUse(keyState)
