@@ -68,6 +68,9 @@ def many_tokens(play: Play) -> None:
     for phone in phones:
         play.expect(phone, state={"n": 1})
     play.on_activity("unregister", reason="ended", **ben.owner)
+    # Up to 0.10, a sign-out had the time at which the registry's turn began, which on a busy machine can be before the
+    # registrations above. The response to another change of the registry proves that a later turn has begun.
+    play.on_app("devices remove", user=play.name("nobody"), only=("devices", "tokens_removed"))
     # Without a registered device, `changed` comes from a search for update tokens, which the sign-out can overtake.
     play.on_app("devices remove", end=True, **ann.owner, only=("devices", "tokens_removed"))
     play.expect(ann, ended_by="push")
