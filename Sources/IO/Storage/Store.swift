@@ -22,7 +22,9 @@ public final class Store: Sendable {
     /// Whether `submit` has refused a batch, and so refuses all others until it accepts one with `isRetry`.
     private let isBehind = Lock(false)
     private let wantsRewrite = Lock<Bool>(false)
-    private let wantsSetAsideRemoved = Lock<Bool>(false)
+    private let wantedSetAsideStep = Lock<SetAsideDatabases.Step?>(nil)
+    /// Whether the directory had a pending deletion of its set-aside databases when it was opened.
+    package let hadMarkedSetAsideDatabases: Bool
     private let wantedLayout = Lock<Int>(0)
 
     /// The interval between checks of the free space and of whether the database file is still in place.
@@ -34,6 +36,7 @@ public final class Store: Sendable {
 
     private init(_ file: StoreFile, _ settings: StoreSettings, directory: String) {
         self.directory = directory
+        hadMarkedSetAsideDatabases = SetAsideDatabases.areMarked(in: directory)
         let wakeup = Wakeup()
         self.file = Lock(file)
         self.settings = settings
@@ -132,8 +135,11 @@ public final class Store: Sendable {
     /// far.
     package func rewrite() { wantsRewrite.withLock { $0 = true } }
 
+    /// Records in the background that the databases which were set aside are to be deleted, for the next `open`.
+    package func markSetAsideDatabases() { wantedSetAsideStep.withLock { $0 = $0 ?? .mark } }
+
     /// Requests that the databases which were set aside are deleted in the background.
-    package func removeSetAsideDatabases() { wantsSetAsideRemoved.withLock { $0 = true } }
+    package func removeSetAsideDatabases() { wantedSetAsideStep.withLock { $0 = .remove } }
 
     /// Asks the writer to raise the file's format version to `layout` before it writes later batches. `layout` must not
     /// exceed `StoreSettings.newestLayout`.
@@ -177,8 +183,7 @@ public final class Store: Sendable {
                 writer.lookForFile()
                 lookAtRoom(&writer)
                 if wantsRewrite.withLock({ exchange(&$0, with: false) }) { writer.wantsRewrite = true }
-                let wantsRemoval: Bool = wantsSetAsideRemoved.withLock { exchange(&$0, with: false) }
-                writer.removeSetAsideDatabases(from: directory, isRequested: wantsRemoval)
+                tendSetAsideDatabases(&writer)
             }
             let longest: Int32 = min(writer.continueRewrite(), Self.lookMilliseconds)
             // `phase` is read before `take`. The mailbox closes before the phase changes, so the final `take` gets
@@ -189,6 +194,7 @@ public final class Store: Sendable {
             if !batches.isEmpty {
                 writer.commit(batches)
             } else if stopping {
+                tendSetAsideDatabases(&writer)
                 return writer.finish()
             } else {
                 let rest = writer.doMaintenance()
@@ -196,6 +202,11 @@ public final class Store: Sendable {
                 thread.wakeup.clear()
             }
         }
+    }
+
+    private func tendSetAsideDatabases(_ writer: inout StoreWriter) {
+        let step: SetAsideDatabases.Step? = wantedSetAsideStep.withLock { exchange(&$0, with: nil) }
+        writer.tendSetAsideDatabases(in: directory, requested: step)
     }
 
     private func lookAtRoom(_ writer: inout StoreWriter) {

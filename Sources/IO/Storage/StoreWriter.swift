@@ -19,6 +19,7 @@ struct StoreWriter {
     private var failedAt: Int64 = 0
     private static let restMilliseconds: Int64 = 30_000
     private var chores = Chores()
+    private var failedSetAsideStep: SetAsideDatabases.Step?
     /// Why the last transaction failed. Nil if it succeeded, or once a batch with `isRetry` has arrived.
     private var lost: Fault?
     /// When the last commit ended, in milliseconds since boot.
@@ -139,14 +140,23 @@ struct StoreWriter {
         return Int32(clamping: max(0, rewriteAt - Clock.bootMilliseconds()))
     }
 
-    /// Deletes the databases that were set aside, if that is requested or has failed the last time.
-    mutating func removeSetAsideDatabases(from directory: String, isRequested: Bool) {
-        guard isRequested || chores.isFailing(.removingSetAside) && !resting else { return }
+    /// Marks or deletes the databases that were set aside, if that is requested or has failed the last time.
+    mutating func tendSetAsideDatabases(in directory: String, requested: SetAsideDatabases.Step?) {
+        guard requested != nil || failedSetAsideStep != nil && !resting else { return }
+        let step: SetAsideDatabases.Step = max(requested ?? .mark, failedSetAsideStep ?? .mark)
         do throws(Fault) {
-            let count: Int = try SetAsideDatabases.remove(from: directory)
-            metrics.withLock { $0.removedDatabases += count }
+            // A deletion that fails must outlast a restart too. On a full disk, only the deletion can succeed.
+            if step == .mark {
+                try SetAsideDatabases.mark(in: directory)
+            } else {
+                try? SetAsideDatabases.mark(in: directory)
+                let count: Int = try SetAsideDatabases.remove(from: directory)
+                metrics.withLock { $0.removedDatabases += count }
+            }
+            failedSetAsideStep = nil
             recordChore(.removingSetAside, nil)
         } catch {
+            failedSetAsideStep = step
             recordChore(.removingSetAside, error)
         }
     }

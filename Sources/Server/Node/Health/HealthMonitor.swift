@@ -40,7 +40,7 @@ final class HealthMonitor {
     /// In milliseconds since boot; nil if that has not happened.
     private var refoundedAt: Int64?
     private var hasFounded: Bool = false
-    private var setAsideCleanup = SetAsideCleanup()
+    private var setAsideCleanup: SetAsideCleanup
 
     init(
         core: NodeCore, reloader: Reloader, producers: ProducerListener, mesh: MeshTransport, store: Store,
@@ -55,6 +55,7 @@ final class HealthMonitor {
         self.allowLists = allowLists
         self.log = log
         self.begunAnewAt = begunAnewAt
+        setAsideCleanup = SetAsideCleanup(store: store)
     }
 
     private var settings: Settings { reloader.settings }
@@ -158,7 +159,7 @@ final class HealthMonitor {
     func check(_ gateway: Gateway, now: Moment) {
         let boot = now.boot
         watchStore()
-        setAsideCleanup.follow(core, store, log: log, now: now)
+        setAsideCleanup.follow(core, log: log, now: now)
         hostMemory = HostMemory.current
         if let waited = RunQueue.waitedMilliseconds { cpu.record(waited: waited, now: boot) }
         let view = ClusterView(core, settings, reloader.nodeName, now: now)
