@@ -127,6 +127,8 @@ extension FeatureLevel {
         case tokenRivals
         /// `run` in the registration of an update token, and telling partitions their activity's runs.
         case tokenRuns
+        /// Storing with an update token whether a phone has registered it, and when it was first registered.
+        case tokenSources
         /// Export and import.
         case transfer
         /// Pages of start records that say when each wait for an update token began.
@@ -143,7 +145,7 @@ extension FeatureLevel {
             case .channelMarks, .channelRepairs: .release010
             case .formerStarts: .release011
             case .formerTokens: .release08
-            case .tokenRivals: .release011
+            case .tokenRivals, .tokenSources: .release011
             case .idleTimes: .release011
             case .successorCounts, .tokenRuns: .release010
             case .replacedMembers: .release010

@@ -61,6 +61,8 @@ extension TransferRecord {
         package var user: [UInt8] = []
         package var device: [UInt8] = []
         package var registeredAt: Int64 = 0
+        /// Whether a phone has registered it, rather than a backend; nil if that is not known.
+        package var isFromPhone: Bool?
         /// Why APNs refuses the token; empty if it does not.
         package var quarantine: String = ""
         /// Whether the token has not been sent the current state.
@@ -81,6 +83,7 @@ extension TransferRecord {
             coder.text("user", &user)
             coder.text("device", &device)
             coder.time("registered_at_ms", &registeredAt)
+            coder.optionalFlag("from_phone", &isFromPhone)
             coder.text("quarantine", &quarantine)
             coder.flag("behind", &isBehind)
         }

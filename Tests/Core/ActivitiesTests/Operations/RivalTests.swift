@@ -2,6 +2,7 @@ import CarillonCoreFixtures
 import CarillonDelivery
 import CarillonKeys
 import CarillonPrimitives
+import CarillonRows
 import Testing
 import Wire
 
@@ -144,19 +145,42 @@ private final class Owners {
         #expect(owners.served() == [names[phone.mayMove ? 1 : 0]])
     }
 
-    @Test(arguments: orders) func aLoadedRegistrationTakesNoTokenFromAnotherDevice(names: [String]) {
-        let owners = Owners()
+    /// A row of 0.10 does not say who registered the token, and counts as a phone's.
+    @Test(
+        arguments: orders,
+        [(phones, .newest, 0), ("p", .newest, 1), ("", .newest, 1), ("p", .release010, 0)]
+            as [(String, FeatureLevel, Int)])
+    func aLoadedRegistrationTakesAnotherDevicesTokenOnlyForABackend(
+        names: [String], second: (producer: String, level: FeatureLevel, winner: Int)
+    ) {
+        let owners = Owners(level: second.level)
         owners.loses = { _, _, _ in true }
         owners.register(names[0], by: Self.phones)
         owners.wait(100)
-        owners.register(names[1], device: "tablet", by: Self.phones)
+        owners.register(names[1], device: "tablet", by: second.producer)
         owners.move(names[1], to: 2)
+        for driver in owners.drivers { driver.core.featureLevel = .newest }
         owners.loses = { _, _, _ in false }
         owners.wait(3_000)
-        #expect(owners.served() == [names[0]])
+        #expect(owners.served() == [names[second.winner]])
     }
 
-    @Test(arguments: orders) func repeatsDoNotChangeWhoseTokenItIs(names: [String]) {
+    @Test(arguments: [FeatureLevel.release010, .release011]) func aRowGrowsOnlyAfterTheUpgrade(level: FeatureLevel) {
+        let owners = Owners(level: level)
+        let sizes = (0..<2).map { _ in
+            owners.register("a", by: Self.phones)
+            owners.wait(100)
+            let row = owners.drivers[0].core.events.tokens.active[CoreDriver.token("t")]!.row
+            let plain = TokenRow(
+                activity: row.activity, instance: row.instance, registeredAtMilliseconds: row.registeredAtMilliseconds,
+                user: row.user, device: row.device)
+            #expect(row.bytes.starts(with: plain.bytes))
+            return row.bytes.count - plain.bytes.count
+        }
+        #expect(sizes == (level == .release010 ? [0, 0] : [1, 9]))
+    }
+
+    @Test(arguments: orders, [false, true]) func repeatsDoNotChangeWhoseTokenItIs(names: [String], moves: Bool) {
         let owners = Owners()
         owners.loses = { _, _, _ in true }
         for _ in 0..<2 {
@@ -166,6 +190,7 @@ private final class Owners {
             owners.wait(100)
         }
         owners.register(names[0], by: Self.phones)
+        if moves { owners.move(names[0], to: 2) }
         owners.loses = { _, _, _ in false }
         owners.wait(3_000)
         #expect(owners.served() == [names[0]])

@@ -33,6 +33,17 @@ import Wire
         return try source.export()
     }
 
+    @Test(arguments: [false, true]) mutating func anExportKeepsWhoRegisteredAToken(isPhone: Bool) throws {
+        var card = RegisterInput(
+            origin: 1, key: CoreDriver.activity(), destination: CoreDriver.token("0b"), user: Array("bb".utf8))
+        card.producer = Array((isPhone ? ProducerProtocol.phoneCaller : "p").utf8)
+        source.send(.register(card))
+        try target.restore(export())
+        target.crash()
+        let lines = try target.export().map { String(decoding: $0, as: UTF8.self) }
+        #expect(lines.count { $0.contains(#""from_phone":\#(isPhone)"#) } == 1)
+    }
+
     @Test func cardsAreRenewedAfterAnImport() throws {
         var source = Stadium(
             renewAfter: Stadium.renewalAge, fans: [Stadium.fan("aa", os: "17.2"), Stadium.fan("bb")])

@@ -33,7 +33,8 @@ package struct RivalRules {
 
     private func mayTake(_ taker: TokenClaim, from holder: TokenClaim, app: UInt16) -> Bool {
         guard let producer = taker.registrant else {
-            // It may be a phone's. A card rarely changes its user or device, so the safer guess is that it was.
+            // Its row is from before 0.11, or from an import that did not say, so it may be a phone's. A card rarely
+            // changes its user or device, so the safer guess is that it was.
             let changesUser: Bool = !taker.user.isEmpty && !holder.user.isEmpty && taker.user != holder.user
             let changesDevice: Bool =
                 !taker.device.isEmpty && !holder.device.isEmpty && !isOfSamePhone(holder, as: taker, app: app)

@@ -14,7 +14,7 @@ package struct TokenClaim: Hashable {
     private(set) var device: [UInt8] = []
     /// The producer that created the activity.
     private(set) var creator: [UInt8] = []
-    /// The producer that registered the token. Nil if it was loaded from its row, which does not say.
+    /// The producer that registered the token. Nil if it was loaded from a row without a `TokenRow.source`.
     private(set) var registrant: [UInt8]?
     /// When the token was first registered for the activity, as far as its owner knows.
     package private(set) var since: WallTime = .zero
@@ -29,9 +29,19 @@ package struct TokenClaim: Hashable {
         user = row.user
         device = row.device
         creator = keyState.creator
-        registrant = isLoaded ? nil : row.producer
-        self.since = since
+        registrant = Self.registrant(of: row, creator: creator, isLoaded: isLoaded)
+        self.since = row.firstRegisteredAt ?? since
         registeredAt = row.registeredAtMilliseconds
+    }
+
+    private static func registrant(of row: TokenRow, creator: [UInt8], isLoaded: Bool) -> [UInt8]? {
+        guard row.producer.isEmpty else { return row.producer }
+        switch row.source {
+        case .phone: return Array(ProducerProtocol.phoneCaller.utf8)
+        // A row has no producer's name, so the activity's own backend stands in.
+        case .backend: return creator.isOfPhones ? [] : creator
+        case nil: return isLoaded ? nil : []
+        }
     }
 
     /// The same claim by another clock, which is `milliseconds` behind the one that dated it.

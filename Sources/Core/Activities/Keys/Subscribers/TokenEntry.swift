@@ -97,6 +97,7 @@ package final class TokenEntry: Subscriber {
         var row = row
         if row.awaitsRun { row.label = run ?? row.run == row.run ? label ?? row.label : label }
         updateNotes { ($0.followsSinceMilliseconds, $0.disputedSequence) = (followsSinceMilliseconds, 0) }
+        if row.source != nil { row.firstRegisteredAt = row.firstRegisteredAt ?? row.registeredAtMilliseconds }
         row.registeredAtMilliseconds = max(row.registeredAtMilliseconds, now.wall)
         (row.environment, row.run) = (environment ?? row.environment, run ?? row.run)
         destination = destination.moved(into: row.stored(key: stored.key)).with(row.environment)

@@ -34,8 +34,8 @@ package final class Registrar {
         let role: CardSuccession.Role
         /// Whether it may be older than the device's current token, and so must not replace that.
         let mayBeLate: Bool
-        /// When it was registered, if that was before it joined the instance.
-        var registeredAt: WallTime?
+        /// Its row until now, if it was registered before it joined the instance.
+        var waitingRow: TokenRow?
 
         var instance: UInt32 { placement.instance }
     }
@@ -131,9 +131,7 @@ package final class Registrar {
         let hasRoom: Bool = keyState.wholeTokenCount(of: instance) < context.settings.tokensPerActivityMax
         guard hasRoom || role == .successor && events.tokens.replaces(input, keyState, instance) else { return }
         // It keeps its time, so that a sign-out which this node has yet to hear of still covers it.
-        let joining = NewToken(
-            input: input, placement: .join(instance), role: role, mayBeLate: true,
-            registeredAt: row.registeredAtMilliseconds)
+        let joining = NewToken(input: input, placement: .join(instance), role: role, mayBeLate: true, waitingRow: row)
         add(joining, to: keyState)
         splits.noteToken(of: keyState)
     }
@@ -306,9 +304,16 @@ package final class Registrar {
         keyState.noteToken(of: instance)
         var row = TokenRow(
             activity: keyState.rowKey, instance: instance,
-            registeredAtMilliseconds: new.registeredAt ?? registry.timeAfterSignOut(of: input.deviceName),
+            registeredAtMilliseconds: new.waitingRow?.registeredAtMilliseconds
+                ?? registry.timeAfterSignOut(of: input.deviceName),
             user: input.user, device: input.device)
         (row.producer, row.run) = (input.producer, input.run)
+        if let waitingRow = new.waitingRow {
+            row.source = waitingRow.source
+            row.firstRegisteredAt = waitingRow.firstRegisteredAt
+        } else if context.featureLevel.supports(.tokenSources) {
+            row.source = input.producer.isOfPhones ? .phone : .backend
+        }
         if new.placement.wait != nil { row.label = TokenRow.Label(of: input) }
         row.environment = environment
         row.isReplaced = role == .outdated

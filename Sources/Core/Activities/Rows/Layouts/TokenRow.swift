@@ -20,6 +20,19 @@ package struct TokenRow: Hashable {
         init(instance: UInt32, generation: UInt16) { (self.instance, self.generation) = (instance, generation) }
     }
 
+    /// Who has registered a token, which decides whether it may take the token from another device.
+    package enum Source: UInt8 {
+        case backend = 1
+        case phone = 2
+    }
+
+    /// The parts of the byte that follows the fault. Up to release 0.10, it has only `isReplaced`.
+    private enum Flags {
+        static let isReplaced: UInt8 = 0b0001
+        static let source: UInt8 = 0b0110
+        static let hasFirstTime: UInt8 = 0b1000
+    }
+
     static let layoutVersion: UInt8 = 2
     /// Longest token in characters.
     package static let addressBytesMax = 512
@@ -45,6 +58,10 @@ package struct TokenRow: Hashable {
     /// The marks of the tokens that the device had for this activity before, oldest first. If one of them is registered
     /// again, it does not replace this one.
     package var formerTokens: [UInt32] = []
+    /// Nil if the token was registered before `Feature.tokenSources`, or imported without this fact.
+    package var source: Source?
+    /// When the token was first registered. Set only once it is registered again, and only beside a `source`.
+    package var firstRegisteredAt: WallTime?
     /// The producer that registered the token on this node; not stored.
     package var producer: [UInt8] = []
 
@@ -111,10 +128,10 @@ package struct TokenRow: Hashable {
         coder.bytes(&device, limit: DeviceName.bytesMax)
         coder.fault(&fault, environment: &environment)
         // Later releases have appended the rest. The row stops after the last field that is set.
-        guard coder.isReading ? coder.remaining > 0 : isReplaced || !formerTokens.isEmpty || run != nil else { return }
-        coder.field(&isReplaced)
+        guard coder.isReading ? coder.remaining > 0 : flags != 0 || !formerTokens.isEmpty || run != nil else { return }
+        codeFlags(&coder)
         guard coder.isReading ? coder.remaining > 0 : !formerTokens.isEmpty || run != nil else {
-            return coder.require(isReplaced)
+            return coder.require(flags != 0)
         }
         coder.list(&formerTokens, limit: Self.formerTokensMax, smallest: 4, blank: 0) { $1.field(&$0) }
         guard coder.isReading ? coder.remaining > 0 : run != nil else { return coder.require(!formerTokens.isEmpty) }
@@ -122,6 +139,25 @@ package struct TokenRow: Hashable {
         coder.require(run != 0)
         guard coder.isReading ? coder.remaining > 0 : label != nil else { return }
         label = Label(instance: coder.coded(label?.instance ?? 0), generation: coder.coded(label?.generation ?? 0))
+    }
+
+    private var flags: UInt8 {
+        let replaced: UInt8 = isReplaced ? Flags.isReplaced : 0
+        guard let source else { return replaced }
+        return replaced | source.rawValue << 1 | (firstRegisteredAt == nil ? 0 : Flags.hasFirstTime)
+    }
+
+    /// Codes `flags`, and the time that they announce.
+    private mutating func codeFlags(_ coder: inout Coder) {
+        let byte: UInt8 = coder.coded(flags)
+        isReplaced = byte & Flags.isReplaced != 0
+        source = Source(rawValue: (byte & Flags.source) >> 1)
+        if byte & Flags.hasFirstTime != 0 {
+            var time: WallTime = firstRegisteredAt ?? .zero
+            coder.time(&time)
+            firstRegisteredAt = time
+        }
+        coder.require(byte == flags)
     }
 
     package init(

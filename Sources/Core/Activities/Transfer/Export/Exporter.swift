@@ -176,6 +176,7 @@ package struct Exporter {
         )
         (record.quarantine, record.isBehind) = (row.fault?.name ?? "", isBehind)
         (record.environment, record.run) = (TokenEnvironment(row.environment), row.run)
+        record.isFromPhone = row.source.map { $0 == .phone }
         return .token(record)
     }
 }

@@ -22,6 +22,9 @@ extension RecordImporter {
         )
         row.fault = try fault(named: token.quarantine)
         (row.environment, row.run) = (Destination.Environment(token.environment), token.run)
+        if context.featureLevel.supports(.tokenSources) {
+            row.source = token.isFromPhone.map { $0 ? .phone : .backend }
+        }
         let (tokens, known) = (events.tokens, events.keys.states[token.key])
         guard tokens.active[destination] == nil, tokens.quarantine[destination] == nil,
             !registry.hasSignedOut(
