@@ -116,6 +116,37 @@ import Wire
         #expect(checks.idlePhones.problemAtRest(in: story)?.hasSuffix("only at priority 5") == true)
     }
 
+    /// Only the quiet activities act, which makes the world cheap.
+    @Test(arguments: [false, true]) func aNewCardRestartsTheIdleTimeAndAnUpdateReopens(isBuiltIn: Bool) throws {
+        var options = SimulationOptions()
+        (options.nodes, options.plan, options.faults) = (1, .lifecycle, [])
+        (options.chaosMilliseconds, options.firstMeshMinor) = (9_000, MeshHeader.minor)
+        let worlds = (1...20).lazy.map { World(seed: $0, options: options) }
+        var world = try #require(worlds.first { $0.hasBuiltInIdleTime == isBuiltIn })
+        let story = try #require(world.story)
+        story.isPaused = true
+        func run(_ activities: some Sequence<QuietActivity>, until end: Int64) {
+            while world.time < end, world.violation == nil {
+                for activity in activities { activity.step() }
+                world.advance(to: world.time + 100)
+            }
+        }
+        let first = try #require(story.quietActivities.first)
+        run(story.quietActivities, until: 13_500)
+        // By now the first update is old enough for an end, but the card is not.
+        #expect(first.problemAtRest != nil)
+        let end = push("end", to: first.token, #""dismissal-date":5"#)
+        #expect(first.problem(with: end)?.hasSuffix("after its app has started a card") == true)
+        // It has just been shown a false end, so it acts no more.
+        let others = story.quietActivities.dropFirst()
+        run(others, until: 25_000)
+        let usual: QuietActivity.Phase = isBuiltIn ? .reopened : .refused
+        #expect(world.violation?.text == nil && others.map(\.phase) == [.refused, usual, usual])
+        for outcome in [QuietActivity.Phase.reopened, .refused, .continued] {
+            #expect((first.problem(withOutcome: outcome, followsEnd: true) == nil) == (outcome == usual))
+        }
+    }
+
     @Test func aFullPhoneIsStartedWhenAnotherNodeEndsOneOfItsCards() throws {
         var options = SimulationOptions()
         (options.nodes, options.plan, options.faults) = (3, .lifecycle, [])

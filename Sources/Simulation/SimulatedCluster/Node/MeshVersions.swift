@@ -6,6 +6,8 @@ struct MeshVersions {
     /// The versions from which a rolling upgrade is supported.
     static let earlier: [UInt8] = [9, 10]
 
+    /// Whether all nodes have had the newest version from the start.
+    let beganOnNewest: Bool
     private var minors: [UInt8]
     private var dice: Dice
 
@@ -17,6 +19,7 @@ struct MeshVersions {
         let isOld: Bool = features?.contains(.olderNodes) ?? isDrawn
         let drawn: UInt8 = isOld ? Self.earlier[dice.below(Self.earlier.count)] : MeshHeader.minor
         minors = Array(repeating: options.firstMeshMinor ?? drawn, count: nodes)
+        beganOnNewest = options.firstMeshMinor ?? drawn == MeshHeader.minor
     }
 
     subscript(node: Int) -> UInt8 { minors[node] }

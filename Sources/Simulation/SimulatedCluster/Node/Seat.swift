@@ -37,6 +37,8 @@ struct Seat: Sendable {
     /// Whether a story's producer has `makes_channels`.
     var makesChannels: Bool = false
     var meshMinor: UInt8 = MeshHeader.minor
+    /// Whether a story's idle time counts as the built-in one, and not as a setting.
+    var hasBuiltInIdleTime: Bool = false
 
     /// The apps by index; only the plan `budgets` has more than one.
     static let apps = ["shop", "store"]
@@ -132,6 +134,7 @@ struct Seat: Sendable {
             settings.core.cardPolicies[0] = CardPolicy(
                 renewAfterMilliseconds: renews ? Story.renewalMilliseconds : plan == .transfer ? 27_000_000 : 0)
             settings.core.lifecycles[0] = Story.lifecycle
+            if hasBuiltInIdleTime { settings.core.appsWithBuiltInIdleTime = [0] }
             settings.core.androidApps = [0]
             settings.core.appEnvironments[0] = AppEnvironments(other: .production)
             settings.core.startsPerDeviceHourMax = 1_000

@@ -50,7 +50,7 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     case audiences
     /// Cards are renewed every few seconds, while apps report tokens, ends and their lists of cards.
     case renewal
-    /// Events get default dates, idle activities end, and devices without a card get fallback notifications.
+    /// Events get default dates, idle activities end and are reopened, and devices without a card get fallbacks.
     case lifecycle
     /// Users are erased, and then a backup that has them is imported.
     case erasure

@@ -80,7 +80,7 @@ extension World {
     }
 
     /// Most worlds place only a few shards.
-    private func placedActivity(named stem: String) -> Key? {
+    func placedActivity(named stem: String) -> Key? {
         let placed = Set<UInt16>(shards)
         return (0..<10_000).lazy.compactMap { Key(app: Seat.apps[0], kind: .activity, name: "\(stem)-\($0)") }
             .first { placed.contains(shardNumber(of: $0)) }

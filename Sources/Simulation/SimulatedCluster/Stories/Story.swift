@@ -20,6 +20,7 @@ final class Story {
     private(set) var phones: [StoryPhone] = []
     private(set) var androids: [StoryAndroid] = []
     private(set) var activities: [StoryActivity] = []
+    var quietActivities: [QuietActivity] = []
     /// The export that is taken during the faults.
     private(set) var backup: StoryBackup?
     /// Whether the backend and the apps make no new requests.
@@ -109,6 +110,7 @@ final class Story {
             phone.step(clockError: clockError)
         }
         for android in androids { android.step() }
+        for activity in quietActivities { activity.step() }
         guard phones.allSatisfy({ $0.registeredAt != nil }), androids.allSatisfy(\.isRegistered) else { return }
         for activity in activities where activity !== erasedActivity || !phones[0].isActing { activity.step(&dice) }
         guard now >= backupAt, activities.allSatisfy({ $0.newest(before: now - clockError) != nil }) else { return }

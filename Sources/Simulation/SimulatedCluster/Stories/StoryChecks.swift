@@ -11,6 +11,9 @@ struct StoryChecks {
     /// Call it before the phones get the push.
     mutating func problem(with push: StoryPush) -> Checks.Problem? {
         if expectsSilence { return (.backupsAreComplete, "an import without `resume` has caused a push") }
+        if let quiet = story.quietActivities.first(where: { $0.token == push.address }) {
+            return quiet.problem(with: push).map { (.lifecycleIsKept, $0) }
+        }
         // A removal need not have a state. One that hits the wrong card shows at rest.
         if push.isRemoval { return nil }
         guard let activity = story.activities.first(where: { $0.index == push.activity }), let number = push.number,
@@ -35,6 +38,7 @@ struct StoryChecks {
     }
 
     func problemAtRest() -> Checks.Problem? {
+        if let text = story.quietActivities.lazy.compactMap(\.problemAtRest).first { return (.lifecycleIsKept, text) }
         for activity in story.activities {
             for phone in story.phones {
                 let found: [(Violation.Invariant, String?)] = [

@@ -15,6 +15,7 @@ extension World {
         let hasOwnPhones: Bool = NemesisPlan.stories.contains(scheme.plan)
         if hasOwnPhones, options.hasAndroid ?? own.chance(perMille: 400) { story.addAndroids(&own) }
         (self.story, storyChecks) = (story, hasOwnPhones ? StoryChecks(story: story) : nil)
+        story.quietActivities = makeQuietActivities(client: story.client)
         if scheme.plan == .futures {
             story.futures = Futures(
                 seed: seed, chaosMilliseconds: options.chaosMilliseconds, client: story.client, apple: &apple)
@@ -86,6 +87,9 @@ extension World {
         story.client.now = time
         story.client.receive(response)
         if let problem = story.client.problem { fail(problem.0, node, problem.1) }
+        if let text = story.quietActivities.lazy.compactMap(\.wrongResponse).first {
+            fail(.lifecycleIsKept, node, text)
+        }
         if let backends = story.backends { checkResponses(of: backends, node) }
     }
 

@@ -154,7 +154,7 @@ struct World {
             hasTightTurns: hasTightTurns, isOutlier: index == outlier(among: count),
             makesChannels: scheme.scenario.features?.contains(.makesChannels)
                 ?? (scheme.plan == .channels && ChannelLives.makesChannels(seed: seed)),
-            meshMinor: versions[index])
+            meshMinor: versions[index], hasBuiltInIdleTime: hasBuiltInIdleTime)
     }
 
     /// True in half of the seeds. In the plan `strain` each item stands for hundreds, so no turn could keep up.
