@@ -131,6 +131,11 @@ final class LoneNode {
         return responses()
     }
 
+    func submitAndTakeOneTurn(_ message: ProducerMessage) {
+        gateway.receive(.success(message), from: Connection(number: 1), core: core, now: now) { nil }
+        _ = responses(afterTurns: 1)
+    }
+
     /// Hands in a message that has waited in its door.
     func submit(_ message: ProducerMessage, afterMilliseconds age: BootTime) -> [String] {
         let since = now.boot - age
@@ -239,9 +244,9 @@ final class LoneNode {
     }
 
     /// What all connections hear within a moment.
-    func responses() -> [String] {
+    func responses(afterTurns count: Int = 3) -> [String] {
         obey()
-        for _ in 0..<3 { turn() }
+        for _ in 0..<count { turn() }
         defer { heard = [] }
         return heard
     }

@@ -34,6 +34,20 @@ extension CardLayer {
         return records.formerStarts.starts(on: name, in: keyState, mayLackUser: !input.isOutsideClaim)
     }
 
+    /// The devices of all former starts; nil if there may be more than `most`.
+    package func formerlyStartedDevices(in keyState: KeyState, atMost most: Int) -> [DeviceName]? {
+        let table: FormerStarts.Table? = records.formerStarts.tables[keyState]
+        let unread: [StartLedger] = records.formerStarts.backlogs.filter { $0.keyState == keyState }.map(\.ledger)
+        guard unread.reduce(table?.starts.count ?? 0, { $0 + $1.count }) <= most else { return nil }
+        let stored: [FormerStart] = table?.starts.all.map(\.value).filter { !$0.isOutdated(now: context.now) } ?? []
+        return stored.map(\.name) + unread.flatMap { $0.indices.map($0.device) }.filter(\.isNamed)
+    }
+
+    /// Whether the ledger of an earlier instance is still being read. Its rows must stay until then.
+    package func isReadingFormerStarts(ofRowKey rowKey: [UInt8]) -> Bool {
+        records.formerStarts.backlogs.contains { $0.keyState.rowKey == rowKey }
+    }
+
     /// Whether the newest instance has an audience, and that lacks the start's phone, which now calls itself `name`.
     package func isOutsideAudience(_ start: FormerStart, name: DeviceName, in keyState: KeyState) -> Bool {
         guard let plan = records.current(of: keyState), plan.anchor != nil else { return false }
@@ -97,8 +111,22 @@ extension CardLayer {
         if !read(&backlog, atMost: Self.formerRecordsAtOnce) { records.formerStarts.backlogs.append(backlog) }
     }
 
-    /// Reads one turn's share of the large ledgers whose instances are over.
+    /// Runs `forget`, which erases an activity. The former starts of users who are not erased pass to an activity of
+    /// the same name that has had no event, which is returned.
+    package func keepOthersFormerStarts(of keyState: KeyState, during forget: () -> Void) -> KeyState? {
+        let (rowKey, shard): ([UInt8], UInt16) = (keyState.rowKey, keyState.shard)
+        let kept: [FormerStart] = records.formerStarts.detach(from: keyState) {
+            !erasure.covers($0) && !$0.isOutdated(now: context.now)
+        }
+        forget()
+        guard !kept.isEmpty, let heir = events.keys.keyState(for: rowKey, in: shard) else { return nil }
+        records.formerStarts.hand(kept, to: heir)
+        return heir
+    }
+
+    /// Does one turn's share of writing the rows that waited, and of reading large ledgers whose instances are over.
     func continueFormerStarts() {
+        records.formerStarts.writeUnwritten(atMost: Self.formerRecordsPerTurn)
         guard var backlog = records.formerStarts.backlogs.popLast() else { return }
         if !read(&backlog, atMost: Self.formerRecordsPerTurn) { records.formerStarts.backlogs.append(backlog) }
     }
@@ -107,9 +135,7 @@ extension CardLayer {
     func loadFormerStarts(_ rows: StagedCards) -> [CardRemains] {
         var orphans = LargeMap<[UInt8], CardRemains>()
         for (shard, key, stored) in rows.formerStarts {
-            guard let keyState = events.keys.keyState(stored: key.activity, in: shard), keyState.newest != nil,
-                stored.instance < keyState.instance
-            else {
+            guard let keyState = activity(of: stored, rowKey: key.activity, in: shard) else {
                 let empty = CardRemains(rowKey: key.activity, shard: shard)
                 orphans.change(key.activity, from: empty) { $0.startRows.append(key) }
                 continue
@@ -119,6 +145,18 @@ extension CardLayer {
             records.formerStarts.load(start, of: keyState)
         }
         return orphans.all.map(\.value)
+    }
+
+    /// Nil if the start's activity was forgotten.
+    private func activity(of start: FormerStart, rowKey: [UInt8], in shard: UInt16) -> KeyState? {
+        guard start.hasKnownInstance else {
+            // After an erasure, such starts may be the activity's only rows.
+            let keyState: KeyState? = events.keys.keyState(for: rowKey, in: shard)
+            keyState?.noteUse(stored: start.since)
+            return keyState
+        }
+        guard let keyState = events.keys.keyState(stored: rowKey, in: shard), keyState.newest != nil else { return nil }
+        return start.instance < keyState.instance ? keyState : nil
     }
 
     /// Returns whether the whole ledger has been read.
@@ -133,7 +171,8 @@ extension CardLayer {
         let record: CardRecord = backlog.ledger.record(at: ordinal)
         guard record.lacksToken else { return }
         let start = FormerStart(
-            id: FormerStart.ID(plan: backlog.planID, number: UInt64(ordinal)), name: backlog.ledger.device(at: ordinal),
+            id: FormerStart.ID(plan: backlog.planID, number: backlog.firstNumber + UInt64(ordinal)),
+            name: backlog.ledger.device(at: ordinal),
             instance: backlog.ledger.instance, run: backlog.run, isLabeled: record.generation > 0,
             since: max(record.since, record.card?.sentAt ?? .zero))
         // The scan for an erased user may have passed the former starts before it has reached this ledger.

@@ -121,6 +121,7 @@ extension CardLayer {
     }
 
     package func delete(_ rest: inout CardRemains, atMost left: inout Int) {
+        guard !isReadingFormerStarts(ofRowKey: rest.rowKey) else { return left = 0 }
         let plan: StartPlan? = events.keys.keyState(stored: rest.rowKey, in: rest.shard).flatMap { records[$0] }
         while left > 0, let key = rest.startRows.popLast() {
             left -= 1

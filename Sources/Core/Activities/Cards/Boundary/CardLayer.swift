@@ -112,7 +112,7 @@ package final class CardLayer {
 
     /// When this layer next has work. Without `mayRelease`, only pending writes count.
     package func deadline(mayRelease: Bool) -> BootTime {
-        guard records.formerStarts.backlogs.isEmpty else { return context.now.boot }
+        guard !records.formerStarts.hasWork else { return context.now.boot }
         guard mayRelease else { return records.flushAt }
         let starts: BootTime = min(reconciler.deadline, reviewer.deadline, repeater.deadline, staleDates.deadline)
         return min(min(records.flushAt, starts), eventFallbacks.deadline, resender.deadline)

@@ -13,6 +13,10 @@ package struct FormerStart: Hashable {
     /// APNs may store a start for as long as iOS then runs its card.
     private static let keepMilliseconds: Int64 = 2 * Tolerance.lifetime
 
+    /// The `instance` of a start that no instance of today's activity is known to have sent: the activity was erased
+    /// since, or a failover has left only the pages of the start's ledger.
+    package static let unknownInstance: UInt32 = 0
+
     var id: ID
     var name: DeviceName
     package var instance: UInt32
@@ -23,6 +27,13 @@ package struct FormerStart: Hashable {
     var since: WallTime
     /// The `TokenRow.mark` of its token, once that has come. A retry of that registration must find the start again.
     package var tokenMark: UInt32?
+
+    package var hasKnownInstance: Bool { instance != Self.unknownInstance }
+
+    /// Whether both were read from the same device's record of the same instance.
+    func repeats(_ other: FormerStart) -> Bool {
+        name == other.name && (id.plan == other.id.plan || hasKnownInstance && instance == other.instance)
+    }
 
     func isOutdated(now: Moment) -> Bool { now.age(ofStored: since) > Self.keepMilliseconds }
 

@@ -5,7 +5,7 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 
-/// Keeps each activity's `FormerStart`s, and writes their rows if every node can read them.
+/// Keeps each activity's `FormerStart`s, and writes their rows once every node can read them.
 ///
 /// They need no timer. Each new one drops outdated ones, and the rest go with their activity.
 final class FormerStarts {
@@ -27,6 +27,8 @@ final class FormerStarts {
         let ledger: StartLedger
         let planID: UInt64
         let run: UInt64?
+        /// The `FormerStart.ID.number` of the ledger's first record.
+        var firstNumber: UInt64 = 0
         var position: Int = 0
     }
 
@@ -34,12 +36,17 @@ final class FormerStarts {
 
     private(set) var tables = LargeMap<KeyState, Table>()
     var backlogs: [Backlog] = []
+    /// For the tables whose rows are missing or outdated, how many of their first starts are still to be written.
+    private var unwritten = LargeMap<KeyState, Int>()
 
     private let context: OwnerContext
 
     init(context: OwnerContext) { self.context = context }
 
     private var isStored: Bool { context.featureLevel.supports(.formerStarts) }
+
+    /// Whether the next turn has ledgers to read or rows to write.
+    var hasWork: Bool { !backlogs.isEmpty || isStored && !unwritten.isEmpty }
 
     /// The starts that a token of this name may be of, oldest first. Its app may have left out the device or, if
     /// `mayLackUser`, the user. And a guest may have signed in since.
@@ -59,7 +66,7 @@ final class FormerStarts {
     @discardableResult func add(_ start: FormerStart, to keyState: KeyState) -> Bool {
         if let table = tables[keyState] {
             let own: [FormerStart] = starts(ofHolderOf: start.name, in: table)
-            guard !own.contains(where: { $0.name == start.name && $0.instance == start.instance }) else { return false }
+            guard !own.contains(where: start.repeats) else { return false }
             if own.count >= Self.perHolderMax { remove(own[0], from: table) }
             sweep(table)
         }
@@ -86,8 +93,8 @@ final class FormerStarts {
         table.starts.removeValue(forKey: start.id)
         table.byHolder.change(holder, from: []) { $0.removeAll { $0 == start.id } }
         table.byHolder.removeValue(forKey: holder, if: \.isEmpty)
-        if table.starts.isEmpty { tables.removeValue(forKey: table.keyState) }
         write(nil, as: start.id, of: table.keyState)
+        if table.starts.isEmpty { drop(table.keyState) }
     }
 
     func rowKeys(of keyState: KeyState) -> [StartRowKey] {
@@ -98,6 +105,49 @@ final class FormerStarts {
     /// Drops an activity's former starts from memory. Their rows stay.
     func unload(_ keyState: KeyState) {
         backlogs.removeAll { $0.keyState == keyState }
+        drop(keyState)
+    }
+
+    /// Drops an activity's former starts from memory, and returns those that `keeps` chooses. Only their rows stay.
+    func detach(from keyState: KeyState, where keeps: (FormerStart) -> Bool) -> [FormerStart] {
+        let all: [FormerStart] = tables[keyState]?.starts.all.map(\.value) ?? []
+        guard all.contains(where: keeps) else { return [] }
+        for start in all where !keeps(start) { write(nil, as: start.id, of: keyState) }
+        drop(keyState)
+        return all.filter(keeps)
+    }
+
+    /// Gives the starts from `detach` to the activity that has replaced theirs.
+    func hand(_ starts: [FormerStart], to keyState: KeyState) {
+        for var start in starts {
+            start.instance = FormerStart.unknownInstance
+            load(start, of: keyState)
+        }
+        unwritten.updateValue(starts.count, forKey: keyState)
+    }
+
+    /// Writes up to `count` of the rows that are missing or outdated. A table is read backward, so that changes in
+    /// between make it skip nothing.
+    func writeUnwritten(atMost count: Int) {
+        var left: Int = count
+        while isStored, left > 0, !unwritten.isEmpty {
+            let (keyState, end): (KeyState, Int) = unwritten.entry(at: unwritten.count - 1)
+            unwritten.removeValue(forKey: keyState)
+            left -= 1
+            // The rows of a shard that is being handed off are final.
+            guard let table = tables[keyState], context.shards.releases(keyState.shard) else { continue }
+            let positions: Range<Int> = (0..<min(end, table.starts.count)).suffix(left + 1)
+            for position in positions {
+                let start: FormerStart = table.starts.entry(at: position).value
+                write(start.bytes, as: start.id, of: keyState)
+            }
+            left -= positions.count
+            if positions.lowerBound > 0 { unwritten.updateValue(positions.lowerBound, forKey: keyState) }
+        }
+    }
+
+    private func drop(_ keyState: KeyState) {
+        unwritten.removeValue(forKey: keyState)
         // An erasure may still be scanning the table.
         tables.removeValue(forKey: keyState)?.starts = LargeMap()
     }
@@ -117,8 +167,11 @@ final class FormerStarts {
     }
 
     private func write(_ value: [UInt8]?, as id: FormerStart.ID, of keyState: KeyState) {
-        guard isStored else { return }
-        context.buffer.write(keyState, .startPlan, Self.rowKey(id, of: keyState).bytes, value)
+        if isStored {
+            context.buffer.write(keyState, .startPlan, Self.rowKey(id, of: keyState).bytes, value)
+        } else if value != nil {
+            unwritten.updateValue(.max, forKey: keyState)
+        }
     }
 
     private static func rowKey(_ id: FormerStart.ID, of keyState: KeyState) -> StartRowKey {

@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCoreTypes
+import CarillonDelivery
 import CarillonDevices
 import CarillonKeys
 import CarillonPrimitives
@@ -42,7 +43,10 @@ struct StartLoader {
             var rest = CardRemains(rowKey: activity, shard: rows.shard)
             rest.starts = rows.starts.filter { $0.instance != keyState?.instance }
             rest.startRows = rows.parts.map(\.key).filter { $0.plan != id }
-            if let keyState { load(rows, into: records.plan(of: keyState, id: id), &summary) }
+            if let keyState {
+                load(rows, into: records.plan(of: keyState, id: id), &summary)
+                resumeFormerLedgers(in: rows, of: keyState, currentPlan: id)
+            }
             return rest.starts.isEmpty && rest.startRows.isEmpty ? nil : rest
         }
     }
@@ -138,19 +142,45 @@ struct StartLoader {
     }
 
     private func loadPage(_ number: UInt64, names: [UInt8], states: [UInt8], into plan: StartPlan) -> Bool {
+        let first: Int = plan.ledger.count
+        guard Self.appendPage(names: names, states: states, to: &plan.ledger) else { return false }
+        plan.pages.load(number: number, ordinals: first..<plan.ledger.count)
+        return true
+    }
+
+    /// Reads the pages of earlier instances again, because the former owner may not have kept all their former starts.
+    private func resumeFormerLedgers(in rows: Rows, of keyState: KeyState, currentPlan: UInt64?) {
+        guard keyState.newest != nil, keyState.instance > 1 else { return }
+        let parts = rows.parts.filter { $0.key.plan != currentPlan }.sorted { $0.key.number < $1.key.number }
+        for planID in Set(parts.map(\.key.plan)).sorted() {
+            let names = parts.filter { $0.key.plan == planID && $0.key.part == .names }
+            let states = parts.filter { $0.key.plan == planID && $0.key.part == .states }
+            var ledger = StartLedger(app: keyState.account.app, instance: FormerStart.unknownInstance)
+            for (names, states) in zip(names, states) where names.key.number == states.key.number {
+                _ = Self.appendPage(names: names.row.value ?? [], states: states.row.value ?? [], to: &ledger)
+            }
+            guard !ledger.isEmpty else { continue }
+            // The ordinals differ from the former owner's, so they get numbers of their own.
+            records.formerStarts.backlogs.append(
+                FormerStarts.Backlog(keyState: keyState, ledger: ledger, planID: planID, run: nil, firstNumber: 1 << 32)
+            )
+        }
+    }
+
+    /// Returns false if the page is corrupt.
+    private static func appendPage(names: [UInt8], states: [UInt8], to ledger: inout StartLedger) -> Bool {
         guard let ranges = StartPageRows.decodeNames(names), let (states, cards) = StartPageRows.decodeStates(states),
             ranges.count == states.count
         else { return false }
-        plan.pages.load(number: number, ordinals: plan.ledger.count..<plan.ledger.count + ranges.count)
-        let first: Int = plan.ledger.count
+        let first: Int = ledger.count
         names.withUnsafeBytes { bytes in
             for (name, status) in zip(ranges, states) {
-                plan.ledger.append(
+                ledger.append(
                     user: UnsafeRawBufferPointer(rebasing: bytes[name.user]),
                     device: UnsafeRawBufferPointer(rebasing: bytes[name.device]), status)
             }
         }
-        for (ordinal, card) in zip(first..., cards) { plan.ledger.setCard(card, at: ordinal) }
+        for (ordinal, card) in zip(first..., cards) { ledger.setCard(card, at: ordinal) }
         return true
     }
 

@@ -41,7 +41,7 @@ struct SplitPlanner {
         let shards: [UInt16] = Self.choose(
             from: context.shardsByOwner(), atLeast: settings.countMin,
             seed: SipHash.hash(keyState.stem.bytes, seed: (UInt64(truncatingIfNeeded: id), 0)))
-        guard !shards.isEmpty, case let residents = homes(in: keyState), residents.count <= most else { return nil }
+        guard !shards.isEmpty, let residents = homes(in: keyState, atMost: most) else { return nil }
         return AudienceSplit(id: id, shards: shards, residents: residents)
     }
 
@@ -85,7 +85,9 @@ struct SplitPlanner {
         }
     }
 
-    private func homes(in keyState: KeyState) -> Set<UInt32> {
+    /// The homes of the devices that the activity knows, and so must go on serving; nil if there are more than `most`.
+    private func homes(in keyState: KeyState, atMost most: Int) -> Set<UInt32>? {
+        guard let formerlyStarted = cards.formerlyStartedDevices(in: keyState, atMost: most) else { return nil }
         var homes: Set<UInt32> = []
         func add(_ name: DeviceName, token: [UInt8]) {
             homes.insert(registry.table.home(of: name, token: token))
@@ -95,11 +97,12 @@ struct SplitPlanner {
             homes.insert(AudienceSplit.home(user: name.user[...], device: name.device[...]))
         }
         for start in cards.queries.starts(of: keyState) where start.name.isNamed { add(start.name, token: []) }
+        for name in formerlyStarted { add(name, token: []) }
         let active = keyState.subscribers.tokensByInstance.joined().map(\.destination)
         for token in active + events.tokens.quarantine.destinations(of: keyState) {
             guard let row = events.tokens.active[token]?.row ?? events.tokens.quarantine[token]?.row else { continue }
             add(row.deviceName(app: token.app), token: token.address)
         }
-        return homes
+        return homes.count <= most ? homes : nil
     }
 }

@@ -5,7 +5,7 @@ import CarillonDelivery
 package import CarillonDevices
 package import CarillonEvents
 package import CarillonKeys
-import CarillonPrimitives
+package import CarillonPrimitives
 package import CarillonRows
 package import Wire
 
@@ -50,7 +50,7 @@ package final class Retention {
     private var secondLookMilliseconds: Int64 { min(600_000, context.settings.activityKeepMilliseconds / 4) }
 
     /// Records an event or a registration as the key's last use.
-    func noteUse(_ keyState: KeyState, notBefore: WallTime? = nil) {
+    package func noteUse(_ keyState: KeyState, notBefore: WallTime? = nil) {
         keyState.noteUse(now: now, notBefore: notBefore)
         if !keyState.lifetime.isWatched { watchAge(keyState) }
     }

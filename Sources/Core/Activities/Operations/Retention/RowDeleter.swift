@@ -33,7 +33,7 @@ package final class RowDeleter {
         }
         var rest = rest
         var left = Int.max
-        delete(&rest, &left)
+        if !delete(&rest, &left) { deletions.append(rest) }
     }
 
     /// Deletes the next batch of queued rows, if the pause after the last batch is over. Call it once in each turn.
@@ -47,7 +47,7 @@ package final class RowDeleter {
     }
 
     /// Deletes up to `left` rows, and subtracts them from it. Returns true if the deletion is complete.
-    @discardableResult private func delete(_ rest: inout Remains, _ left: inout Int) -> Bool {
+    private func delete(_ rest: inout Remains, _ left: inout Int) -> Bool {
         if var rows = rest.cards.take() {
             cards.delete(&rows, atMost: &left)
             rest.cards = rows

@@ -78,8 +78,10 @@ package final class Registrar {
             keyState, registrant: events.tokens.active[destination]?.producer ?? held?.row.producer, for: producer)
     }
 
-    private func checkPhone(_ input: RegisterInput, instance: UInt32, _ keyState: KeyState?) throws(Refusal) {
+    private func checkPhone(_ input: RegisterInput, _ placement: TokenPlacement, in keyState: KeyState?) throws(Refusal)
+    {
         if let fault = phones.refusal(ofOthers: input) { throw Refusal(fault) }
+        guard case .join(let instance) = placement else { return }
         // Before the first event a token sets the activity's instance, which would cut off the other subscribers.
         guard input.run == nil, keyState?.newest == nil, instance != keyState?.instance ?? 1 else { return }
         throw Refusal(.overloaded, "instance \(instance) has no event yet; register again later", at: "instance")
@@ -154,7 +156,7 @@ package final class Registrar {
         if let detail = confusion(in: input) { throw Refusal(.badField, detail, at: "token") }
         // Apply a pending sign-out first, so that a token which it covers is not renewed as a known one.
         if signOuts.hasWork, let known = events.tokens.active[input.destination] { signOuts.stopIfSignedOut(known) }
-        if input.producer.isOfPhones { try checkPhone(input, instance: placement.instance, keyState) }
+        if input.producer.isOfPhones { try checkPhone(input, placement, in: keyState) }
         placer.noteTokenOfFormerStart()
         if let keyState, let reply = admitIfKnown(input, placement, keyState) { return reply }
         return try admitNew(newToken(placer, placement, keyState), keyState)

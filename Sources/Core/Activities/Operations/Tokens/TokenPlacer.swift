@@ -63,7 +63,8 @@ struct TokenPlacer {
             ?? starts.last { start in
                 let isStartedByApp: Bool = start.isLabeled && input.generation == 0
                 let fitsRun: Bool = input.run == nil || input.run == start.run
-                let fitsInstance: Bool = input.instance == nil || input.instance == start.instance
+                let fitsInstance: Bool =
+                    input.instance == nil || input.instance == start.instance || !start.hasKnownInstance
                 // A restart gives a device a second card, whose token shows by its generation that it was pushed.
                 let mayLackToken: Bool = start.tokenMark == nil || input.generation ?? 0 > 0
                 return mayLackToken && !isStartedByApp && fitsRun && fitsInstance
@@ -72,10 +73,11 @@ struct TokenPlacer {
 
     /// Ends the card of an earlier run whose token names nothing, where it would get the states of other users.
     private mutating func keepFromOthersRun(in keyState: KeyState) {
-        guard let formerStart, input.run == nil, input.instance == nil, !mayJoinNewest(formerStart, keyState) else {
-            return
-        }
-        guard keyState.takesTokens(of: formerStart.instance) else { return end() }
+        guard let formerStart, input.run == nil else { return }
+        // After an erasure the instances count from 1 again, so the card's own number may be another run's.
+        let namesItsInstance: Bool = input.instance != nil && formerStart.hasKnownInstance
+        guard !namesItsInstance, !mayJoinNewest(formerStart, keyState) else { return }
+        guard formerStart.hasKnownInstance, keyState.takesTokens(of: formerStart.instance) else { return end() }
         placementByStart = .join(formerStart.instance)
     }
 
@@ -85,8 +87,8 @@ struct TokenPlacer {
     private func mayJoinNewest(_ start: FormerStart, _ keyState: KeyState) -> Bool {
         guard !isRetry else { return false }
         if cards.awaitsToken(of: input.deviceName, in: keyState) { return true }
-        // After an end, the token would wait for a run whose audience nobody knows yet.
-        guard !keyState.isOver(keyState.instance, now: now) else { return false }
+        // Without an open run, the token would wait for one whose audience nobody knows yet.
+        guard keyState.newest != nil, !keyState.isOver(keyState.instance, now: now) else { return false }
         return !cards.isOutsideAudience(start, name: input.deviceName, in: keyState)
     }
 

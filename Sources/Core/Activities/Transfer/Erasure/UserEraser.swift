@@ -150,6 +150,8 @@ package final class UserEraser {
     private func erase(from keyState: KeyState, removal: () -> Void) {
         guard keyState.isUsed, mayChange(keyState.shard), !ends.isClosing(keyState) else { return }
         assert(context.shards.releases(keyState.shard), "the shard is loading or moving")
+        // Other users' former starts must be known before the activity may go. Another pass follows.
+        guard !cards.isReadingFormerStarts(ofRowKey: keyState.rowKey) else { return scanned = nil }
         guard scope.coversWhole(keyState) else { return removal() }
         tokens(of: keyState).forEach(removeCard)
         if events.signOutEnds.isSending(in: keyState) { ends.close(keyState) } else { forget(keyState) }
@@ -173,7 +175,10 @@ package final class UserEraser {
 
     private func forget(_ keyState: KeyState) {
         events.settler.logFeed.recordErasure(of: keyState.key)
-        retention.forget(keyState, unoffered: .superseded)
+        let heir: KeyState? = cards.keepOthersFormerStarts(of: keyState) {
+            retention.forget(keyState, unoffered: .superseded)
+        }
+        if let heir { retention.noteUse(heir) }
     }
 
     /// Whether the shard may be changed now. If it is loading or moving, this returns false and arranges another scan.

@@ -68,7 +68,8 @@ extension RecordImporter {
         }
         guard start.instance <= keyState.instance else { throw conflict(keyState, start.instance) }
         let device = DeviceName(app: keyState.account.app, user: start.user, device: start.device)
-        if start.instance < keyState.instance, keyState.newest != nil {
+        let isOfEarlierInstance: Bool = start.instance < keyState.instance && keyState.newest != nil
+        if isOfEarlierInstance || start.instance == FormerStart.unknownInstance {
             guard !options.isDryRun, !registry.wasErased(device, since: erasableTime(of: start)) else { return false }
             return cards.importer.add(former: start, as: state, to: keyState)
         }

@@ -133,14 +133,69 @@ import Wire
         #expect((try poller.cluster.report() != nil) == request.contains("erase"))
     }
 
-    @Test func theStartIsNotStoredUntilTheUpgradeIsComplete() throws {
+    @Test func theStartIsStoredOnceTheUpgradeIsComplete() throws {
         try put(run: 1, for: 50)
         let call = try poller.cluster.request(
             #""put","activity":"match""#, lines: [#"{"state":{},"run":2,"users":["u60"],"attributes_type":"T"}"#])
         _ = poller.node.submit(beforeUpgrade: call, level: .release010)
         poller.wait(seconds: 1)
         #expect(!hasStoredUser())
+        poller.node.core.owner.featureLevel = .newest
+        poller.wait(seconds: 1)
+        poller.cluster.moveAll()
         #expect(try poller.startCard(51, user: 50) == 0)
+    }
+
+    @Test func theStartOutlastsASplit() throws {
+        try passToOtherUser()
+        try poller.cluster.addTokens(1..<31)
+        try #require(poller.cluster.split != nil)
+        _ = pushes()
+        try poller.startCard(51, user: 50)
+        try put(run: 2, for: 60, state: 3)
+        #expect(pushes().filter { $0.hasPrefix("51 ") } == ["51 end 1"])
+    }
+
+    @Test(arguments: ["", #","instance":1,"generation":1"#], [false, true])
+    func theStartOutlastsTheErasureOfTheNextUser(fields: String, isOpen: Bool) throws {
+        try poller.cluster.addFollowers(70..<71)
+        try passToOtherUser()
+        try poller.cluster.ask(#""devices","action":"erase","user":"u60""#)
+        poller.wait(seconds: 3)
+        let kinds = poller.node.rows(of: poller.cluster.key).filter { $0.value != nil }.map(\.kind)
+        #expect(kinds.count { $0 == StoredKind.startPlan.rawValue } == 1 && !kinds.contains(StoredKind.record.rawValue))
+        poller.cluster.moveAll()
+        if isOpen { try put(run: 3, for: 70) }
+        try poller.startCard(51, user: 50, fields)
+        try put(run: 3, for: 70, state: 4)
+        #expect(pushes() == ["51 end"])
+    }
+
+    @Test func whatAnErasureLeavesForOthersIsForgottenInTime() throws {
+        try passToOtherUser()
+        try poller.cluster.ask(#""devices","action":"erase","user":"u60""#)
+        poller.wait(seconds: 3)
+        #expect(hasStoredUser())
+        poller.wait(seconds: 13 * 3_600)
+        #expect(!hasStoredUser())
+    }
+
+    @Test func aFailoverWhileALargeAudienceIsReadLosesNoStart() throws {
+        let large = try Poller { $0.partitions.threshold = 10_000 }
+        for first in [1, 901, 1_801] { try large.cluster.addFollowers(first..<first + 900) }
+        try large.put(1, #""run":1,"topics":["t"],"attributes_type":"T""#)
+        large.wait(seconds: 10)
+        let call = try large.cluster.request(
+            #""put","activity":"match""#, lines: [#"{"state":{},"run":2,"users":["other"],"attributes_type":"T"}"#])
+        large.node.submitAndTakeOneTurn(call)
+        let stored = large.node.rows(of: large.cluster.key).count { $0.value != nil }
+        try #require((256..<2_700).contains(stored))
+        large.cluster.moveAll()
+        _ = large.pushes()
+        for first in [1, 901, 1_801] { try large.cluster.addTokens(first..<first + 900) }
+        let pushes = large.pushes()
+        #expect(pushes.count == 2_700)
+        #expect(pushes.count { !$0.contains("end") } == 0)
     }
 
     @Test func everyDeviceOfALargeAudienceIsKept() throws {
