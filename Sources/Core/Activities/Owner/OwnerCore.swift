@@ -25,7 +25,7 @@ package import Wire
 /// - An acknowledgment or an offer is emitted only after the rows that it depends on are committed.
 /// - No key gets a turn to send while the node lacks a lease, its disk is failing or the lanes are full.
 ///
-/// This type only routes inputs and orders the steps of a turn. Each part changes its own state, and knows only parts
+/// This type only routes inputs and orders the phases of a turn. Each part changes its own state, and knows only parts
 /// that `init` creates before it.
 package final class OwnerCore {
     package let loader: ShardLoader
@@ -41,27 +41,27 @@ package final class OwnerCore {
     let cards: CardLayer
     let fullPhones: FullPhones
     let rivals: RivalFinder
-    private let devices: DeviceRequests
+    let devices: DeviceRequests
     let retention: Retention
-    private let signOuts: SignOutEnforcer
-    private let publisher: Publisher
-    private let putter: Putter
+    let signOuts: SignOutEnforcer
+    let publisher: Publisher
+    let putter: Putter
     private let waitingCards: WaitingCards
-    private let waitingTokens: WaitingTokens
+    let waitingTokens: WaitingTokens
     private let adminEnds: AdminEnds
     private let channelRepairs: ChannelRepairs
-    private let resumer: Resumer
-    private let partitions: PartitionLayer
+    let resumer: Resumer
+    let partitions: PartitionLayer
     let partRequests: PartRequests
-    private let releaser: Releaser
+    let releaser: Releaser
     private let registrar: Registrar
     private let remover: TokenRemover
     private let channels: ChannelUpdater
     private let queries: KeyQueries
-    private let lister: ActivityLister
-    private let eraser: UserEraser
-    private let transfers: Transfers
-    private var replicaExport: ReplicaExport
+    let lister: ActivityLister
+    let eraser: UserEraser
+    let transfers: Transfers
+    var replicaExport: ReplicaExport
 
     /// Makes a core that owns no shards yet. `shardSeed` is the cluster's seed for hashing keys to shards.
     package init(
@@ -121,7 +121,7 @@ package final class OwnerCore {
         replicaExport = ReplicaExport(context: context, registry: registry, keys: events.keys, served: served)
     }
 
-    private var now: Moment { context.now }
+    var now: Moment { context.now }
 
     /// A counter that rises whenever an erasure of a user is added, loaded or expired on this node.
     package var erasureRevision: Int { registry.erasures.revision }
@@ -142,7 +142,7 @@ package final class OwnerCore {
         }
     }
 
-    private func serve(_ input: OwnerInput) {
+    func serve(_ input: OwnerInput) {
         switch input {
         case .forPart(let request): if partRequests.admits(request) { serve(request) }
         case .partitionMessage(let bytes):
@@ -224,78 +224,6 @@ package final class OwnerCore {
         context.now = now
         transfers.respond(to: origin, with: replicaExport.page(at: cursor, of: replicas), at: cursor)
     }
-
-    /// Ends a turn: releases what is due and closes the batch. Call it after the inputs of every turn, and when
-    /// `nextDeadline` passes.
-    package func endTurn(now: Moment) {
-        context.now = now
-        for step in Self.steps where !step.releases || releaser.mayRelease { step.run(self) }
-    }
-
-    /// When a turn is due even if nothing happens.
-    package var nextDeadline: BootTime? {
-        let mayRelease: Bool = releaser.mayRelease
-        var next: BootTime = .distantFuture
-        for step in Self.steps where !step.releases || mayRelease {
-            next = min(next, step.deadline?(self) ?? .distantFuture)
-        }
-        return next == .distantFuture ? nil : next
-    }
-
-    private static let steps: [TurnStep] = [
-        TurnStep { $0.context.buffer.watchForStuckShards(now: $0.now) },
-        // Registry changes, sign-outs and erasures come before anything is sent, so no push goes to a user who left.
-        TurnStep({ $0.cards.recall(from: $0.devices.endTurn()) }, due: { $0.atOnce(if: $0.devices.hasWork) }),
-        TurnStep { $0.putter.endTurn() },
-        TurnStep({ $0.handoff.endTurn() }, due: { $0.soon(if: $0.events.handoff.hasRecalled) }),
-        TurnStep { $0.partitions.readMessages() },
-        TurnStep(
-            { for request in $0.partRequests.takeReady() { $0.serve(.forPart(request)) } },
-            due: { $0.partRequests.deadline }),
-        TurnStep { $0.events.rejections.tryTokens() },
-        TurnStep { $0.registry.renewUsedTokens() },
-        TurnStep(
-            { $0.signOuts.endTurn() },
-            due: { min($0.atOnce(if: $0.signOuts.hasWork), $0.events.signOutEnds.deadline) }),
-        TurnStep(
-            { if !$0.context.buffer.storeIsFailing { $0.eraser.step(now: $0.now.boot) } },
-            due: { $0.context.buffer.storeIsFailing ? .distantFuture : max($0.eraser.deadline, $0.now.boot) }),
-        TurnStep({ $0.waitingTokens.takeTurn() }, due: { $0.waitingTokens.deadline }),
-        TurnStep({ $0.rivals.takeTurn() }, due: { $0.rivals.deadline }),
-        TurnStep({ $0.fullPhones.takeTurn() }, due: { $0.fullPhones.deadline }),
-        TurnStep({ $0.cards.followRegistry() }, due: { $0.soon(if: $0.cards.isBehindRegistry) }),
-        // Before the steps that release, so that a new channel gets no state of a former one.
-        TurnStep { $0.retention.forgetFormerChannelsWithLaterDates() },
-        TurnStep(releases: true, { $0.resumer.resumeKeys() }, due: { $0.resumer.deadline }),
-        // Before `releaseDue` and `partitions.endTurn`, so that a due entry leaves in this turn.
-        TurnStep(releases: true, { $0.publisher.publishDue() }, due: { $0.events.timers.deadline(now: $0.now) }),
-        TurnStep(
-            releases: true, { $0.releaser.releaseDue() },
-            due: { min($0.events.scheduler.deadline, $0.events.reminders.deadline, $0.events.repeats.deadline) }),
-        TurnStep(releases: true) { $0.events.settler.settleExpired() },
-        TurnStep { $0.retention.forgetUnused() },
-        TurnStep({ $0.partitions.endTurn() }, due: { $0.partitions.deadline }),
-        // After the steps that forget keys.
-        TurnStep { $0.retention.withdrawForgotten() },
-        TurnStep(
-            { $0.cards.endTurn(mayRelease: $0.releaser.mayRelease) },
-            due: { $0.cards.deadline(mayRelease: $0.releaser.mayRelease) }),
-        TurnStep { $0.events.keys.repeatLostChannels() },
-        TurnStep(
-            { $0.retention.deleter.deleteRemains() }, due: { $0.retention.deleter.remainsDeadline ?? .distantFuture }),
-        TurnStep({ $0.registry.endTurn() }, due: { $0.soon(if: $0.registry.hasMoreToFree) }),
-        TurnStep({ $0.events.tokens.freeSome() }, due: { $0.soon(if: $0.events.tokens.active.hasMoreToFree) }),
-        // The last step that writes rows.
-        TurnStep({ $0.events.writer.flush() }, due: { $0.events.writer.settlementDeadline }),
-        TurnStep { $0.context.buffer.closeBatch() },
-        TurnStep { $0.replicaExport.expire(now: $0.now.boot) },
-        TurnStep { $0.transfers.endTurn() },
-        TurnStep { $0.lister.endTurn() },
-    ]
-
-    private func atOnce(if hasWork: Bool) -> BootTime { hasWork ? now.boot : .distantFuture }
-
-    private func soon(if hasWork: Bool) -> BootTime { hasWork ? now.boot + 1 : .distantFuture }
 
     /// The request's origin if it is about a shard that has stopped committing; otherwise nil. Such a request is
     /// refused, because its response would wait in the `Gate` long after the caller has timed out.

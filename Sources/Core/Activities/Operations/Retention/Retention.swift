@@ -45,6 +45,12 @@ package final class Retention {
 
     private var now: Moment { context.now }
 
+    /// Whether `forgetFormerChannelsWithLaterDates` has keys to check.
+    package var mayHoldFormerChannels: Bool { !aheadOfCatalog.isEmpty }
+
+    /// Whether `withdrawForgotten` has offers to withdraw.
+    package var hasOffersToWithdraw: Bool { !forgottenKeyHandles.isEmpty }
+
     /// The minimum time for which a newly loaded key is kept before its age is checked. By then a wrong clock has been
     /// corrected or has cost the node its lease.
     private var secondLookMilliseconds: Int64 { min(600_000, context.settings.activityKeepMilliseconds / 4) }
