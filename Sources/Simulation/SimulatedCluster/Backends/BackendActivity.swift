@@ -44,6 +44,11 @@ final class BackendActivity {
         return style.cards == .startedForUsers || context.use.drawn.contains(.olderNodes)
     }
 
+    /// Whether the audience of a run after `run` has so far included the user at this place.
+    func hasIncluded(place: Int, after run: Int) -> Bool {
+        feed.readings.contains { $0.run > run && place < style.audienceSize(at: $0) }
+    }
+
     /// The run that the cluster has acknowledged, and the one that the data has reached.
     private var openRuns: Set<Int> { [caller.openedRun, feed.readings.last?.run ?? 1] }
 

@@ -186,6 +186,12 @@ final class BackendPhone {
         }
     }
 
+    /// A backend forwards a late token with just its user and device, if no later run has included that user so far.
+    private func omitsRun(of card: PhoneCards.Card, in activity: BackendActivity) -> Bool {
+        kind.app == .forwarding && card.origin != nil && card.run < activity.caller.openedRun
+            && !activity.hasIncluded(place: place, after: card.run)
+    }
+
     /// Returns false if the backend does not know the card's instance yet.
     private func registerToken(of card: PhoneCards.Card, in activity: BackendActivity, namesRun: Bool = true) -> Bool {
         var label: (instance: UInt32, generation: UInt16?)? = card.origin?.label.map { ($0.instance, $0.generation) }
@@ -195,6 +201,8 @@ final class BackendPhone {
                 card.origin == nil ? events.instance : card.origin?.start.flatMap { events.instancesByStart[$0] }
             label = label ?? known.map { ($0, nil) }
             guard label != nil else { return false }
+        } else if omitsRun(of: card, in: activity) {
+            label = nil
         } else if namesRun, activity.style.namesRuns, kind.app == .forwarding || label == nil && card.origin != nil {
             run = BackendStyle.run(card.run)
             // A renewal ends the old card only if the new token says which one it is.
@@ -205,6 +213,7 @@ final class BackendPhone {
         var registration = Registration(target: target, token: token, user: user, device: "d")
         (registration.generation, registration.run) = (label?.generation, run)
         card.binding = label != nil && card.origin != nil ? .instance : run.isEmpty ? .none : .run
+        card.isTokenLate = card.origin != nil && card.run < activity.caller.openedRun
         send(registration, of: card, in: activity)
         return true
     }

@@ -32,6 +32,8 @@ final class PhoneCards {
         /// Whether it may stay beside another card of a run that includes its user (Docs/Put.md). Its token has named
         /// neither instance nor run, or only a run whose cards may have been removed before.
         var mayBeSurplus: Bool = false
+        /// Whether a push has started it, and a later run was open when its token was sent.
+        var isTokenLate: Bool = false
         /// When its token was acknowledged.
         var registeredAt: Int64?
         /// The alerts that it has sounded.
@@ -172,6 +174,9 @@ final class PhoneCards {
         if card.binding == .run, reading.run != card.run {
             return "gets run \(reading.run) on a card whose token names run \(card.run)"
         }
+        if isInOthersRun(card, getting: reading) {
+            return "gets run \(reading.run), which is not for its user, on a card of run \(card.run)"
+        }
         guard card.origin == nil else {
             guard card.binding == .instance, reading.run != card.run else { return nil }
             return "gets run \(reading.run) on a card of run \(card.run)"
@@ -181,6 +186,12 @@ final class PhoneCards {
             restartsAllowed(in: reading.run) == 0
         else { return nil }
         return "gets state \(reading.number) of an ended run on a new card"
+    }
+
+    /// Whether a pushed card, whose token has come late and named no run, has joined a run for other users.
+    private func isInOthersRun(_ card: Card, getting reading: Feed.Reading) -> Bool {
+        card.isTokenLate && card.binding == .none && reading.run > card.run
+            && !activity.hasIncluded(place: place, after: card.run) && !mayHaveUnknownStart(card)
     }
 
     private func sound(_ push: StoryPush, on reached: [Card]) -> String? {
@@ -219,9 +230,8 @@ final class PhoneCards {
 
     /// Until an upgrade is complete, only the shard's owner knows which starts of earlier runs lack their token.
     private func mayHaveUnknownStart(_ card: Card) -> Bool {
-        guard features.contains(.olderNodes), card.binding == .none, card.origin != nil, let end = card.registeredAt
-        else { return false }
-        return activity.interruptions.hasChangedOwner(from: card.startedAt, to: end)
+        guard features.contains(.olderNodes), card.binding == .none, card.origin != nil else { return false }
+        return activity.interruptions.hasChangedOwner(from: card.startedAt, to: card.registeredAt ?? now)
     }
 
     /// After a reset, the late token of a finished run looks like an early one, and is removed only after an hour.
