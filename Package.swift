@@ -1,12 +1,6 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-let features: [SwiftSetting] =
-    ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"].map { .enableUpcomingFeature($0) }
-// Only the test scripts turn warnings into errors, so that a newer compiler's warning cannot stop a user's build.
-let isTestBuild: Bool = Context.environment["CARILLON_FAST_TESTS"] != nil
-let strict: [SwiftSetting] = (isTestBuild ? [.treatAllWarnings(as: .error)] : []) + features
-
 // The modules, by their folder in Sources. Each may import those that it lists, and what those may import.
 // `--explicit-target-dependency-import-check error` refuses any other import (Docs/Internals/Architecture.md).
 
@@ -76,7 +70,7 @@ let clients: [Target] = folder(
     module("CarillonClient", ["Messaging", "Wire"]),
     .target(
         name: "CarillonKit", exclude: ["CarillonKit.podspec", "LICENSE", "Package.swift"],
-        resources: [.copy("PrivacyInfo.xcprivacy")], swiftSettings: features))
+        resources: [.copy("PrivacyInfo.xcprivacy")], swiftSettings: Compiler.features))
 
 let simulation: [Target] = folder(
     "Simulation",
@@ -95,20 +89,7 @@ let cli: [Target] = folder(
     module("Import", ["CarillonClient", "DeviceCSV", "Telemetry", "Terminal"]),
     .executableTarget(
         name: "carillon", dependencies: uses(["Import", "LocalCluster", "Node", "SimulatedCluster"]),
-        swiftSettings: strict, linkerSettings: [.linkedLibrary("jemalloc", .when(configuration: .release))]))
-
-// Without this, the compiler reads each module twice: once for its interface, and once for its code.
-let singlePass: String = "-no-emit-module-separately-wmo"
-
-// Optimization takes three quarters of a module's build time, and none of these runs per event, push or imported row.
-// A module that a library product needs cannot be listed: SwiftPM may refuse dependencies with unsafe flags.
-#if os(Linux)
-    let unoptimized: [String] = ["Configuration", "LocalCluster", "Overview", "Pages", "carillon"]
-    for target in server + simulation + cli where unoptimized.contains(where: target.name.hasSuffix) {
-        target.swiftSettings?.append(
-            .unsafeFlags(["-Onone", "-assert-config", "Release", singlePass], .when(configuration: .release)))
-    }
-#endif
+        swiftSettings: Compiler.strict, linkerSettings: [.linkedLibrary("jemalloc", .when(configuration: .release))]))
 
 // MARK: Tests
 
@@ -167,18 +148,33 @@ var suites: [Target] = testLayers.flatMap { $0 } + [tests("Tidy", [])]
 var tools: [Target] = [
     .target(
         name: "CarillonCoreFixtures", dependencies: uses(["Owner"]), path: "Tests/Core/CoreFixtures",
-        exclude: ["LoneNode"], swiftSettings: strict),
+        exclude: ["LoneNode"], swiftSettings: Compiler.strict),
     .target(
         name: "CarillonClockLiterals", dependencies: uses(["Primitives"]), path: "Tests/Core/ClockLiterals",
-        swiftSettings: strict),
+        swiftSettings: Compiler.strict),
 ]
+
+// MARK: Release builds
+
+// Without this, the compiler reads each module twice: once for its interface, and once for its code.
+let singlePass: String = "-no-emit-module-separately-wmo"
+
+// Optimization takes three quarters of a module's build time, and none of these runs per event, push or imported row.
+// A module that a library product needs cannot be listed: SwiftPM may refuse dependencies with unsafe flags.
+#if os(Linux)
+    let unoptimized: [String] = ["Configuration", "LocalCluster", "Overview", "Pages", "carillon"]
+    for target in server + simulation + cli where unoptimized.contains(where: target.name.hasSuffix) {
+        target.swiftSettings?.append(
+            .unsafeFlags(["-Onone", "-assert-config", "Release", singlePass], .when(configuration: .release)))
+    }
+#endif
 
 // MARK: Switches for development (Docs/Contributing.md)
 
 if let wanted = Context.environment["CARILLON_TESTS"]?.split(separator: ",") {
     suites.removeAll { suite in !wanted.contains { $0 + "Tests" == suite.name } }
 }
-if isTestBuild {
+if Compiler.isTestBuild {
     // One compiler process for a module repeats less work than many, but any change compiles all of the module again.
     let wholeModule: [String] = ["-whole-module-optimization", "-num-threads", "2", singlePass]
     for target in [formats, activities, core, io, server, clients, simulation, cli, suites, tools].joined() {
@@ -204,7 +200,7 @@ if Context.environment["CARILLON_FUZZER"] != nil {
     suites = [
         .executableTarget(
             name: "carillon-fuzzer", dependencies: uses(decoders), path: "Tests/Formats/DecoderTests",
-            exclude: ["Inputs", "KeptInputTests.swift"], swiftSettings: strict)
+            exclude: ["Inputs", "KeptInputTests.swift"], swiftSettings: Compiler.strict)
     ]
 }
 // Benchmarks need rapidjson and a C server that no user needs.
@@ -215,7 +211,7 @@ if Context.environment["CARILLON_BENCHMARKS"] != nil {
             name: "carillon-bench",
             dependencies: [.target(name: "CBaseline")]
                 + uses(["APNs", "Cluster", "CoreFixtures", "LocalCluster", "Storage", "Web"]),
-            path: "Tests/Benchmarks/carillon-bench", swiftSettings: strict),
+            path: "Tests/Benchmarks/carillon-bench", swiftSettings: Compiler.strict),
     ]
 }
 
@@ -246,6 +242,14 @@ for target in package.targets {
 
 // MARK: Helpers
 
+enum Compiler {
+    static let isTestBuild: Bool = Context.environment["CARILLON_FAST_TESTS"] != nil
+    static let features: [SwiftSetting] =
+        ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"].map { .enableUpcomingFeature($0) }
+    /// Only the test scripts turn warnings into errors, so that a newer compiler's warning cannot stop a user's build.
+    static let strict: [SwiftSetting] = (isTestBuild ? [.treatAllWarnings(as: .error)] : []) + features
+}
+
 /// SwiftPM refuses an app in which two packages have a target of one name, so the folder `Storage` is imported as
 /// `CarillonStorage`. Modules that released programs can import keep their names, and so does each C module.
 func targetName(_ folder: String) -> String {
@@ -258,7 +262,7 @@ func uses(_ names: [String]) -> [Target.Dependency] { names.map { .target(name: 
 func module(_ name: String, _ dependencies: [String] = [], embeds: [String] = []) -> Target {
     .target(
         name: targetName(name), dependencies: uses(dependencies), path: name,
-        resources: embeds.map { .embedInCode("Assets/\($0)") }, swiftSettings: strict)
+        resources: embeds.map { .embedInCode("Assets/\($0)") }, swiftSettings: Compiler.strict)
 }
 
 func folder(_ path: String, _ targets: Target...) -> [Target] {
@@ -275,5 +279,6 @@ func tests(_ name: String, _ dependencies: [String], copies: [String] = [], excl
     // Indexing both CLinux and Foundation's Glibc would find that their declarations differ.
     .testTarget(
         name: name + "Tests", dependencies: uses(dependencies + ["Randomness"]), exclude: excludes,
-        resources: copies.map(Resource.copy), swiftSettings: strict + [.unsafeFlags(["-index-ignore-system-modules"])])
+        resources: copies.map(Resource.copy),
+        swiftSettings: Compiler.strict + [.unsafeFlags(["-index-ignore-system-modules"])])
 }
