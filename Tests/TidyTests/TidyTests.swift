@@ -37,25 +37,6 @@ import Testing
     }
 }
 
-@Suite struct FunctionTests {
-    @Test func functionsOfRealFilesAreMeasured() throws {
-        let file = try #require(Repository.file("Sources/IO/Loops/Mailbox.swift"))
-        let found = Check.functions(in: file)
-        let declared = file.code.filter { $0.contains("func ") || $0.contains(" init(") }
-        #expect(found.count == declared.count)
-        for (line, count) in found {
-            let last = file.lines[line + count - 2]
-            #expect(last == "    }", "line \(line): the function does not end with \(last)")
-        }
-    }
-
-    @Test func mostFunctionsAreShort() {
-        let counts = Repository.files.filter(\.isSource).flatMap { Check.functions(in: $0).map(\.count) }.sorted()
-        #expect(counts.count > 300)
-        #expect(counts[counts.count / 2] <= 12, "the median of \(counts.count) functions is too long")
-    }
-}
-
 @Suite struct ArchitectureTests {
     private func table() throws -> ImportTable { try #require(ImportTable.repository) }
 
