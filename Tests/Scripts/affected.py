@@ -28,7 +28,7 @@ RULES: dict[str, tuple[str, ...]] = {
     "script Tests/Scripts/sample.sh": ("Docs/Examples/Backend/*", "Docs/Examples/iOS/*", "Tests/Mobile/Sample/*"),
     "script Tests/Scripts/android.sh": ("Sources/Clients/Kotlin/*", "Tests/Mobile/Kotlin/*", "Docs/Examples/Android/*"),
     "script Tests/Scripts/console.sh": ("*/Pages/Assets/*", "*/Pages/Simulator/*", "Tests/Browser/*"),
-    "script Tests/Scripts/released-guides.sh": ("Tests/System/Compatibility/follow_guide.py",),
+    "script Tests/Scripts/released-guides.sh": ("Tests/Fixtures/releases/*/tutorials/*",),
     "script Tests/Scripts/guides.sh {}": (
         "Docs/Guides/[!CDP]*.md", "Docs/Guides/Delivery.md", "Docs/Guides/P[ao]*.md", "Docs/Events.md",
         "Docs/Put.md", "Docs/Recipes.md",

@@ -54,7 +54,7 @@ diff -r --exclude __pycache__ from-wheel/carillon from-git/carillon
 echo '{"private": true}' >package.json
 npm install --loglevel error --no-audit --no-fund "$packages"/*.tgz
 cp "$checkout"/Tests/System/Clients/{usage.py,*.[cm][jt]s} .
-# Programs that were written against earlier releases must still pass the type checkers.
+# Programs that were written against the previous release must still pass the type checkers.
 for program in "$checkout"/Tests/Fixtures/releases/*/usage.{py,mts}; do
     release=$(basename "$(dirname "$program")")
     cp "$program" "usage_${release//./_}.${program##*.}"

@@ -56,7 +56,7 @@ def main() -> None:
     parser.add_argument("modules", type=Path)
     arguments = parser.parse_args()
     release, binary = RELEASES / arguments.release, arguments.binary.resolve()
-    if (release / "swift-api.txt").exists():
+    if (release / "stored-1.json").exists():
         parser.error(f"{release} is already recorded")
     release.mkdir(exist_ok=True)
     for nodes, read in ((1, surface.one_node), (3, surface.three_nodes)):

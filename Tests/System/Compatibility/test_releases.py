@@ -1,4 +1,4 @@
-"""Everything recorded from earlier releases still works (Tests/Fixtures/releases/README.md).
+"""Every release's data opens, and the previous release's programs work (Tests/Fixtures/releases/README.md).
 
 CARILLON_BINARY and CARILLON_MODULES select the build to test; the default is the debug build.
 """
@@ -6,7 +6,6 @@ CARILLON_BINARY and CARILLON_MODULES select the build to test; the default is th
 import json
 import lzma
 import os
-import re
 import unittest
 from collections.abc import Iterable
 from pathlib import Path
@@ -22,22 +21,12 @@ from test_upgrade_calls import Comparison, Stories
 __all__ = ["Comparison", "Migration", "Stories"]
 
 MODULES = Path(os.environ.get("CARILLON_MODULES", ROOT / ".build/debug/Modules"))
-# Ceilings whose defaults have grown since 0.2. They may not be lower than the recorded ones.
-RAISED_DEFAULTS = (
-    "budget.app.burst", "budget.app.per_second", "delivery.connections", "limits.device_tokens",
-    "limits.tokens_per_activity", "limits.update_tokens", "producer.scores.device_tokens",
-    "producer.scores.requests_per_second", "producer.scores.update_tokens",
-)
 # Defaults that 0.11 has changed, with an upgrade step in the changelog.
 CHANGED_DEFAULTS = (
     "app.cricket.end_after_idle_s", "app.cricket.identify_cards", "app.cricket.reserve_channels",
     "app.cricket.stale_after_s", "app.cricket.start_expiration_s", "budget.app.priority_10_per_hour",
     "budget.app.repeat_priority_5", "cluster.event_log", "network.proxy_from_environment",
 )
-
-
-def default(setting: str, lines: set[str]) -> str:
-    return next(line.split()[2] for line in lines if re.match(rf"setting {re.escape(setting)} \d", line))
 
 
 class Release02(unittest.TestCase):
@@ -64,25 +53,11 @@ class Release02(unittest.TestCase):
         cluster.call(f"POST {APP}/activities/new/events", stored_data.payload(1), "after-upgrade")
         return cluster
 
-    def test_surface_of_one_node(self) -> None:
-        cluster = self.enterContext(Cluster(BINARY, self.release, 1))
-        cluster.start()
-        recorded, found = self.recorded("surface-1.txt"), set(surface.one_node(cluster))
-        for setting in RAISED_DEFAULTS:
-            old = default(setting, recorded)
-            self.assertGreaterEqual(float(default(setting, found)), float(old), setting)
-            recorded.remove(f"setting {setting} {old}")
-        recorded -= {f"setting {name} {old}" for name in CHANGED_DEFAULTS for old in ("0", "false", '"memory"')}
-        self.assert_no_breaks(recorded - found)
-
     def test_data_of_one_node(self) -> None:
         self.resume(1)
 
-    def test_data_and_surface_of_three_nodes(self) -> None:
-        self.assert_no_breaks(self.recorded("surface-3.txt") - set(surface.three_nodes(self.resume(3))))
-
-    def test_swift_api(self) -> None:
-        self.assert_no_breaks(swift_api.breaks(self.recorded("swift-api.txt"), swift_api.read(MODULES)))
+    def test_data_of_three_nodes(self) -> None:
+        self.resume(3)
 
 
 class Release03(Release02):
@@ -105,9 +80,6 @@ class Release03(Release02):
 
 class Release04(Release03):
     release: Path = RELEASES / "0.4"
-
-    def test_kit_api(self) -> None:
-        self.assert_no_breaks(swift_api.breaks(self.recorded("kit-api.txt"), swift_api.read_kit(MODULES)))
 
     def test_phone_listener(self) -> None:
         cluster = self.enterContext(Cluster(BINARY, self.release, 1))
@@ -136,7 +108,25 @@ class Release09(Release08):
 
 
 class Release010(Release09):
+    """The previous release, whose programs must work too."""
+
     release: Path = RELEASES / "0.10"
+
+    def test_surface_of_one_node(self) -> None:
+        cluster = self.enterContext(Cluster(BINARY, self.release, 1))
+        cluster.start()
+        changed = {f"setting {name} {old}" for name in CHANGED_DEFAULTS for old in ("0", "false", '"memory"')}
+        self.assert_no_breaks(self.recorded("surface-1.txt") - changed - set(surface.one_node(cluster)))
+
+    def test_data_of_three_nodes(self) -> None:
+        """Also compares their surface, which saves starting another cluster."""
+        self.assert_no_breaks(self.recorded("surface-3.txt") - set(surface.three_nodes(self.resume(3))))
+
+    def test_swift_api(self) -> None:
+        self.assert_no_breaks(swift_api.breaks(self.recorded("swift-api.txt"), swift_api.read(MODULES)))
+
+    def test_kit_api(self) -> None:
+        self.assert_no_breaks(swift_api.breaks(self.recorded("kit-api.txt"), swift_api.read_kit(MODULES)))
 
 
 class Release01(unittest.TestCase):

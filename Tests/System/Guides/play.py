@@ -23,18 +23,14 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-# released-guides.sh names the pages of an earlier release.
+# released-guides.sh names the pages of the previous release.
 PAGES = Path(os.environ.get("CARILLON_PAGES", ROOT)).resolve()
-SETUP, README, LIBRARIES = (PAGES / name for name in ["Docs/Guides/Setup.md", "README.md", "Docs/Libraries.md"])
+README, LIBRARIES = PAGES / "README.md", PAGES / "Docs/Libraries.md"
 DELIVERY = PAGES / "Docs/Guides/Delivery.md"
-# Releases up to 0.8 have Setup, and a page for each example. Up to 0.7, Home stands in place of Poller and Events.
-LATER = ["Guides/Poller", "Guides/Sports", "Guides/Parking", "Guides/Home", "Events", "Guides/Flight",
-         "Guides/Examples"]
-OTHERS = [page for name in LATER if (page := PAGES / f"Docs/{name}.md").exists()]
+OTHERS = [PAGES / "Docs/Events.md", PAGES / "Docs/Guides/Examples.md"]
 CLUSTER = PAGES / "Docs/Guides/Cluster.md"
 SECRETS = {"PRODUCER_TOKEN": "token", "PHONE_SECRET": "phone-secret", "CONSOLE_PASSWORD": "console-password"}
-# The pages of earlier releases were written for lenient phones.
-PHONES = {"CARILLON_SIMULATOR_STRICT_PHONES": "true"} if PAGES == ROOT else {}
+PHONES = {"CARILLON_SIMULATOR_STRICT_PHONES": "true"}
 CARDS_ARE_CURRENT = """
 def cards_are_current():
     import time, delivery, phones
@@ -188,11 +184,8 @@ def play_libraries(shell, node):
     names = sorted(set(re.findall(r'"(order/anna/\w+)"', LIBRARIES.read_text())))
     check = f"NAMES = {names}\n{CARDS_ARE_CURRENT}"
     *examples, cleanup = [code for _, code, _ in blocks(LIBRARIES, "python")]
-    if is_debian and "keys export" in LIBRARIES.read_text():
+    if is_debian:
         (shell.home / "producer.json").write_bytes(node.carillon("keys", "export"))
-    elif is_debian:
-        node.carillon("keys", "new", "--role", "producer", "server")
-        shell.run("ln -s hello/data")
     else:
         examples = [code for code in examples if not re.search("from (celery|carillon.zeromq)", code)]
     (shell.home / "examples.py").write_text(check + "".join(f"{code}\ncards_are_current()\n" for code in examples))
@@ -219,10 +212,6 @@ def play_readme(shell):
 
 def play(page, shell, node=None):
     print(f"== {page}", flush=True)
-    if page == SETUP and not page.exists():
-        # The README's reader adds this phone in the console, and watches it there.
-        shell.run("""cards() { python3 phones.py "$@"; }; python3 -c 'import phones; phones.new_phone("anna")'""")
-        return
     if page == LIBRARIES:
         play_libraries(shell, node)
         return
@@ -254,6 +243,8 @@ def play_tutorials(pages, home, options, stack):
         # It is on the PATH of a reader on Debian, but no tutorial may need it.
         shell.run("carillon() { echo 'A tutorial runs carillon.'; exit 1; }")
     shell.run("".join(f"export {variable}={node.read(file)}\n" for variable, file in SECRETS.items()))
+    # The README's reader adds this phone in the console, and watches it there.
+    shell.run("""cards() { python3 phones.py "$@"; }; python3 -c 'import phones; phones.new_phone("anna")'""")
     for page in pages:
         play(page, shell, node)
 
@@ -270,10 +261,10 @@ def main():
     with contextlib.ExitStack() as stack:
         home = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         if options.page == "tutorials":
-            guides = set(SETUP.parent.glob("*.md")) - {SETUP, DELIVERY, CLUSTER, *OTHERS}
+            guides = set(DELIVERY.parent.glob("*.md")) - {DELIVERY, CLUSTER, *OTHERS}
             if unplayed := [guide.name for guide in guides if blocks(guide, "sh")]:
                 sys.exit(f"Add {unplayed} to the tutorials in {__file__}.")
-            play_tutorials([SETUP, README, DELIVERY, LIBRARIES, *OTHERS], home, options, stack)
+            play_tutorials([README, DELIVERY, LIBRARIES, *OTHERS], home, options, stack)
         elif page == CLUSTER:
             play_cluster_without_containers(stack.enter_context(contextlib.closing(Shell(home))))
         elif any("carillon init" in commands for _, commands, _ in blocks(page, "sh")):
@@ -281,8 +272,8 @@ def main():
             stack.callback(shell.close)
             play(page, shell)
         else:
-            before = [SETUP, DELIVERY] if page == LIBRARIES else [SETUP]
-            play_tutorials(dict.fromkeys([*before, page]), home, options, stack)
+            before = [DELIVERY] if page == LIBRARIES else []
+            play_tutorials([*before, page], home, options, stack)
 
 
 if __name__ == "__main__":

@@ -24,7 +24,7 @@ extension EndToEnd {
         }
 
         /// With CARILLON_WRITE_GOLDEN=1 this also packs the data directory of a release that has none yet.
-        @Test(.timeLimit(.minutes(1)), arguments: ["0.2", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9", "0.10"])
+        @Test(.timeLimit(.minutes(1)), arguments: ["0.10"])
         func itsSessionGetsTheSameResponses(release: String) throws {
             let trial = try Trial()
             defer { trial.end() }
