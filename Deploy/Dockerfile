@@ -48,11 +48,7 @@ RUN apt-get update -qq \
     && rm -rf /tmp/libraries /var/lib/apt/lists/* \
     && groupadd --system --gid 900 carillon \
     && useradd --system --uid 900 --gid 900 --home-dir /var/lib/carillon --shell /usr/sbin/nologin carillon \
-    && mkdir -p /var/lib/carillon/data/keys /var/lib/carillon/data/simulator \
-        /var/lib/carillon/data/n1 /var/lib/carillon/data/n2 /var/lib/carillon/data/n3 \
-        /var/lib/carillon/keys-of/n1 /var/lib/carillon/keys-of/n2 /var/lib/carillon/keys-of/n3 \
-        /var/lib/carillon/keys-of/ops /var/lib/carillon/keys-of/scores \
-        /var/lib/carillon/single /var/lib/carillon/shared \
+    && mkdir -p /var/lib/carillon/single /var/lib/carillon/shared \
     && chown -R 900:900 /var/lib/carillon/*
 COPY --from=build /out/carillon /usr/local/bin/carillon
 # The licence, and a list of everything that is in here.
@@ -61,9 +57,6 @@ RUN cd /usr/share/doc/carillon \
     && version=$(carillon --version) \
     && sh contents.sh "${version#carillon }" "$SWIFT_VERSION" >contents.spdx \
     && rm contents.sh
-# Relative paths of the configuration are relative to its directory, so databases and keys lie below data/ here.
-# Deployments of Deploy/compose.yaml run on this file, so its settings must not change.
-COPY Deploy/image-cluster.toml /var/lib/carillon/cluster.toml
 COPY Deploy/match.json /var/lib/carillon/
 WORKDIR /var/lib/carillon
 USER 900:900

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the image from Deploy/Dockerfile, starts Deploy/compose.yaml, and plays the demo on the containers: the owner
+# Builds the image from Deploy/Dockerfile, starts compose.yaml, and plays the demo on the containers: the owner
 # of the match's channel is killed and started again on the way, and the demo's checks must hold. Then all containers
 # are stopped and started again. Every node that comes back has a new address, and must be who it was.
 #
@@ -8,7 +8,7 @@
 # `--monitoring` also starts Prometheus and checks what it sees. `--image-only` stops after printing the size of the
 # image. A single container, Deploy/start.sh and the tutorials come before the cluster; `--one-container` stops there.
 # One tutorial runs on the cluster of Docs/Guides/Cluster.md. `--all` plays them all, there and on a single container,
-# and adds three hosts and the root compose.yaml.
+# and adds three hosts and more tests of compose.yaml.
 # `--run COMMAND...` only runs that beside the image, with the engine in ENGINE.
 # Other arguments go to `carillon demo`.
 #
@@ -38,9 +38,11 @@ home="$PWD/.build/containers"
 work="$home/$space"
 spaces="$work/spaces"
 run="/run/$space" # podman takes at most 50 characters here
-network=carillon_carillon
+network=carillon_default
 nodes=(n1 n2 n3)
-containers=("${nodes[@]}" simulator ops scores)
+containers=("${nodes[@]}" simulator)
+declare -A container=([n1]=carillon [n2]=carillon-n2 [n3]=carillon-n3 [simulator]=carillon_simulator_1
+    [prometheus]=carillon_prometheus_1)
 logs="$home/logs"
 
 skip() { # REASON
@@ -67,7 +69,7 @@ clean_up() {
     set +e
     for name in "${containers[@]}"; do
         [ -e "$work/compose.log" ] || break
-        pod logs "carillon_${name}_1" >"$logs/$name" 2>&1
+        pod logs "${container[$name]}" >"$logs/$name" 2>&1
         if [ "$status" -ne 0 ]; then
             echo "--- last log lines of $name; full logs in $logs"
             tail -n 25 "$logs/$name" | cut -c1-300
@@ -77,7 +79,7 @@ clean_up() {
     if [ -e "$spaces/net" ]; then
         pids=$(
             for name in "${containers[@]}"; do
-                pod inspect --format '{{.State.Pid}}' "carillon_${name}_1" 2>/dev/null
+                pod inspect --format '{{.State.Pid}}' "${container[$name]}" 2>/dev/null
             done
         )
         pod rm --all --force --time 0 >/dev/null 2>&1
@@ -238,9 +240,9 @@ fi
 
 # MARK: What is known of nodes
 
-asked() { pod exec carillon_ops_1 /usr/local/bin/carillon "$@"; }
-as_producer() { pod exec --interactive carillon_scores_1 /usr/local/bin/carillon "$@" --app cricket --as scores; }
-address() { pod inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "carillon_${1}_1"; }
+asked() { pod exec carillon /usr/local/bin/carillon "$@"; }
+as_producer() { pod exec --interactive carillon /usr/local/bin/carillon "$@" --app cricket --as server; }
+address() { pod inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "${container[$1]}"; }
 since() { # MILLISECONDS: how long ago that was
     awk -v now="$(date +%s%3N)" -v then="$1" 'BEGIN { printf "%.1f s", (now - then) / 1000 }'
 }
@@ -322,7 +324,7 @@ fi
 
 # MARK: The cluster
 
-stage "cluster from Deploy/compose.yaml"
+stage "cluster from compose.yaml"
 # A bridge takes the lowest address of its ports unless it has one of its own: then every container that comes or goes
 # can change it, and for most of a minute the others send their questions for names to nobody.
 pod network create "$network" >/dev/null
@@ -330,12 +332,26 @@ pod run --detach --network "$network" --name keeper --entrypoint /bin/sleep loca
 bridge=$(pod network inspect "$network" | python3 -c 'import json, sys
 print(json.load(sys.stdin)[0]["network_interface"])')
 inside ip link set "$bridge" address "$(inside ip -brief link show "$bridge" | awk '{ print $3 }')"
-# What is killed here must stay down until the demo wants it back.
-CARILLON_RESTART=no timeout 180 "$compose" --podman-path "$work/podman" -p carillon -f Deploy/compose.yaml \
+pod tag localhost/carillon:latest "$(awk '$1 == "image:" { print $2; exit }' compose.yaml)"
+# The demo needs its schemas in the simulator, and an admin that every node knows. It plays hours in a minute, so an
+# hourly allowance does not fit it. What is killed here must stay down until the demo wants it back.
+cat >"$work/demo.yaml" <<EOF
+services:
+  simulator:
+    command: [apns-simulator, --container, --schemas, /var/lib/carillon/match.json]
+  n1: &node
+    restart: "no"
+    environment:
+      CARILLON_EXTRA_CONFIG: 'admin.demo.apps = ["*"]'
+      CARILLON_BUDGET_APP_PRIORITY_10_PER_HOUR: "0"
+  n2: *node
+  n3: *node
+EOF
+timeout 180 "$compose" --podman-path "$work/podman" --in-pod false -f compose.yaml -f "$work/demo.yaml" \
     "${profiles[@]}" up -d --no-build >"$work/compose.log" 2>&1 ||
     { cat "$work/compose.log"; fail "compose failed to start the cluster"; }
 up=$(date +%s%3N)
-pod ps --filter name=carillon_ --format '{{.Names}} {{.Status}}'
+pod ps --filter name=carillon --format '{{.Names}} {{.Status}}'
 
 stage "nodes find each other by name"
 asked status --exit-when-healthy --within 60s
@@ -343,7 +359,7 @@ echo "healthy $(since "$up") after the last container started"
 asked members -o wide
 learn
 for name in "${nodes[@]}"; do
-    user=$(pod exec "carillon_${name}_1" awk '/^Uid:/ { print $2 }' /proc/1/status)
+    user=$(pod exec "${container[$name]}" awk '/^Uid:/ { print $2 }' /proc/1/status)
     [ "$user" -eq 900 ] || fail "$name runs as user $user"
 done
 asked members -o json | python3 -c 'import json, sys
@@ -353,13 +369,9 @@ for member in json.load(sys.stdin):
         if host != member["name"]: sys.exit(member["name"] + " advertises " + member[place])
 ' || fail "a node advertises an address that its peers cannot use"
 echo "every process runs as user 900; every node advertises its host name"
-for owner in "${nodes[@]/#/node/}" admin/ops producer/scores; do
-    secrets=$(pod exec "carillon_${owner#*/}_1" find data/keys -name '*_secret')
-    [ "$secrets" = "data/keys/$owner.key_secret" ] || fail "$owner can read these secrets: $secrets"
-done
-pod exec carillon_n1_1 grep -q "^PackageName: libzmq5" /usr/share/doc/carillon/contents.spdx ||
+pod exec carillon grep -q "^PackageName: libzmq5" /usr/share/doc/carillon/contents.spdx ||
     fail "the image lacks its license or SBOM"
-echo "nodes, admin and producer have their own secrets only; the image has its license and SBOM"
+echo "the image has its license and SBOM"
 
 if [ ${#profiles[@]} -gt 0 ]; then
     stage "Prometheus reads every node and evaluates the rules"
@@ -391,14 +403,14 @@ follow_orders() { # does what the demo asks for: `kill NAME`, `start NAME`
     while read -r verb name <&3; do
         case "$verb $name" in
         "kill n"[123])
-            pod kill --signal KILL "carillon_${name}_1" >/dev/null
+            pod kill --signal KILL "${container[$name]}" >/dev/null
             echo "$name" >"$work/killed"
             # Its address goes to somebody else, so that it must come back with a new one.
             pod run --detach --network "$network" --name placeholder --entrypoint /bin/sleep \
                 localhost/carillon:latest 600 >/dev/null
             ;;
         "start n"[123])
-            pod start "carillon_${name}_1" >/dev/null
+            pod start "${container[$name]}" >/dev/null
             date +%s%3N >"$work/started"
             # It is a whole member when it says itself that nothing is missing, and the others agree.
             asked status --exit-when-healthy --within 60s >/dev/null
@@ -412,10 +424,30 @@ follow_orders &
 orders_reader=$!
 
 stage "demo on the containers: the owner of the channel is killed"
+asked keys new --role admin demo >/dev/null
+for name in n2 n3; do
+    pod exec carillon cat data/keys/admin/demo.key |
+        pod exec --interactive "${container[$name]}" sh -c 'cat >data/keys/admin/demo.key'
+done
+for name in "${nodes[@]}"; do pod exec "${container[$name]}" carillon reload >/dev/null; done
+# A node's own configuration names no other node, and the demo asks each.
+cat >"$work/demo.toml" <<EOF
+config_version = 1
+cluster.voters = ["n1", "n2", "n3"]
+keys = {directory = "/var/lib/carillon/single/data/keys", shared_node_key = "cluster"}
+simulator.control_socket = "/var/lib/carillon/shared/simulator.sock"
+admin.demo.apps = ["*"]
+$(pod exec carillon sed -n '/^\[app\./,/^$/p' cluster.toml)
+EOF
+for name in "${nodes[@]}"; do
+    printf '[node.%s]\ndata_dir = "%s"\n' "$name" "$name"
+    printf '%s = "tcp://%s:%s"\n' producers "$name" 7701 control "$name" 7711 data "$name" 7721
+done >>"$work/demo.toml"
+chmod 644 "$work/demo.toml"
 demo=(timeout 300 podman --root "$work/root" --runroot "$run" run --rm --network "$network"
-    --env-file Deploy/cluster.env --volume carillon_keys:/var/lib/carillon/data/keys:ro
-    --volume carillon_simulator:/var/lib/carillon/data/simulator --volume "$work/orders:/orders"
-    localhost/carillon:latest demo --existing --orders /orders --plain)
+    --volume carillon_node-1:/var/lib/carillon/single:ro --volume carillon_shared:/var/lib/carillon/shared
+    --volume "$work/demo.toml:/demo.toml:ro" --volume "$work/orders:/orders"
+    localhost/carillon:latest demo --config /demo.toml --existing --orders /orders --plain)
 inside "${demo[@]}" "$@"
 
 stage "the killed node keeps its identity at a new address"
@@ -435,10 +467,10 @@ stage "all containers stop and start again, all addresses change"
 # It would reject all tokens of the demo's match, which is rightly unhealthy, so the match is removed first.
 as_producer activity forget match/ipl-2024-final --yes </dev/null >/dev/null
 stopping=$(date +%s%3N)
-pod stop --time 30 carillon_n1_1 carillon_n2_1 carillon_n3_1 carillon_simulator_1 >/dev/null
+pod stop --time 30 carillon carillon-n2 carillon-n3 carillon_simulator_1 >/dev/null
 echo "stopped in $(since "$stopping")"
 # Those who stood last start first, so that no two of the old addresses are given out in the old order.
-pod start carillon_n3_1 carillon_simulator_1 carillon_n2_1 carillon_n1_1 >/dev/null
+pod start carillon-n3 carillon_simulator_1 carillon-n2 carillon >/dev/null
 up=$(date +%s%3N)
 asked status --exit-when-healthy --within 60s
 echo "healthy $(since "$up") after the last container started"

@@ -1,6 +1,5 @@
 """What new installations have in common, and a cluster's variables without a container engine."""
 
-import hashlib
 import hmac
 import json
 import subprocess
@@ -55,10 +54,6 @@ class InstallationTests(unittest.TestCase):
             for folder in (volume.directory, ROOT):
                 self.assertEqual(features((folder / "cluster.toml").read_text()), expected, folder)
         self.assertNotRegex((ROOT / "compose.yaml").read_text(), "CARILLON_(APP|BUDGET|PRODUCER|CONFIG)")
-
-    def test_the_images_example_stays_that_of_release_0_6(self):
-        digest = hashlib.sha256((ROOT / "Deploy/image-cluster.toml").read_bytes()).hexdigest()
-        self.assertEqual(digest, "49e225dbf5d49a137e0eeaeca5fefdb941e88940d9abf934faf86400bac03e4e")
 
     def test_why_and_doctor_name_identify_cards(self):
         with PhoneBench(BINARY) as bench:

@@ -17,7 +17,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from harness import ROOT, wait_for
+from harness import RELEASES, ROOT, wait_for
 
 ENGINE, IMAGE = os.environ["ENGINE"], "localhost/carillon:latest"
 PAGE = (ROOT / "Docs/Hosting.md").read_text().replace("\\\n", "")
@@ -191,11 +191,14 @@ class OneMachine(unittest.TestCase):
             n2.shows(goals)
         n1.engine("start", n1.name)
 
-    def test_compose_keeps_a_card_current(self):
+    def compose(self):
+        """The command, with the image that compose.yaml names."""
         run(ENGINE, "tag", IMAGE, re.search(r"image: (localhost/\S+)", (ROOT / "compose.yaml").read_text())[1])
         podman = os.environ.get("COMPOSE")
-        compose = [podman, "--podman-path", ENGINE, "--in-pod", "false"] if podman else [ENGINE, "compose"]
-        compose += ["--profile", "more"]
+        return [podman, "--podman-path", ENGINE, "--in-pod", "false"] if podman else [ENGINE, "compose"]
+
+    def test_compose_keeps_a_card_current(self):
+        compose = [*self.compose(), "--profile", "more"]
         self.addCleanup(run, *compose, "down", "--volumes", "--timeout", "0")
         run(*compose[:-2], "up", "-d", "--no-build")
         self.survive_a_kill()
@@ -206,6 +209,34 @@ class OneMachine(unittest.TestCase):
         n4.score(n1.read("token"), 2)
         n1.shows(2)
         self.assertIn("drained", n4.call("/console/cluster", n1.read("console-password")))
+
+    def test_a_cluster_of_the_former_compose_file_keeps_its_data(self):
+        self.assertEqual(run(ENGINE, "volume", "ls", "-qf", "name=deploy_n"), "", "the test would delete these")
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        run("tar", "-xJf", RELEASES / "0.6/stored-3.tar.xz", "-C", folder)
+        for name in ("n1", "n2", "n3"):
+            self.addCleanup(run, ENGINE, "volume", "rm", f"deploy_{name}")
+            options = ["-v", f"{folder / name}:/from:ro", "-v", f"deploy_{name}:/to", "--user", "0", "--entrypoint"]
+            run(ENGINE, "run", "--rm", *options, "sh", IMAGE, "-c", "cp -a /from/. /to && chown -R 900:900 /to")
+        self.addCleanup(self.remove_all)  # Compose keeps the volumes that it has not created.
+        self.addCleanup(run, *self.compose(), "down", "--volumes", "--timeout", "0")
+        # The page's first command stops the old containers.
+        label = "com.docker.compose.project=deploy"
+        waits = "trap exit TERM; sleep 600 & wait"
+        old = run(ENGINE, "run", "-d", "--label", label, "--entrypoint", "sh", IMAGE, "-c", waits)
+        self.addCleanup(run, ENGINE, "rm", "--force", old)
+        self.move_to_the_new_compose_file()
+        n1 = Container("carillon")
+        self.assertIn("match/7", n1.call("/v1/apps/cricket/channels", n1.read("token")))
+
+    def move_to_the_new_compose_file(self):
+        [commands] = re.findall(r"^```\n(docker stop [^\n]*=deploy.*?)^```", PAGE, re.MULTILINE | re.DOTALL)
+        commands = commands.replace("docker compose up -d", f"{' '.join(self.compose())} up -d --no-build")
+        file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "cluster.env"
+        file.write_text(re.search(r"^CARILLON_EXTRA_CONFIG=.*\n", PAGE, re.MULTILINE)[0])
+        script = f'docker() {{ command {ENGINE} "$@"; }}\n' + commands.replace("IMAGE", IMAGE)
+        run("bash", "-ec", script, variables={"CARILLON_ENV_FILE": str(file)})
+        Container("carillon").settle(3)
 
 
 if __name__ == "__main__":

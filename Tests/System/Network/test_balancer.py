@@ -22,11 +22,11 @@ def haproxy():
 
 
 class Laptop(Processes):
-    """Runs the balancer. Like the image's working directory, it has an example configuration."""
+    """Runs the balancer. Like a clone of the repository, it has an example configuration."""
 
     def start(self, members):
         self.port = next(free_ports())
-        shutil.copy(ROOT / "Deploy/image-cluster.toml", self.directory / "cluster.toml")
+        shutil.copy(ROOT / "cluster.toml", self.directory / "cluster.toml")
         command = "openssl req -x509 -newkey ed25519 -noenc -subj /CN=test -addext subjectAltName=DNS:localhost"
         key_and_chain = subprocess.run([*command.split(), "-keyout", "-"], capture_output=True, check=True).stdout
         (self.directory / "site.pem").write_bytes(key_and_chain)

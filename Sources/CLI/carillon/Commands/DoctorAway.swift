@@ -22,7 +22,7 @@ enum DoctorAway {
         return .failed
     }
 
-    /// The image and the clone each have an example for the simulator, which says nothing about a remote cluster.
+    /// The clone has an example for the simulator, which says nothing about a remote cluster.
     private static func isUnusedExample(_ settings: Settings) -> Bool {
         !settings.cluster.insecure && settings.apps.allSatisfy { $0.environment == .simulator }
             && settings.nodes.allSatisfy { (try? CertificateFiles(settings, .node, $0.name).publicKeys()) == nil }

@@ -42,7 +42,7 @@ struct Program {
         ) { fault in loss.withLock { $0 = fault } }
     }
 
-    /// Where to look for the configuration. The image's working directory has an example, which yields to a volume.
+    /// Where to look for the configuration. In the image's working directory, the volume's comes first.
     private static func defaultPlaces(after local: String) -> [String] {
         var (below, volume): (stat, stat) = (stat(), stat())
         let isAboveVolume: Bool =

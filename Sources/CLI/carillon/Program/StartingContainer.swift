@@ -8,7 +8,7 @@ enum StartingContainer {
     private static let waitMillisecondsMax: Int32 = 10_000
 
     /// Returns once the container's node has written its configuration, and at once outside such a container.
-    /// Until then, a command would find no configuration, or the image's example.
+    /// Until then, a command would find no configuration.
     static func awaitConfiguration(for invocation: Invocation) {
         let file = VolumeFile(ContainerVolume.configPath)
         guard invocation.command != "node", invocation.origin("config") == .fallback, !file.exists, runsNode else {

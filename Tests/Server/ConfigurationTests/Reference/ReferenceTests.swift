@@ -21,13 +21,6 @@ import Testing
         #expect(current == text, "\(path) is out of date: run with CARILLON_UPDATE_DOCS=1")
     }
 
-    @Test func theImagesClusterTomlHasTheSettingsOfTheDefaultFile() throws {
-        let path: String = root + "/Deploy/image-cluster.toml"
-        let example: LoadedSettings = try Settings.load(path: path, environment: [:]).get()
-        #expect(try example.settings == load(Settings.defaultFile, file: path).settings)
-        #expect(example.warnings.isEmpty)
-    }
-
     @Test func theDefaultFileSetsOnlyIdentitiesAddressesAndRights() {
         let lines = Settings.defaultFile(nodes: 1).split(separator: "\n")
         let names = lines.filter { $0.first?.isLetter == true }.map { $0.prefix { $0 != " " } }
