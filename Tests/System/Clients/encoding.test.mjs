@@ -41,7 +41,7 @@ test("a timeline entry keeps its state, and does not take options for it", () =>
   assert.deepEqual(events.at(time, { end: 7 }, {}).payload.aps, { event: "update", "content-state": { end: 7 } });
 });
 
-test("sends no field that release 0.4 would refuse unless it is used", () => {
+test("sends no optional field unless it is used", () => {
   assert.doesNotMatch(events.start("a", {}, { replace: false, timeline: null }).line, /replace|timeline/);
 });
 

@@ -10,22 +10,13 @@ from decimal import Decimal
 import zmq
 from carillon import BatchError, Channel
 from carillon.zeromq import ZeroMQ
-from cases import ALERT, HTTP, Case, each, nodes, stored
+from cases import ALERT, Case, each, nodes, stored
 from nodes import Server, wait_for
 from sent_requests import CLIENTS, Capture
 from variants import VARIANTS, AsyncZeroMQ, SyncHTTP, SyncZeroMQ
 
 HOUR = timedelta(hours=1)
 CARD = {"attributes_type": "Order", "attributes": {"driver": "Zoë"}}
-
-
-def calls_of_0_8(events):
-    """The name that an older node lacks, and a call that needs it."""
-    entry = events.at(datetime.now(UTC) + HOUR, None, alert=ALERT, alert_id="soon")
-    return [
-        ("put", events.put("a", {})), ("end", events.end("a", None, missing_ok=True)),
-        ("alert_id", events.update("a", {}, timeline=[entry])),
-    ]
 
 
 class Put(Case):
@@ -151,25 +142,6 @@ class Put(Case):
 
 
 class OlderNodes(Case):
-    def check(self, error, name):
-        self.assertEqual((error.slug, error.field), ("unsupported-version", name))
-        self.assertIn("must run Carillon 0.8 or later", str(error))
-
-    @each(HTTP)
-    def test_a_refusal_of_0_7_names_the_release(self, variant):
-        details = {
-            "put": "Unknown field 'put'", "end": "Unknown field 'end'",
-            "alert_id": "`timeline[0].alert_id` is not a field of an entry",
-        }
-        with Server(lambda _: response) as node:
-            client = variant.connect(nodes=node.url)
-            for name, event in calls_of_0_8(variant.library.events):
-                problem = {"code": "CRL-P105", "type": "/v1/errors/bad-field", "detail": details[name]}
-                for status, document in [(400, problem), (200, {"status": 400, "answer": problem})]:
-                    response = status, {}, json.dumps(document).encode()
-                    self.check(self.fails(BatchError, client.publish, [event]).errors[0], name)
-        self.assertEqual(len(node.requests), 6)
-
     @each([SyncZeroMQ, AsyncZeroMQ])
     def test_a_node_without_the_capability_is_sent_nothing(self, variant):
         def serve():
@@ -182,8 +154,8 @@ class OlderNodes(Case):
             route = ZeroMQ({f"tcp://127.0.0.1:{node.bind_to_random_port('tcp://127.0.0.1')}": None}, key_file=None)
             client, server = variant.connect(nodes=route), threading.Thread(target=serve)
             server.start()
-            for name, event in calls_of_0_8(variant.library.events):
-                self.check(self.fails(BatchError, client.publish, [event]).errors[0], name)
+            error = self.refused("unsupported-version", client.update, "a", {})
+            self.assertIn("must run Carillon 0.8 or later", str(error))
             server.join()
             self.assertFalse(node.poll(0))
 

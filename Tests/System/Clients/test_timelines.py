@@ -1,16 +1,12 @@
 """Timelines and replacing starts, through every client and transport."""
 
 import json
-import threading
 from datetime import UTC, datetime, timedelta, timezone
 
-import zmq
 from carillon import BatchError, Channel
-from carillon.zeromq import ZeroMQ
 from cases import ALERT, BAD_INPUT, HTTP, START, Case, Log, each, nodes
 from nodes import Server, wait_for
 from sent_requests import CLIENTS, Capture
-from variants import AsyncZeroMQ, SyncZeroMQ
 
 HOUR = timedelta(hours=1)
 
@@ -122,30 +118,6 @@ class Timelines(Case):
         self.fails(BAD_INPUT, events.at, 1790000000, {"step": 1})
         for timeline in [events.at(later, {"step": 1}), [{"step": 1}], "soon"]:
             self.assertIn("events.at()", str(self.fails(TypeError, events.update, "a", {}, timeline=timeline)))
-
-    @each([SyncZeroMQ, AsyncZeroMQ])
-    def test_a_node_that_would_ignore_the_fields_is_not_sent_them(self, variant):
-        """Over HTTP, release 0.4 refuses unknown fields itself."""
-
-        def serve():
-            for response in [{"command": "ready", "credit": 8, "capabilities": ["audiences"]}, {"command": "ack"}]:
-                peer, tag, header, *_ = node.recv_multipart()
-                received.append(json.loads(header))
-                response |= {"seq": received[-1]["seq"], "instance": 1}
-                node.send_multipart([peer, tag, json.dumps(response).encode()])
-
-        received = []
-        with zmq.Context() as context, context.socket(zmq.ROUTER) as node:
-            node.rcvtimeo = 60_000
-            route = ZeroMQ({f"tcp://127.0.0.1:{node.bind_to_random_port('tcp://127.0.0.1')}": None}, key_file=None)
-            client, server = variant.connect(nodes=route), threading.Thread(target=serve)
-            server.start()
-            for name, value in [("timeline", []), ("replace", True)]:
-                error = self.refused("unsupported-version", client.start, "a", {}, **START, **{name: value})
-                self.assertEqual(error.field, name)
-            client.start("a", {}, **START, id="plain", timeline=None, replace=False)
-            server.join()
-        self.assertEqual((received[1]["id"], received[1].keys() & {"timeline", "replace"}), ("plain", set()))
 
     def test_sends_the_options_of_a_plan(self):
         """test_released_requests.py shows that calls without them send no such field."""

@@ -68,13 +68,6 @@ def read_error(fields: Mapping[str, Any], retry_after_s: float | None = None) ->
     return (PausedError if is_paused else UnavailableError)(message, slug, retry_after_s)
 
 
-def unsupported(node: str, name: str, release: str) -> RefusedError:
-    """For a command or field that the node's release lacks."""
-    feature = "`end` with `run` or `missing_ok`" if name == "end" else f"`{name}`"
-    message = f"The event was not stored. For {feature}, {node} must run Carillon {release} or later."
-    return RefusedError(message, "unsupported-version", name)
-
-
 def temporary_line_error(document: Mapping[str, Any]) -> UnavailableError | None:
     """Finds a line of a device batch that can succeed later. The whole batch is then repeated, to keep its order."""
     errors = map(read_error, document.get("errors", []))

@@ -11,7 +11,7 @@ from urllib.parse import quote
 import httpx
 
 from ._encoding import encode
-from ._errors import RefusedError, UnavailableError, read_error, temporary_line_error, unsupported
+from ._errors import RefusedError, UnavailableError, read_error, temporary_line_error
 from ._proxies import choose_proxies
 from ._transport import Attempt, Request, Response
 
@@ -19,9 +19,6 @@ _USER_AGENT: str = "carillon-client/0.10.0 (Python)"
 _CONNECT_S: float = 3
 _MISMATCH: str = "it sent the response to another request. Check proxies and caches."
 _ECHOED_FIELDS: tuple[str, ...] = ("id", "activity", "channel", "topic")
-_UNKNOWN_BEFORE_0_8: re.Pattern[str] = re.compile(
-    r"\S+ bad-field: (?:Unknown field '(put|end)'|`timeline\[\d+]\.(alert_id)` is not a field)"
-)
 _ROUTES: dict[tuple[str, str | None], tuple[str, str]] = {
     ("publish", None): ("POST", "events"),
     ("register", None): ("POST", "activities/{activity}/tokens"),
@@ -103,14 +100,14 @@ class Endpoints:
                 document = json.loads(content)
                 response = _read(result.status_code, document, result)
                 _check_echo(attempt.requests[0], document)
-                return [_explained(url, response) if attempt.requests[0].is_event else response] * count
+                return [response] * count
             lines = [json.loads(line) for line in content.splitlines()]
             responses = [_read(line["status"], line["answer"], result) for line in lines]
             if lines and len(lines) != count:
                 raise httpx.RemoteProtocolError(_MISMATCH)
             for request, line in zip(attempt.requests, lines, strict=True):
                 _check_echo(request, line)
-            return [_explained(url, response) for response in responses]
+            return responses
         except (ValueError, KeyError, TypeError):
             pass
         message = f"{url} returned status {result.status_code} without a Carillon response. Check the URL and proxies."
@@ -154,12 +151,6 @@ def _event_line(request: Request) -> bytes:
 def _object(fields: Mapping[str, object], encoded: Mapping[str, bytes]) -> bytes:
     """A JSON object with at least one field, and with further ones that are encoded already."""
     return b"%b%b}" % (encode(fields)[:-1], b"".join(b',"%b":%b' % (name.encode(), encoded[name]) for name in encoded))
-
-
-def _explained(url: str, response: Response) -> Response:
-    """Names the release that the node needs, if it has refused a field of a batch that it does not know yet."""
-    found = isinstance(response, RefusedError) and _UNKNOWN_BEFORE_0_8.match(str(response))
-    return unsupported(url, found[1] or found[2], "0.8") if found else response
 
 
 def _check_echo(request: Request, document: dict[str, Any]) -> None:

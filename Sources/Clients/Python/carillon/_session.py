@@ -15,7 +15,7 @@ from zmq.utils.monitor import parse_monitor_message
 
 from ._addresses import numeric_endpoints
 from ._encoding import encode
-from ._errors import RefusedError, UnavailableError, read_error, temporary_line_error, unsupported
+from ._errors import RefusedError, UnavailableError, read_error, temporary_line_error
 from ._results import Outcome, read_outcome
 from ._transport import Request, Response
 
@@ -25,11 +25,6 @@ _SMALL_FRAME_BYTES: int = 8_000  # With the overhead of CURVE, it fits the lowes
 _FRAME_BYTES_MAX: int = 65_000  # The limit of 65,536 includes the overhead of CURVE.
 _OTHER_REQUESTS_MAX: int = 256
 _SILENCE_S: float = 3
-# The commands and fields that an older node lacks or would ignore, with their capabilities and first releases.
-_CAPABILITIES: dict[str, tuple[str, str]] = {
-    "put": ("put", "0.8"), "end": ("put", "0.8"), "alert_id": ("put", "0.8"), "timeline": ("timelines", "0.5"),
-    "replace": ("replace", "0.5"),
-}
 _FAILURES: int = (
     zmq.EVENT_CLOSED | zmq.EVENT_DISCONNECTED | zmq.EVENT_HANDSHAKE_FAILED_AUTH | zmq.EVENT_HANDSHAKE_FAILED_PROTOCOL
     | zmq.EVENT_HANDSHAKE_FAILED_NO_DETAIL
@@ -47,7 +42,6 @@ class CurveKeys:
 class _Call:
     seq: int
     frames: list[bytes]
-    new_names: list[str]
     response: asyncio.Future[Response]
 
 
@@ -124,7 +118,7 @@ class Session:
         cuts = range(0, len(body), _SMALL_FRAME_BYTES)
         parts = [body] if request.is_event else [body[start : start + _SMALL_FRAME_BYTES] for start in cuts]
         frames = [_TAG, encode(header), *parts, *request.entry_payloads]
-        call = _Call(seq, frames, _new_names(request), self._loop.create_future())
+        call = _Call(seq, frames, self._loop.create_future())
         if error := self._too_large(call):
             _resolve(call, error)
         elif self._is_draining:
@@ -137,7 +131,7 @@ class Session:
         for window in (self._publishes, self._others):
             while window.queued and len(window.sent) < window.size and not self.is_closed:
                 call = window.queued.popleft()
-                if error := self._unsupported(call) or self._too_large(call):
+                if error := self._too_large(call):
                     _resolve(call, error)
                 if not call.response.done():
                     window.sent[call.seq] = call
@@ -150,13 +144,6 @@ class Session:
         cause = "" if self._frame_bytes == _FRAME_BYTES_MAX else ", or raise `limits.frame_bytes`"
         message = f"The request exceeds {self._frame_bytes:,} bytes: it has {size:,}. Split it{cause}."
         return RefusedError(message, "too-large")
-
-    def _unsupported(self, call: _Call) -> RefusedError | None:
-        for name in call.new_names:
-            capability, release = _CAPABILITIES[name]
-            if capability not in self._capabilities:
-                return unsupported(self._endpoint, name, release)
-        return None
 
     def _write(self, frames: list[bytes]) -> None:
         if error := self._socket.send_multipart(frames, zmq.DONTWAIT).exception():  # type: ignore[attr-defined]
@@ -205,8 +192,8 @@ class Session:
         self._heard_at = self._loop.time()
         header: dict[str, Any] = json.loads(frames[1])
         match header["command"]:
-            case "ready" if "audiences" not in header.get("capabilities", []):
-                self.close(RefusedError(f"{self._endpoint} must run Carillon 0.3 or later", "unsupported-version"))
+            case "ready" if "put" not in header.get("capabilities", []):  # It would ignore fields without a word.
+                self.close(RefusedError(f"{self._endpoint} must run Carillon 0.8 or later", "unsupported-version"))
             case "ready" | "credit":
                 self._is_ready, self._capabilities = True, header.get("capabilities", self._capabilities)
                 self._frame_bytes = header.get("frame_bytes", self._frame_bytes)
@@ -231,12 +218,6 @@ class Session:
             while window.queued:
                 _resolve(window.queued.popleft(), error)
         self._loop.call_later(after_s + _SILENCE_S, self.close, error)
-
-
-def _new_names(request: Request) -> list[str]:
-    """The event's command and fields that need a capability. Other requests have an `end` of their own."""
-    names = {request.command, *request.fields, *itertools.chain(*request.fields.get("timeline", ()))}
-    return [name for name in _CAPABILITIES if name in names] if request.is_event else []
 
 
 def _pack(frames: list[bytes]) -> list[bytes]:

@@ -283,7 +283,7 @@ def _event(
     target: str | Channel, aps: Mapping[str, object], options: Mapping[str, Any], known: frozenset[str]
 ) -> Event:
     fields = _checked(str(aps["event"]), options, known)
-    fields["replace"] = fields.get("replace") or None  # Release 0.4 would refuse false too.
+    fields["replace"] = fields.get("replace") or None
     takes_default = "instance" not in fields and not (fields.get("begin") or fields["replace"])
     if takes_default and aps["event"] == "start":
         fields["instance"] = 1

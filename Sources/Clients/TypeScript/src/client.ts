@@ -286,7 +286,6 @@ export class Carillon {
     name: string,
     options: { storage?: "newest" | "none"; permanent?: boolean } & CallOptions = {},
   ): Promise<string> {
-    // Nodes of 0.9 refuse the parameter even if it is false.
     const [fields, call] = splitOptions({ ...options, permanent: options?.permanent || undefined });
     const request: Request = { method: "PUT", path: channelPath(name) + query(fields), echoes: [{ channel: name }] };
     return (await this.#call<{ channel_id: string }>(request, call)).channel_id;

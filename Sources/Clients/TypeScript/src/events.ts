@@ -275,7 +275,6 @@ function createEvent(
     revision: revisionNumber(revision),
     not_before_ms: not_before ? unixMilliseconds(not_before, "not_before") : undefined,
     expires_at_ms: expires_at ? unixMilliseconds(expires_at, "expires_at") : undefined,
-    // Release 0.4 would refuse false and null too.
     replace: replace || undefined,
     timeline: checkedTimeline(timeline),
     payload: {

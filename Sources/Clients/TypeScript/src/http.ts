@@ -16,7 +16,6 @@ type Echo = { id?: string; activity?: string; channel?: string; topic?: string; 
 export type ExtraHeaders = Readonly<Record<string, string>> | Iterable<readonly [string, string]>;
 
 const USER_AGENT = "carillon-client/0.10.0 (TypeScript)";
-const UNKNOWN_BEFORE_0_8 = /^\S+ bad-field: (?:Unknown field '(put|end)'|`timeline\[\d+]\.(alert_id)` is not a field)/;
 
 /** The refused lines of a device batch. */
 export interface LineErrors {
@@ -78,23 +77,13 @@ export class Endpoint {
       const document = parse(text);
       const result = read(response.status, document, response) ?? this.#foreign(response);
       if (differs(echoes[0], document)) return Array(count).fill(this.#mismatch());
-      return Array(count).fill(path === "events" ? this.#explained(result) : result);
+      return Array(count).fill(result);
     }
     const documents = text.trimEnd().split("\n").map(parse) as ({ status?: number; answer?: unknown } | undefined)[];
     const results = documents.map((line) => read(line?.status ?? 0, line?.answer, response));
     if (results.includes(undefined)) return Array(count).fill(this.#foreign(response));
     const matches = results.length === count && !documents.some((line, index) => differs(echoes[index], line));
-    return matches ? results.map((result) => this.#explained(result as Result)) : Array(count).fill(this.#mismatch());
-  }
-
-  /** Names the release that the node needs, if it has refused a field of a batch that it does not know yet. */
-  #explained(result: Result): Result {
-    const found = result instanceof RefusedError ? UNKNOWN_BEFORE_0_8.exec(result.message) : null;
-    const name = found?.[1] ?? found?.[2];
-    if (!name) return result;
-    const feature = name === "end" ? "`end` with `run` or `missing_ok`" : `\`${name}\``;
-    const message = `The event was not stored. For ${feature}, ${this.#url} must run Carillon 0.8 or later.`;
-    return new RefusedError(message, "unsupported-version", name);
+    return matches ? (results as Result[]) : Array(count).fill(this.#mismatch());
   }
 
   #mismatch(): Failure {
