@@ -176,7 +176,6 @@ public import Foundation
 
     private func resume(isSpread: Bool) {
         repeatsOldReports = true
-        store.state.omitsStatuses = nil
         listCardsSoon(isSpread: isSpread)
         synchronize()
     }

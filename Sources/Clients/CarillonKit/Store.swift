@@ -13,8 +13,6 @@ import Foundation
         var outbox = Outbox()
         /// The guest's choices, while the server may still know the phone as a guest's although a user has signed in.
         var guestChoices: [Report]?
-        /// Whether the server has refused statuses in the list of cards, as 0.3 does.
-        var omitsStatuses: Bool?
         /// When the server learned of the last sign-out.
         var signOutAcceptedAt: Date?
         /// The identifier of the phone that `device` names.

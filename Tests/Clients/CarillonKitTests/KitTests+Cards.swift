@@ -60,15 +60,6 @@ extension KitTests {
         #expect(app.sent.first?.add_topics[0].string == "team.other")
     }
 
-    @Test func aTopicIsLeftAlthoughTheServerCannotEndItsCards() async throws {
-        let app = try await TestApp()
-        var responses = [CarillonResponse(status: 400, body: Data())]
-        app.intercept = { responses.popLast() }
-        app.kit.unfollow(app.topic, endingCards: true)
-        await app.settle()
-        #expect(try app.devices().first?.topics.array.isEmpty == true)
-    }
-
     @Test func aGuestsTopicsFollowASignInWithANewToken() async throws {
         let app = try await TestApp(signsIn: false)
         let user = app.user

@@ -58,15 +58,14 @@ extension KitTests {
         #expect(app.sent.allSatisfy { $0.then.value == nil } && app.errors.isEmpty)
     }
 
-    @Test(arguments: [true, false])
-    func reportsGoSinglyIfTheyAreRejectedTogether(isOldServer: Bool) async throws {
+    @Test(arguments: [(400, #"{"code":"CRL-P112","field":"then"}"#), (403, "<html>Blocked</html>")])
+    func reportsGoSinglyIfTheyAreRejectedTogether(status: Int, body: String) async throws {
         let app = try await dormantApp(ios: 17)
         var rejections = 0
         app.firewall = { request in
             guard try JSON(parsing: request.body ?? Data()).then.value != nil else { return nil }
             rejections += 1
-            let body = isOldServer ? #"{"code":"CRL-P112","field":"then"}"# : "<html>Blocked</html>"
-            var response = CarillonResponse(status: isOldServer ? 400 : 403, body: Data(body.utf8))
+            var response = CarillonResponse(status: status, body: Data(body.utf8))
             response.isRelayed = false
             return response
         }
@@ -75,15 +74,13 @@ extension KitTests {
         #expect(rejections == 1 && app.requests.count == 5 && app.errors.isEmpty)
         #expect(try app.activity().starts[0].state.string == "joined")
         app.firewall = nil
-        for (hours, count) in [(23.0, isOldServer ? 2 : 1), (2.0, 1)] {
-            await app.advance(hours * 3_600)
-            try await app.launch()
-            await app.idle()
-            app.requests = []
-            for topic in ["team.a", "team.b"] { app.kit.follow(topic) }
-            await app.settle()
-            #expect(app.requests.count == count)
-        }
+        await app.advance(23 * 3_600)
+        try await app.launch()
+        await app.idle()
+        app.requests = []
+        for topic in ["team.a", "team.b"] { app.kit.follow(topic) }
+        await app.settle()
+        #expect(app.requests.count == 1)
     }
 
     @Test func aFailureInTheMiddleOfARequestLosesNoOtherReport() async throws {

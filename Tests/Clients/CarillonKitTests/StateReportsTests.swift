@@ -25,7 +25,7 @@ import Testing
     }
 
     @Test func changesAreQueuedOnceAndInOrder() {
-        var s = state("ann", live + [.add("a2"), .token("a2")], queued: [.cards([], withStatuses: true)])
+        var s = state("ann", live + [.add("a2"), .token("a2")], queued: [.cards([])])
         s.notificationToken = "n"
         s.queueChanges(settings, now: now)
         #expect(queue(s) == "profile activity/a start/T notifications cards", "the list overtakes nothing")
@@ -65,20 +65,17 @@ import Testing
         row("at once within a day of a sign-out", true, at: 0) { $0.signOutAcceptedAt = now - 86_399 }
         row("but not later", false, at: 0) { $0.signOutAcceptedAt = now - 86_400 }
         row("not without a user", false) { $0.user = nil }
-        row("not with an old server", false) { $0.omitsStatuses = true }
         row("beside a pending token", true) { $0.outbox.put(start) }
         row("once a guest has moved", true) { $0.guestChoices = [] }
         row("not while it moves", false) { ($0.guestChoices, $0.outbox) = ([], state(queued: [start]).outbox) }
     }
 
-    @Test func checksAreDroppedOnceTheServerRefusesStatuses() {
-        var s = state("ann", live)
-        let list: Report = s.cardList(now: now)
-        s.outbox.put(list)
-        s.queueChecks(in: .sandbox, now: now)
-        #expect(queue(s) == "cards check/a1")
-        s.applyResponse(CarillonResponse(status: 400, body: Data()), to: list, now: now)
-        #expect(queue(s) == "cards")
+    @Test func aStateWithMarksOfAnOldServerOpens() throws {
+        let expected = state("ann", live, queued: [start])
+        let text = String(decoding: try JSONEncoder().encode(expected), as: UTF8.self)
+            .replacing(#""outbox":{"#, with: #""omitsStatuses":true,"outbox":{"combiningRefusedAt":1,"#)
+        #expect(text.contains("omitsStatuses"))
+        #expect(try JSONDecoder().decode(Store.State.self, from: Data(text.utf8)) == expected)
     }
 
     @Test func anUpdateTokenStaysFirstAfterAFailure() throws {
@@ -132,7 +129,6 @@ import Testing
         (s.isSignedOut, s.guestChoices) = (true, [])
         let (list, end): (Report, Report) = (s.cardList(now: now), .endTopic("x"))
         #expect(after(403, list, s) == s && after(400, start, s) == s, "a refusal settles nothing")
-        #expect(after(400, list, s).outbox.contains(.cards(s.cards.entries, withStatuses: false)), "0.3 gets a list")
         #expect(after(200, list, s).cards.entries.first?.reportedAt == now, "the server has the end")
         let done = after(200, follow, s)
         #expect(done.cards == s.cards && done.guestChoices == [], "another report says nothing of cards or guests")
@@ -140,8 +136,6 @@ import Testing
         #expect(after(200, start, s).guestChoices == nil, "a start token moves the guest")
         let guest = state("", queued: [.signOut(""), end])
         #expect(after(200, end, guest) == guest, "a guest's own sign-out stays")
-        #expect(after(400, end, guest).outbox.contains(.topic("x", isFollowed: false)), "0.3 still unfollows")
-        #expect(after(400, end, state(queued: [follow])).outbox.contains(follow), "a newer follow wins")
         for check in s.cards.entries.map(Report.check) {
             #expect(queue(after(403, check, state(queued: [check]))) == "", "a check is not kept")
         }

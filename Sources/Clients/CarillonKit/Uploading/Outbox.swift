@@ -22,18 +22,10 @@ struct Outbox: Codable, Equatable {
     private static let failuresInOrder: Int = 3
     /// A restart that gets through much later would bring up a card that the user no longer expects.
     private static let interceptedRestartTime: TimeInterval = 3600
-    /// How long it takes to notice that a server has been upgraded.
-    private static let singleRequestsTime: TimeInterval = 24 * 3600
     private var entries: [Entry] = []
-    /// When a server last refused several reports in one request, as 0.4 does.
-    var combiningRefusedAt: Date?
 
     var pending: [Entry] { entries.filter { $0.settledAt == nil } }
     var settled: [Entry] { entries.filter { $0.settledAt != nil } }
-
-    func mayCombine(now: Date) -> Bool {
-        abs(now.timeIntervalSince(combiningRefusedAt ?? .distantPast)) >= Self.singleRequestsTime
-    }
 
     func isAccepted(_ report: Report) -> Bool { acceptanceTime(of: report) != nil }
 

@@ -87,12 +87,12 @@ struct Report: Codable, Equatable {
         return Report(subject: "mute/\(topic)", body: isMuted ? Body(muteTopics: [topic]) : Body(unmuteTopics: [topic]))
     }
 
-    static func cards(_ entries: [CardLedger.Entry], withStatuses: Bool) -> Report {
+    static func cards(_ entries: [CardLedger.Entry]) -> Report {
         let list: [Card] = entries.map { entry in
             let status: CardLedger.Status = entry.status == .replaced ? .removed : entry.status
             return Card(
                 activity: entry.card.activity, instance: entry.card.instance ?? 1, generation: entry.card.generation,
-                status: withStatuses ? status : nil)
+                status: status)
         }
         return Report(subject: "cards", body: Body(cards: list))
     }

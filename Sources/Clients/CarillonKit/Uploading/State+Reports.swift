@@ -45,7 +45,7 @@ extension Store.State {
         if pending.last != list, pending.contains(where: { $0.subject == list.subject }) { outbox.put(list) }
     }
 
-    func cardList(now: Date) -> Report { .cards(cards.listed(now: now), withStatuses: omitsStatuses != true) }
+    func cardList(now: Date) -> Report { .cards(cards.listed(now: now)) }
 
     /// Whether a card may have been started for a former user. Only its check removes such a card.
     func mayHaveStrayCard(now: Date) -> Bool {
@@ -55,7 +55,7 @@ extension Store.State {
     /// Asks the server about each running card. Only the app can end one that has no update token. A token that
     /// was registered just now has had the same answer by push, unless its start may have been the former user's.
     mutating func queueChecks(in environment: PushEnvironment, except skipped: Set<String> = [], now: Date) {
-        guard user != nil, omitsStatuses != true else { return }
+        guard user != nil else { return }
         // A check would refuse a guest's card until a token has moved it to the user.
         if guestChoices != nil, outbox.pending.contains(where: \.report.decidesOwner) { return }
         let mayBeStray: Bool = mayHaveStrayCard(now: now)
@@ -85,18 +85,6 @@ extension Store.State {
     /// Draws the consequences of the final response to a report of the current user.
     mutating func applyResponse(_ response: CarillonResponse, to report: Report, now: Date) {
         if report.checkedID != nil { outbox.remove(subject: report.subject) }
-        if response.status == 400, report.body.cards?.first?.status != nil {
-            omitsStatuses = true
-            // A server of 0.3 has no checks either, and its 404 would be retried forever.
-            for entry in outbox.pending where entry.report.checkedID != nil {
-                outbox.remove(subject: entry.report.subject)
-            }
-            outbox.put(cardList(now: now))
-        }
-        // A server of 0.3 cannot end the cards, but it can still stop further ones.
-        if response.status == 400, let topic = report.body.endTopics?.first, outbox.contains(report) {
-            outbox.put(.topic(topic, isFollowed: false))
-        }
         guard response.outcome == .accepted else { return }
         // A guest's sign-out names no user, and could now hit this one.
         if user != "" { outbox.remove(subject: Report.signOut("").subject) }

@@ -42,7 +42,7 @@ import Foundation
     }
 
     /// Whether reports that are queued together will share a request.
-    var combines: Bool { isDirect && !isCautious && store.state.outbox.mayCombine(now: phone.now) }
+    var combines: Bool { isDirect && !isCautious }
 
     /// Whether a request of the current user is under way.
     var awaitsResponse: Bool { sender != nil && sender == store.state.user }
@@ -85,7 +85,6 @@ import Foundation
             return goesOn(afterFailureOf: parcel.first, user: user, nil, error) || isThrottled
         }
         if parcel.mayBeTooMuch(for: response) {
-            if response.field("field") == "then" { store.state.outbox.combiningRefusedAt = phone.now }
             isCautious = true
             return true
         }
