@@ -11,6 +11,13 @@ STARTED = ["started", "unstarted"]
 DELAY_SECONDS = 600
 
 
+def update_configuration(cluster: Cluster) -> None:
+    """Writes the lines that the refusal of `ended_keep_ms` names."""
+    file = cluster.directory / "cluster.toml"
+    text = file.read_text().replace("\nended_keep_ms =", "\nactivity_keep_ms =")
+    file.write_text(text.replace("\n[producer.scores]\n", '\n[producer.scores]\ndevices = [""]\nstarts = [""]\n'))
+
+
 def add_phones(cluster: Cluster) -> dict[str, str]:
     """Starts a seeded simulator, which always issues the same tokens and then the same channel IDs."""
     cluster.start_simulator(["--seed", "1"])

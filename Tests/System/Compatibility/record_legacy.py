@@ -13,7 +13,7 @@ from typing import Any
 import zmq
 import zmq.auth
 from harness import Cluster, wait_for
-from legacy_data import DELAY_SECONDS, RELEASE, STARTED, UPDATED, add_phones
+from legacy_data import DELAY_SECONDS, RELEASE, STARTED, UPDATED, add_phones, update_configuration
 from stored_data import ALERT, payload
 
 
@@ -81,8 +81,10 @@ def record(old: Path, current: Path, nodes: int) -> None:
     settings = subprocess.check_output([old, "config", "default", "--nodes", str(nodes)])
     (RELEASE / f"cluster-{nodes}.toml").write_bytes(settings)
     with Cluster(current, RELEASE, nodes) as cluster:
+        update_configuration(cluster)
         tokens = add_phones(cluster)
         cluster.create_keys()
+        (cluster.directory / "cluster.toml").write_bytes(settings)
         cluster.use_first_release(old)
         cluster.start_nodes("PRODUCERS")
         producer = Producer(cluster)

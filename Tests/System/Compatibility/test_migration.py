@@ -13,7 +13,7 @@ from typing import Any
 from urllib.parse import quote
 
 from harness import APP, BINARY, Cluster, wait_for
-from legacy_data import BUNDLE, DELAY_SECONDS, RELEASE, add_phones
+from legacy_data import BUNDLE, DELAY_SECONDS, RELEASE, add_phones, update_configuration
 from stored_data import ALERT, payload
 
 MATCH = f"{APP}/activities/match%2F"
@@ -23,6 +23,7 @@ class Migration(unittest.TestCase):
     def unpack(self, nodes: int, seconds_later: int) -> Cluster:
         cluster = self.enterContext(Cluster(BINARY, RELEASE, nodes))
         self.cluster: Cluster = cluster
+        update_configuration(cluster)
         self.facts: Any = json.loads((RELEASE / f"stored-{nodes}.json").read_text())
         cluster.set_clock(self.facts["recorded_at"] + seconds_later)
         cluster.create_keys()

@@ -25,7 +25,6 @@ extension Settings {
         - The file holds no secrets, only their paths. `CARILLON_APP_NAME_KEY` can hold the text of an app's APNs key.
         - Suffixes give the unit: `_ms` milliseconds, `_s` seconds, `_bytes` bytes, `_percent` percent.
         - The default budgets are Carillon's own, because Apple publishes none (Docs/APNs.md 5).
-        - `storage.ended_keep_ms` from 0.1 is deprecated but accepted (Docs/UpgradingOlder.md).
 
         """
 

@@ -69,15 +69,16 @@ struct SuppliedSettingsTests {
         #expect(try load(base + "schema_file = 'a–b'").warnings.description.contains("typographic dash"))
     }
 
-    @Test func aFileOfRelease01KeepsItsRightsAndTheWarningMigratesIt() throws {
+    @Test func aFileOfRelease01IsRefusedWithTheLinesToWrite() throws {
         let text: String = base + "[producer.scores]\napps = ['*']\nprefixes = ['']\n"
-        let old: LoadedSettings = try load(text + "[storage]\nended_keep_ms = 86400000")
+        let refusal: [Fault] = faults(text + "[storage]\nended_keep_ms = 86400000")
+        #expect(refusal.map(\.code) == [.unknownSetting])
         let lines: [String] = ["devices = [\"\"]", "starts = [\"\"]", "activity_keep_ms = 86400000"]
-        for line in lines { #expect(old.warnings.description.contains(line)) }
-        let new: LoadedSettings = try load(text + "\(lines[0])\n\(lines[1])\n[storage]\n\(lines[2])")
-        #expect(new.settings == old.settings && new.warnings.isEmpty)
-        let edited: Settings = try load(text + "starts = []\n[storage]\nended_keep_ms = 60000").settings
-        #expect(edited.producers[0].starts.isEmpty && edited.storage == StorageSettings())
-        #expect(try load(text, ["CARILLON_STORAGE_ENDED_KEEP_MS": "60000"]).settings == load(text).settings)
+        for line in lines { #expect(refusal.first?.detail.contains(line) == true) }
+        #expect(try load(text + "\(lines[0])\n\(lines[1])\n[storage]\n\(lines[2])").warnings.isEmpty)
+        let edited: String = try #require(faults(text + "starts = []\n[storage]\nended_keep_ms = 60000").first).detail
+        #expect(edited.contains("activity_keep_ms = 43200000") && !edited.contains("starts"))
+        let variable: String = try #require(faults(text, ["CARILLON_STORAGE_ENDED_KEEP_MS": "60000"]).first).detail
+        #expect(!variable.contains("devices"))
     }
 }
