@@ -103,12 +103,7 @@ package final class CSVImport {
         _ batch: CSVBatch, of rows: [CSVDeviceReader.Row], _ client: CarillonProducer, app: String
     ) async throws(Refusal) {
         guard sendsToAndroid || !batch.numbers.isEmpty else { return reportWithoutAsking(rows) }
-        var result: BulkResult
-        do { result = try await upload(batch, client, app: app) } catch {
-            guard error.fault.code == .upgradeIncomplete, !sendsToAndroid else { throw error }
-            say("\(error.fault.detail).")
-            return reader.skipAndroid(returned: rows.count)
-        }
+        var result: BulkResult = try await upload(batch, client, app: app)
         if !sendsToAndroid, CSVBatch.refusesAndroid(result) { return reader.skipAndroid(returned: rows.count) }
         sendsToAndroid = true
         // Rows name Android only once a node has kept APNs tokens, because release 0.4 would drop such a version.

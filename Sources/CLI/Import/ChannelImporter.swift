@@ -77,10 +77,7 @@ struct ChannelImporter: Sendable {
     {
         var request = ChannelRequest(action: action, app: channel.key.app, channel: channel.key.name, channelID: id)
         (request.isImported, request.isPermanent) = (!channel.isAdopted, channel.isPermanent && action == .create)
-        guard try await client.channel(request).channels.allSatisfy({ $0.hasMarks(of: channel) }) else {
-            let detail: String = "nodes of 0.9 cannot store that \(request.channel) is adopted"
-            throw Refusal(Fault(.upgradeIncomplete, "\(detail); finish the upgrade and import again"))
-        }
+        _ = try await client.channel(request)
     }
 
     /// Nil unless the name has a channel ID here.

@@ -68,10 +68,10 @@ import Testing
         #expect(text.contains("&lt;anna&gt;") && !text.contains("<anna>"))
     }
 
-    @Test func anOlderOwnerGivesItsCallsAndIsNamed() {
+    @Test func aDocumentWithoutAHistoryGivesItsCalls() {
         let events: JSONValue = [["id": "a", "first_ms": 1], ["id": "b", "first_ms": 2]]
         let document: JSONValue = ["node": "n2", "name": Self.order, "events": events]
         #expect(names(document) == ["a", "b"])
-        #expect(ActivityHistory(KeyPageReport(json: document)).omission?.hasPrefix("n2 runs an older release") == true)
+        #expect(ActivityHistory(KeyPageReport(json: document)).omission == nil)
     }
 }

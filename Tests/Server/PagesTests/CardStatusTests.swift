@@ -193,14 +193,12 @@ import Wire
             responses: [question: .success(document)], earlier: [:], now: 0)
     }
 
-    @Test(arguments: ["topics", "scheduled", "names?status=ended"]) func anOlderNodeCannotList(path: String) throws {
+    @Test(arguments: ["topics", "scheduled", "names?status=ended"])
+    func theQuestionOfAListSurvivesEncoding(path: String) throws {
         let page: Page = try #require(Page("/console/" + path))
         let question: Question = page.questions(["n1"])[0]
         let message: ProducerMessage = question.message(sequence: 1)
         #expect(try ProducerMessage.decode(message.frames()).get() == message)
-        let text = String(
-            decoding: page.response(pageData(question, ["names": [["name": "order/1"]]])).body, as: UTF8.self)
-        #expect(text.contains("n1 runs an older release") && !text.contains("order/1"))
     }
 
     @Test func datesAndAxesAreReadable() {

@@ -263,7 +263,6 @@ import Wire
             "start_counts": ["counted": 2, "joined": 1, "updated": 1],
         ]
         let text = try page("/console/name?app=shop&channel=a", [Question(.name(try name("a"))): one])
-        #expect(text.contains("<strong>1</strong> <span>ended"))
         #expect(text.contains("has no update token") && !text.contains("anna"))
     }
 

@@ -141,9 +141,7 @@ enum ChannelCommands {
             channelID: id, storage: storage)
         request.isPermanent = action == .create && invocation.flag("permanent")
         return try program.ask(invocation) { [request] client throws(Refusal) in
-            do throws(Refusal) { return try await client.channel(request).channels } catch {
-                throw error.ofOlderNode(unaware: "permanent")
-            }
+            try await client.channel(request).channels
         }
     }
 

@@ -109,9 +109,7 @@ enum ChannelIncidentCommands {
             app: app, prefix: prefix ?? ActivitySelection.commonPrefix(of: names),
             status: change.isForNotApplied ? .notApplied : nil, scope: .channels)
         let found: [ActivityList.Entry] = try program.ask(invocation) { client throws(Refusal) in
-            do throws(Refusal) { return try await selection.read(with: client).activities } catch {
-                throw error.ofOlderNode(unaware: "channels")
-            }
+            try await selection.read(with: client).activities
         }.filter { names.isEmpty || names.contains($0.activity) }
         let unused: [String] = names.subtracting(found.map(\.activity)).sorted()
         for name in unused { try requireOwnChannel(name, in: app, for: change, program, invocation) }

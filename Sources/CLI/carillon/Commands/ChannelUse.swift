@@ -69,9 +69,7 @@ extension ChannelUse {
     {
         let selection = ActivitySelection(app: app, scope: .onChannel(channel))
         let found: ActivityList = try program.ask(invocation) { client throws(Refusal) in
-            do throws(Refusal) { return try await selection.read(with: client) } catch {
-                throw error.ofOlderNode(unaware: "on_channel")
-            }
+            try await selection.read(with: client)
         }
         return Set(found.activities.map(\.activity)).sorted()
     }

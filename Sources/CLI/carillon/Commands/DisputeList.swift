@@ -24,16 +24,10 @@ struct DisputeList: Sendable {
         channels = try await Self.read(ActivitySelection(app: app, status: .notApplied, scope: .channels), with: client)
     }
 
-    /// It is empty until all nodes know such a list.
     private static func read(_ selection: ActivitySelection, with client: CarillonProducer) async throws(Refusal) -> [(
         name: String, dispute: Dispute
     )] {
-        var found: [ActivityList.Entry] = []
-        do throws(Refusal) {
-            found = try await selection.read(with: client).activities
-        } catch {
-            guard [.upgradeIncomplete, .badField].contains(error.fault.code) else { throw error }
-        }
+        let found: [ActivityList.Entry] = try await selection.read(with: client).activities
         return found.compactMap { entry in entry.dispute.map { (name: entry.activity, dispute: $0) } }
             .sorted { ($0.dispute.isRoutine ? 1 : 0, $0.name) < ($1.dispute.isRoutine ? 1 : 0, $1.name) }
     }

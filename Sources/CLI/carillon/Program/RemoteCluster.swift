@@ -136,7 +136,7 @@ struct RemoteCluster: Sendable {
                 let reply = try decode(try await node.endpoint.post(body, timeoutMilliseconds: left))
                 Self.preferred.withLock { $0 = node.url }
                 guard case .nack(let nack) = reply else { return reply }
-                refusal = Self.explain(nack, of: message)
+                refusal = Refusal(nack)
             } catch {
                 if attempts < nodes.count {
                     deadline = Clock.bootMilliseconds() + timeout
@@ -161,22 +161,6 @@ struct RemoteCluster: Sendable {
             else { throw earlier ?? refusal }
             do { try await Task.sleep(for: .milliseconds(wait)) } catch { throw refusal }
         }
-    }
-
-    /// Without a session there are no capabilities, so a node that lacks a feature shows only by its refusal.
-    static func explain(_ nack: Nack, of message: ProducerMessage) -> Refusal {
-        guard case .publish(let event) = message else { return Refusal(nack) }
-        let isUnknownField: Bool = nack.known == .badField && nack.text.contains("`\(nack.field)`: unknown field")
-        if let feature = event.putFeature,
-            nack.known == .unknownCommand || isUnknownField && nack.field.hasSuffix(".alert_id")
-        {
-            return Refusal(Fault(.unsupportedVersion, "this node does not support \(feature); upgrade the cluster"))
-        }
-        guard event.put == nil, event.timeline != nil || event.replace else { return Refusal(nack) }
-        guard isUnknownField || nack.known == .malformed && nack.text.contains("no payload frame") else {
-            return Refusal(nack)
-        }
-        return Refusal(Fault(.unsupportedVersion, "this node supports neither timelines nor `replace`; upgrade it"))
     }
 
     private func decode(_ response: HTTPEndpoint.Response) throws(Fault) -> GatewayMessage {

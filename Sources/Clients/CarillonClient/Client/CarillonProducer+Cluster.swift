@@ -11,7 +11,7 @@ extension CarillonProducer {
         return document
     }
 
-    /// A document with the apps that the caller may use. A node older than 0.6 refuses the request.
+    /// A document with the apps that the caller may use.
     package func apps() async throws(Refusal) -> [UInt8] {
         try await requestDocument {
             var query = DocumentQuery(sequence: $0)

@@ -89,7 +89,7 @@ extension Publish {
     var mayBeginInstance: Bool { begin || event == .start || hasAudience || put != nil && event != .end }
 
     /// What needs `PutCall.capability` in this event, in the words of a message; nil if nothing does.
-    package var putFeature: String? {
+    var putFeature: String? {
         if put != nil { return event == .end ? "a repeatable `end`" : "`put`" }
         return timeline?.contains { !$0.alertID.isEmpty } == true ? "`alert_id`" : nil
     }

@@ -4,23 +4,18 @@ internal import Wire
 
 /// The nodes' responses to a query for a list of keys, topics or starts, with a warning if some are missing.
 struct Listing<Document: ListReport> {
-    /// The documents of the nodes that returned the requested list, sorted by node name.
+    /// The documents of the nodes that responded, sorted by node name.
     let responses: [(node: String, document: Document)]
     let warning: HTML
 
-    init(_ data: PageData, _ list: DocumentQuery.List?) {
-        let all = data.responses { if case .names = $0.subject { true } else { false } }
+    init(_ data: PageData) {
+        responses = data.responses { if case .names = $0.subject { true } else { false } }
             .map { (node: $0.node, document: Document(json: $0.document)) }
-        // A node of release 0.3 ignores `list`, and responds with all its keys.
-        responses = all.filter { $0.document.list == list?.rawValue }
-        let older: [String] = all.filter { $0.document.list != list?.rawValue }.map {
-            "\($0.node) runs an older release, which lacks this list. "
-        }
         // Later pages do not query nodes that have no more keys, so a node counts as missing only if it failed or is
         // down.
         let failed: [String] = data.responses.compactMap { (try? $0.value.get()) == nil ? $0.key.node : nil }
         let down: [String] = data.nodes.filter { $0.document == nil }.map(\.name)
-        let absence: String = data.absence(of: Array(Set(failed + down))) + older.joined()
+        let absence: String = data.absence(of: Array(Set(failed + down)))
         warning = absence.isEmpty ? "" : "<p><mark>\(absence)The list may be incomplete.</mark></p>"
     }
 

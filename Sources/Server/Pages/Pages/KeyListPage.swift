@@ -14,7 +14,9 @@ struct KeyListPage {
     private let next: String
 
     init(_ data: PageData, text: String, status: DocumentQuery.List? = nil) {
-        (self.text, self.status, listing) = (text, status, Listing(data, status))
+        self.text = text
+        self.status = status
+        listing = Listing(data)
         rows = listing.responses.flatMap { node, document in
             document.keys.map { KeyListRow($0, node: node).listed(in: data) }
         }

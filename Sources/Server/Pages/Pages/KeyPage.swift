@@ -75,28 +75,8 @@ struct KeyPage {
 
     /// The Starts section: how many starts were requested, accepted, confirmed by phones, and ended.
     private func starts(_ document: KeyPageReport) -> HTML {
-        if let funnel = document.funnel { return FunnelSection(funnel: funnel).body }
-        // An owner of release 0.2 sends only the counts by state.
-        func count(_ words: String...) -> Int64 { words.reduce(0) { $0 + (document.startCounts[$1] ?? 0) } }
-        let vain = count("refused", "limited", "no-start-token", "sending")
-        let all = count("counted")
-        guard all > 0 else { return "" }
-        let total = count("known")
-        let part: HTML = total > all ? "<p>These are the last \(all) of \(total).</p>" : ""
-        // Apps rarely report an end that was pushed to them, so an end that APNs accepted counts as ending every card.
-        let isOver: Bool = document.key?.event == "end" && document.key?.outcome == "apns_accepted"
-        let following: Int64 = isOver ? 0 : count("updated")
-        let ended: Int64 = isOver ? count("dismissed", "ended", "joined") : count("dismissed", "ended")
-        let steps: [(HTML, Int64)] = [
-            ("requested", all), ("accepted by APNs", all - vain),
-            ("token registered, or on a channel", count("joined", "dismissed", "ended", "channel")),
-            ("updated and still subscribed", following),
-            ("ended or dismissed", ended),
-        ]
-        let rows = steps.map {
-            "<li><strong>\($1)</strong> <span>\($0)</span>\(SVGBar.share($1, of: all))</li>" as HTML
-        }
-        return "<section><h2>Starts</h2><ol class=\"funnel\">\(rows)</ol>\(part)</section>"
+        guard let funnel = document.funnel else { return "" }
+        return FunnelSection(funnel: funnel).body
     }
 
     /// Picks the tokens for the Subscribers table: all that get updates, and one token of each other phone.

@@ -12,7 +12,9 @@ struct SchedulePage {
     private let now: Int64
 
     init(_ data: PageData, text: String) {
-        (listing, self.text, now) = (Listing(data, .starts), text, data.now)
+        listing = Listing(data)
+        self.text = text
+        now = data.now
         func rank(_ start: ScheduleReport.Start) -> (Int64, String) { (start.dueAt, start.name) }
         let all: [ScheduleReport.Start] = listing.responses.flatMap(\.document.starts)
         starts = Array(all.sorted { rank($0) < rank($1) }.prefix(Self.rowsMax))

@@ -14,7 +14,8 @@ struct TopicsPage {
     private let uses: [[String]: [TopicReport]]
 
     init(_ data: PageData, text: String) {
-        (listing, self.text) = (Listing(data, .topics), text)
+        listing = Listing(data)
+        self.text = text
         registry = listing.responses.first?.document ?? TopicListReport()
         uses = Dictionary(grouping: listing.responses.flatMap(\.document.uses)) { [$0.app, $0.name] }
     }

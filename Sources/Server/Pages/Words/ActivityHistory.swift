@@ -33,12 +33,8 @@ package struct ActivityHistory {
         let others: [(Entry, Int64)] = (steps + [refusal].compactMap(\.self)).map { ($0, $0.time ?? 0) }
         // The sort is stable, so within a millisecond a call stays before what it has caused.
         entries = (Self.calls(of: document) + others).sorted { $0.1 < $1.1 }.map(\.0)
-        if let history = document.history {
-            omission = history.hasMoreDevices ? "The audience is large, so only some of its devices are listed." : nil
-        } else {
-            let isOld: Bool = document.key?.kind == "activity"
-            omission = isOld ? "\(document.node) runs an older release, which reports only the latest calls." : nil
-        }
+        let hasMoreDevices: Bool = document.history?.hasMoreDevices == true
+        omission = hasMoreDevices ? "The audience is large, so only some of its devices are listed." : nil
     }
 
     /// The calls in the order in which they were accepted, each with a time to sort by. A call whose time is gone takes
