@@ -4,10 +4,10 @@
 #     Deploy/package.sh [deb | chart | kit]
 #
 # The .deb is for this machine's distribution and architecture. CARILLON_BINARY names a release build to package;
-# otherwise one is made. The files go to .build/packages, or to CARILLON_PACKAGES. Deploy/project.env has the
+# otherwise one is made. The files go to .build/packages, or to CARILLON_PACKAGES. Deploy/release/project.env has the
 # repository and the maintainer, whom DEBFULLNAME and DEBEMAIL override.
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
-source Deploy/project.sh
+source Deploy/release/project.sh
 
 if [[ $# -gt 1 || ! ${1:-deb} =~ ^(deb|chart|kit)$ ]]; then
     echo "usage: Deploy/package.sh [deb | chart | kit]" >&2

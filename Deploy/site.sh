@@ -4,7 +4,7 @@
 #   --check   only checks the links, and that the navigation has every page
 #   --serve   then serves the site at http://127.0.0.1:8000
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
-source Deploy/project.sh
+source Deploy/release/project.sh
 if [ -n "${GITHUB_REPOSITORY:-}" ]; then repository_url=https://github.com/$GITHUB_REPOSITORY; fi
 
 if [[ ! $* =~ ^(--check|--serve)?$ ]]; then

@@ -222,8 +222,8 @@ END
     if [ "$nodes" -gt 1 ]; then print_nodes; fi
 }
 
-# shellcheck source=Deploy/start-cluster.sh
-. "$(dirname "$0")/start-cluster.sh"
+# shellcheck source=Deploy/internal/start-cluster.sh
+. "$(dirname "$0")/internal/start-cluster.sh"
 
 while [ $# -gt 0 ]; do
     case $1 in

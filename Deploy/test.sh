@@ -5,7 +5,7 @@
 #   --quick [COMMIT]   checks only what is near the changed files
 # Other arguments select Swift tests, as in --filter Wire. Their nodes run CARILLON_BINARY, or the debug build.
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
-source Deploy/test-runs.sh
+source Deploy/internal/test-runs.sh
 
 if [ "${1:-}" = --quick ]; then exec Tests/Scripts/quick.sh "${@:2}"; fi
 

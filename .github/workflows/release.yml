@@ -27,7 +27,7 @@ jobs:
       - id: check
         env:
           TAG: ${{ github.event_name == 'push' && github.ref_name || '' }}
-        run: Deploy/check-release.sh "$TAG" >>"$GITHUB_OUTPUT"
+        run: Deploy/release/check-release.sh "$TAG" >>"$GITHUB_OUTPUT"
 
   test:
     needs: check

@@ -5,7 +5,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-SCRIPT = Path(__file__).resolve().parents[2] / "Deploy" / "test-runs.sh"
+SCRIPT = Path(__file__).resolve().parents[2] / "Deploy/internal/test-runs.sh"
 OWN_PROCESS_IDS = ["unshare", "--pid", "--fork", "--mount-proc"]
 
 

@@ -1,4 +1,4 @@
-"""Deploy/project.env reaches every release file, and a release without it is refused. Needs Helm on the PATH."""
+"""project.env reaches every release file, and a release without it is refused. Needs Helm on the PATH."""
 
 import os
 import shutil
@@ -29,7 +29,8 @@ class Release(unittest.TestCase):
         self.set_project("Example/Bells", "Example Team <team@example.com>")
 
     def set_project(self, repository, maintainer):
-        (self.clone / "Deploy/project.env").write_text(f'REPOSITORY="{repository}"\nMAINTAINER="{maintainer}"\n')
+        text = f'REPOSITORY="{repository}"\nMAINTAINER="{maintainer}"\n'
+        (self.clone / "Deploy/release/project.env").write_text(text)
 
     def run_in_clone(self, *command, status=0, repository="Example/Bells"):
         variables = os.environ | {"GITHUB_REPOSITORY": repository, "CARILLON_PACKAGES": "out"}
@@ -38,10 +39,10 @@ class Release(unittest.TestCase):
         return result.stderr if status else result.stdout
 
     def test_files_name_the_repository_and_the_image(self):
-        outputs = dict(line.split("=") for line in self.run_in_clone("Deploy/check-release.sh", "").split())
+        outputs = dict(line.split("=") for line in self.run_in_clone("Deploy/release/check-release.sh", "").split())
         version = outputs["version"]
         self.assertEqual(outputs["image"], "ghcr.io/example/bells")
-        self.run_in_clone("Deploy/check-release.sh", f"v{version}")
+        self.run_in_clone("Deploy/release/check-release.sh", f"v{version}")
 
         self.run_in_clone("Deploy/package.sh", "chart")
         lines = self.run_in_clone("helm", "template", f"out/carillon-{version}.tgz").splitlines()
@@ -56,7 +57,7 @@ class Release(unittest.TestCase):
         self.assertEqual(len(self.run_in_clone("sh", "-c", "cd out && sha256sum --check SHA256SUMS").splitlines()), 3)
 
     def test_refusals(self):
-        check = "Deploy/check-release.sh"
+        check = "Deploy/release/check-release.sh"
         self.assertIn("The tag is v99.0.0", self.run_in_clone(check, "v99.0.0", status=78))
         self.assertIn("this repository is Other/Fork", self.run_in_clone(check, status=78, repository="Other/Fork"))
         self.set_project("", "")

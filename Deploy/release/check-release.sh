@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Checks that this commit can be released, and prints `version=` and `image=` for the release workflow.
 #
-#     Deploy/check-release.sh [TAG]
-source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
-source Deploy/project.sh
+#     Deploy/release/check-release.sh [TAG]
+source "$(dirname "${BASH_SOURCE[0]}")/../install.sh"
+source Deploy/release/project.sh
 
 status=0
 refuse() { # MESSAGE
@@ -15,12 +15,12 @@ expect_line() { # FILE LINE
 }
 
 if [[ ! $REPOSITORY =~ ^[A-Za-z0-9-]+/[A-Za-z0-9._-]+$ ]]; then
-    refuse "Set REPOSITORY in Deploy/project.env to OWNER/NAME."
+    refuse "Set REPOSITORY in Deploy/release/project.env to OWNER/NAME."
 elif [ "$REPOSITORY" != "${GITHUB_REPOSITORY:-$REPOSITORY}" ]; then
-    refuse "REPOSITORY in Deploy/project.env is $REPOSITORY, but this repository is $GITHUB_REPOSITORY."
+    refuse "REPOSITORY in Deploy/release/project.env is $REPOSITORY, but this repository is $GITHUB_REPOSITORY."
 fi
 if [[ ! $MAINTAINER =~ ^[^\<\>]+\ \<[^@\ ]+@[^@\ ]+\>$ ]]; then
-    refuse "Set MAINTAINER in Deploy/project.env to NAME <EMAIL>."
+    refuse "Set MAINTAINER in Deploy/release/project.env to NAME <EMAIL>."
 fi
 
 version=$(sed -nE 's/.* current.* = ProgramVersion\(([0-9]+), ([0-9]+), ([0-9]+)\)$/\1.\2.\3/p' \
