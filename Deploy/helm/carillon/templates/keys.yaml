@@ -24,9 +24,6 @@ metadata:
     helm.sh/hook: pre-install,pre-upgrade
     # After the hooks that can refuse an upgrade, and that need the admin token which the nodes know.
     helm.sh/hook-weight: "10"
-    # Lets a chart that has the Secrets in its revisions, as 0.3 does, adopt them.
-    meta.helm.sh/release-name: {{ $.Release.Name | quote }}
-    meta.helm.sh/release-namespace: {{ $.Release.Namespace | quote }}
     {{- end }}
 type: {{ include "carillon.secretType" $ }}
 data: {{- toYaml $data | nindent 2 }}
