@@ -48,8 +48,11 @@ def write_timeline(cluster: Cluster, now: int) -> list[str]:
     return [f"{parking}/state", parking]
 
 
-def write(cluster: Cluster, now: int) -> list[dict[str, Any]]:
-    """Stores channels, states, tokens, starts, an end and future events. Returns requests that read them back."""
+def write(cluster: Cluster, now: int, is_held: bool = False) -> list[dict[str, Any]]:
+    """Stores channels, states, tokens, starts, an end and future events. Returns requests that read them back.
+
+    `is_held` leaves out what a cluster at the feature level of 0.2 refuses.
+    """
     checks: list[dict[str, Any]] = []
 
     def register(path: str, kind: str, fields: dict[str, str]) -> None:
@@ -70,20 +73,25 @@ def write(cluster: Cluster, now: int) -> list[dict[str, Any]]:
     deliver(cluster, ORDERS[4], "event=start&user=ann", payload(0, "start"), "started")
     cluster.call(f"POST {ORDERS[5]}/events?not_before_ms={(now + 3600) * 1000}", payload(5), "later")
     paths = [f"{APP}/channels", f"{CHANNEL}/events/goal", *ORDERS, *(f"{path}/state" for path in [CHANNEL, *ORDERS])]
-    if "fcm_key_file" in (cluster.directory / "cluster.toml").read_text():
-        paths += write_match(cluster)
-    paths += write_timeline(cluster, now)
-    if put_data.is_recorded(cluster):
-        checks += put_data.write(cluster, now)
+    if not is_held:
+        if "fcm_key_file" in (cluster.directory / "cluster.toml").read_text():
+            paths += write_match(cluster)
+        paths += write_timeline(cluster, now)
+        if put_data.is_recorded(cluster):
+            checks += put_data.write(cluster, now)
     repeat = {"line": f"POST {ORDERS[0]}/events?revision=7", "body": payload(0), "key": "placed-0"}
     return [*({"line": f"GET {path}"} for path in paths), *checks, repeat]
 
 
-def resume(cluster: Cluster, archive: Path, recorded_at: int) -> None:
-    """Starts from recorded directories, a minute after the recording so that nothing in them has expired."""
+def unpack(cluster: Cluster, archive: Path, recorded_at: int) -> None:
+    """Installs recorded directories. Sets the clock to a minute after the recording, so that nothing has expired."""
     (cluster.directory / "data").mkdir()
     subprocess.run(["tar", "-xJf", archive, "-C", cluster.directory / "data"], check=True)
     cluster.set_clock(recorded_at + 60)
+
+
+def resume(cluster: Cluster, archive: Path, recorded_at: int) -> None:
+    unpack(cluster, archive, recorded_at)
     cluster.start()
 
 

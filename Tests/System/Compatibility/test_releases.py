@@ -9,7 +9,9 @@ import os
 import unittest
 from collections.abc import Iterable
 from pathlib import Path
+from typing import Any
 
+import held_cluster
 import phone_surface
 import stored_data
 import surface
@@ -40,15 +42,18 @@ class Release02(unittest.TestCase):
         if text := "\n".join(sorted(lines)):
             self.fail(f"incompatible with {self.release.name}:\n{text}")
 
+    def assert_responses(self, cluster: Cluster, checks: list[dict[str, Any]]) -> None:
+        for check in checks:
+            with self.subTest(check["request"]["line"]):
+                found = stored_data.read(cluster, check["request"])
+                self.assertEqual(stored_data.restricted(found, check["response"]), check["response"])
+
     def resume(self, nodes: int) -> Cluster:
         """Starts from the recorded directories and expects the responses that the release itself gave from them."""
         stored = json.loads((self.release / f"stored-{nodes}.json").read_text())
         cluster = self.enterContext(Cluster(BINARY, self.release, nodes))
         stored_data.resume(cluster, self.release / f"stored-{nodes}.tar.xz", stored["time"])
-        for check in stored["checks"]:
-            with self.subTest(check["request"]["line"]):
-                found = stored_data.read(cluster, check["request"])
-                self.assertEqual(stored_data.restricted(found, check["response"]), check["response"])
+        self.assert_responses(cluster, stored["checks"])
         self.assertEqual(list(cluster.directory.glob("data/*/node.old.sqlite")), [])
         cluster.call(f"POST {APP}/activities/new/events", stored_data.payload(1), "after-upgrade")
         return cluster
@@ -127,6 +132,16 @@ class Release010(Release09):
 
     def test_kit_api(self) -> None:
         self.assert_no_breaks(swift_api.breaks(self.recorded("kit-api.txt"), swift_api.read_kit(MODULES)))
+
+    def test_data_of_a_cluster_held_at_an_old_level(self) -> None:
+        stored = json.loads(held_cluster.RESPONSES.read_text())
+        cluster = self.enterContext(Cluster(BINARY, self.release, 3))
+        held_cluster.resume_without_n3(cluster, stored["time"])
+        self.assert_responses(cluster, stored["checks"])
+        cluster.start_node("n3")
+        cluster.wait_until_healthy()
+        self.assert_responses(cluster, stored["checks"])
+        self.assertEqual(list(cluster.directory.glob("data/*/node.old.sqlite")), [])
 
 
 class Release01(unittest.TestCase):
