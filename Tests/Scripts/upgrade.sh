@@ -1,8 +1,13 @@
 #!/usr/bin/env bash
-# Upgrades three nodes from the binary of an earlier release twice, and rolls one back on the way: first while every
+# Upgrades three nodes from the binary of the previous release twice, and rolls one back on the way: first while every
 # call of that release is compared with what it did before, and then during a match.
 # CARILLON_BINARY names the new program, otherwise a release build is made.
 old="$(realpath -e "${1:?usage: upgrade.sh OLD_BINARY}")" || exit 2
+previous=0.10
+if [[ "$("$old" --version)" != *" $previous."* ]]; then
+    echo "$old is not Carillon $previous, the only release from which nodes can be upgraded one at a time." >&2
+    exit 2
+fi
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 need_packages "${build_packages[@]}" gcc openssl python3 python3-venv

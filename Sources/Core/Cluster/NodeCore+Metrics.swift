@@ -61,7 +61,9 @@ extension NodeCore {
     package var isKeptWaiting: Bool { run?.directory.isKeptWaiting ?? false }
 
     /// Whether callers should be sent to this node. The failure of peers does not take it out of service too.
-    package var isReadyForCallers: Bool { !isRemoved && !isKeptWaiting && !isLeftBehind && !leavesCallersToPeers }
+    package var isReadyForCallers: Bool {
+        !isRemoved && !isKeptWaiting && !isLeftBehind && !isHeldBelowFloor && !leavesCallersToPeers
+    }
 
     /// A node that cannot store the Raft log stops learning where shards are, so one with a working disk does better.
     private var leavesCallersToPeers: Bool {

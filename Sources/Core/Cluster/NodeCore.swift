@@ -20,6 +20,7 @@ package import Wire
 /// - The node takes no part in consensus or replication, and asks for no lease, until its data directory is confirmed.
 /// - A request for a key is routed to this node only while it owns the shard, has finished the failover, is not handing
 ///   the shard off and holds a lease.
+/// - Below `FeatureLevel.floor` the owner writes no row.
 /// - A run that has ended ignores all further input.
 package final class NodeCore {
     private enum Lifecycle {
@@ -52,7 +53,7 @@ package final class NodeCore {
         seed = random
         owner = OwnerCore(settings: settings.core, admission: settings.admission)
         owner.featureLevel = .oldest
-        log = ClusterLog(entriesKept: settings.logEntriesKept)
+        log = ClusterLog(entriesKept: settings.logEntriesKept, floor: settings.coordinator.floor)
         outbox = Outbox(settings)
     }
 
@@ -67,6 +68,19 @@ package final class NodeCore {
     /// The cluster's feature level, which limits the rows and messages that nodes may write and send. A new cluster
     /// reaches its level before any request can be routed to a shard.
     package var featureLevel: FeatureLevel { owner.featureLevel }
+
+    /// The level that the data directory's format must cover. A node outside a cluster has no older data to roll back
+    /// to, so it begins at the floor.
+    package var storedLevel: FeatureLevel { log.bootstrapConfig == nil ? .floor : featureLevel }
+
+    /// Whether this node serves nothing, because an older release holds the cluster below `FeatureLevel.floor`.
+    package var isHeldBelowFloor: Bool { log.hasShardsBelowFloor }
+
+    /// The names of the members that keep the feature level from rising.
+    package var membersHoldingLevel: [String] {
+        guard featureLevel < .newest else { return [] }
+        return log.state.present.map(\.member).filter { FeatureLevel(meshMinor: $0.minor) <= featureLevel }.map(\.name)
+    }
 
     /// Counts of cluster events since the node started.
     package var counters: NodeCounters { outbox.counters }
@@ -217,6 +231,10 @@ package final class NodeCore {
 
     /// Where to send a request for the coordinator, such as one about channels.
     package func routeCoordinator() -> Routing { run?.router.routeCoordinator() ?? .nowhere(Fault(.noCoordinator)) }
+
+    /// Where to send an admin's removal of a member or acceptance of a loss. These work below the floor too, because
+    /// the cluster may need them to reach it.
+    package func routeRepair() -> Routing { run?.router.routeRepair() ?? .nowhere(Fault(.noCoordinator)) }
 
     /// The `shardMoves` fault, with `detail`, for a request whose shard is not served. If there has been no coordinator
     /// for 3 s, it adds that failover is blocked.

@@ -62,12 +62,26 @@ extension Coordinator {
 
     /// Raises the feature level to the highest that all members support, including those that are down or joining. The
     /// command goes first in `commands`, so a new cluster is upgraded before it has a shard to serve.
-    func reconcileVersion(_ situation: Situation, into commands: inout [ClusterCommand]) {
+    ///
+    /// The floor does not wait for stopped members, since nothing is served below it. They can return only upgraded.
+    func reconcileVersion(_ situation: Situation, view: [MemberRow], into commands: inout [ClusterCommand]) {
         guard situation.state.featureLevel < .newest else { return }
         let members = situation.present.map(\.member) + asks.values.map(\.member)
-        let level: FeatureLevel = members.map { FeatureLevel(meshMinor: $0.minor) }.min() ?? .newest
+        let common: FeatureLevel = members.map { FeatureLevel(meshMinor: $0.minor) }.min() ?? .newest
+        let level: FeatureLevel =
+            isFloorBlocked(state: situation.state, view: view) ? common : max(common, settings.floor)
         guard level > situation.state.featureLevel else { return }
         if pending.start(.upgrade, now: situation.now) || !commands.isEmpty { commands.insert(.upgrade(level), at: 0) }
+    }
+
+    /// Whether a member that cannot follow to the floor is running. It may be serving, with nodes of the previous
+    /// release, and raising the level would shut it out.
+    package func isFloorBlocked(state: ClusterState, view: [MemberRow]) -> Bool {
+        view.contains { row in
+            let isRunning: Bool = row.state == .alive || row.state == .suspect
+            return isRunning && FeatureLevel(meshMinor: row.member.minor) < settings.floor
+                && state.members[row.member.id]?.isRemoved == false
+        }
     }
 
     // MARK: Voters

@@ -229,7 +229,7 @@ package final class Coordinator {
         reconcileVoters(situation, voters, bootstrapConfig)
         if canPlace(situation, bootstrapConfig) {
             reconcileShards(situation, into: &commands)
-            reconcileVersion(situation, into: &commands)
+            reconcileVersion(situation, view: view, into: &commands)
         }
         for batch in ClusterCommand.batches(commands) { effects.append(.propose(batch)) }
     }

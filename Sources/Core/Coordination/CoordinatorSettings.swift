@@ -9,6 +9,8 @@ package struct CoordinatorSettings: Hashable, Sendable {
     package var electionMarginMilliseconds: Int64 = 200
     /// How far a member's clock may be from the median before it is refused a lease.
     package var clockOffMaxMilliseconds: Int64 = 2000
+    /// The lowest feature level at which the node serves. The simulation lowers it for nodes of the previous release.
+    package var floor: FeatureLevel = .floor
     /// The interval between reconciliations of members, voters and shards.
     package var reconcileMilliseconds: Int64 = 100
     /// How long the coordinator waits for a proposal or handoff request to take effect before it repeats it.

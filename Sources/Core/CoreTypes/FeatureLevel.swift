@@ -15,7 +15,13 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
 
     /// The level of a cluster whose log has no `upgrade` command.
     package static let oldest: FeatureLevel = allCases[0]
+    /// The previous release's level. Below it a node takes part in membership and consensus but serves nothing, so only
+    /// features above it need a gate. The lower levels remain because the coordinator's log is stored data.
+    package static let floor: FeatureLevel = .release010
     package static let newest: FeatureLevel = allCases[allCases.count - 1]
+
+    /// The release that introduced the level, such as `0.10`.
+    package var release: String { "0.\(rawValue)" }
 
     /// The highest feature level of a member that speaks this minor version of the mesh protocol.
     package init(meshMinor: UInt8) { self = Self.allCases.last { $0.meshMinor <= meshMinor } ?? .oldest }

@@ -177,7 +177,7 @@ extension Gateway {
 
     /// Routes an admin's command to accept the loss of shards' replicas, or to remove a member, to the coordinator.
     private mutating func decide(_ word: ProducerMessage, _ call: Call, _ core: NodeCore, now: Moment) {
-        let way = core.routeCoordinator()
+        let way = core.routeRepair()
         if way == .here { effects.append(.decision(word, by: call.user)) }
         direct(word, .recovery, call, way, core, now: now) { origin in
             switch word {

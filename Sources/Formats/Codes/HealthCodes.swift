@@ -320,7 +320,7 @@ extension Code {
         secretsDiffer,
         nodeDoubled, namesUnknown, nodeSilent, nodeStopping, nodeRemoved, nodeForgotten, nodeFlapping, nodeUnlisted,
         linkMissing, nodeUnheard, nodeUnasked, nodeAbsent, linkSick, linkSlow, nodeStranded, registryBehind,
-        historiesDiffer, voteDamaged, nodeLeftBehind, nodeOutdated, messagesUndecodable,
+        historiesDiffer, voteDamaged, nodeLeftBehind, nodeOutdated, upgradeBlocked, messagesUndecodable,
         clusterUnmade, clustersDiffer, quorumLost, coordinatorMissing,
         coordinatorsDiffer, votersMissing, voterAlone, leaseMissing, shardsUnserved, shardsStuck, shardsUnread,
         appUnserved, appMissing, eventsWithheld, nodeDiffers,

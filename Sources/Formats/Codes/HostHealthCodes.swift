@@ -204,6 +204,12 @@ extension Code {
         "Compare their versions with carillon members -o wide, and finish the upgrade or roll it back. If both run the "
             + "same release, report the problem with the node's log.", isWarning: true)
 
+    /// Only a warning, because a member that it keeps from serving is reported as unhealthy anyway.
+    public static let upgradeBlocked: Code = condition(
+        251, "upgrade-blocked",
+        "A node is older than Carillon 0.10, or holds the cluster at an older feature level. Nodes of this release "
+            + "ignore it, and serve nothing below the level of 0.10.", upgradeAdvice, isWarning: true)
+
     /// A node stores data of an app that is not configured. Only a warning, since the removal may be intended.
     public static let appMissing = condition(
         190, "app-missing", "A node stores activities, tokens or channels of an app that is not in its configuration.",

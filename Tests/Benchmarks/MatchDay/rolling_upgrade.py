@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import itertools
+import json
 import socket
 import sys
 import threading
@@ -83,15 +84,9 @@ class Match:
         print(f"ok: goal {goals} reached {fans} fans", flush=True)
 
 
-def is_reset(nodes: Nodes, new: Path) -> bool:
-    nodes.binary = new
-    return '"reset": 1' in nodes.run(f"activity reset {phones.ACTIVITY} --yes -o json", statuses=(0, 65, 69, 75))
-
-
-def has_reset(nodes: Nodes, binary: Path) -> bool:
-    """0.8 lacks the command, so it shows when an upgrade from there is complete."""
-    nodes.binary = binary
-    return "activity reset" in nodes.run("--help")
+def is_complete(nodes: Nodes) -> bool:
+    status = json.loads(nodes.run("status -o json"))
+    return all(node["status"]["cluster"]["level_held_by"] == [] for node in status["nodes"])
 
 
 def served_reports(nodes: Nodes) -> bool:
@@ -117,10 +112,7 @@ def replace(nodes: Nodes, name: str, binary: Path) -> None:
 
 def upgrade(nodes: Nodes, match: Match, old: Path, new: Path) -> None:
     """The first node is rolled back once, with its data."""
-    is_from_0_8 = not has_reset(nodes, old)
     for name, binary in [("n1", new), ("n1", old), *((name, new) for name in NAMES)]:
-        if is_from_0_8:
-            check(not is_reset(nodes, new), "a reset is refused while a node runs 0.8")
         replace(nodes, name, binary)
         print(f"{name} runs {binary}", flush=True)
         match.score()
@@ -130,8 +122,8 @@ def upgrade(nodes: Nodes, match: Match, old: Path, new: Path) -> None:
         if binary == new:
             match.score_by_put(retry_seconds=30)
         nodes.run("app resume football --dry-run")
-    wait_for("a reset", lambda: is_reset(nodes, new), pause=1)
-    print("ok: a reset works after the upgrade")
+    wait_for("the completed upgrade", lambda: is_complete(nodes), pause=1)
+    print("ok: the upgrade is complete")
 
 
 def main(old: Path, new: Path) -> None:

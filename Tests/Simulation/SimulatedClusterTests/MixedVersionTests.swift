@@ -1,3 +1,5 @@
+import CarillonCluster
+import CarillonCoreTypes
 import Testing
 import Wire
 
@@ -12,6 +14,19 @@ import Wire
         world.advance(to: 25_000)
         #expect(world.violation?.text == nil)
         #expect(world.report.mixedFrames > 100 && world.report.starts > 0)
+    }
+
+    /// The nodes begin below the floor, and are stopped and upgraded together.
+    @Test func aClusterBelowTheFloorIsUpgradedAsAWhole() {
+        var options = SimulationOptions()
+        (options.nodes, options.plan, options.faults, options.firstMeshMinor) = (3, .polling, [], 9)
+        var world = World(seed: 1, options: options)
+        for node in 0..<3 { world.agenda.plan(.fault(.crash(node, downMilliseconds: 500)), at: 10_000) }
+        world.advance(to: 9_000)
+        #expect(world.nodes.allSatisfy { $0.core.featureLevel == .release09 })
+        world.advance(to: 25_000)
+        #expect(world.violation?.text == nil)
+        #expect(world.nodes.allSatisfy { $0.core.featureLevel == .newest })
     }
 
     @Test func someSeedsStartOnEachEarlierVersion() {

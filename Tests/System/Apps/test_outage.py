@@ -35,8 +35,8 @@ class OutageTests(unittest.TestCase):
         with Cluster(BINARY, RELEASES / "0.4", 1) as node:
             node.start()
             database = node.directory / "data/n1/node.sqlite"
-            # An older release reads the format from this place in SQLite's header, and 0.4 refuses all above 6.
-            wait_for("the new format", lambda: int.from_bytes(database.read_bytes()[60:64]) > 6, seconds=30)
+            # An older release reads the format from this place in SQLite's header, and 0.10 refuses all above 11.
+            wait_for("the new format", lambda: int.from_bytes(database.read_bytes()[60:64]) > 11, seconds=30)
             node.run("node --check")
             node.override("CLUSTER_MESH_PROTOCOL", "previous")
             node.run("node --check", statuses=(5,))

@@ -37,12 +37,26 @@ struct ClusterText {
         return "\(name): " + parts.joined(separator: ", ")
     }
 
+    /// The newest view of the cluster that has a feature level. Nodes of 0.10 report none.
+    private var levelView: StatusReport.Cluster? {
+        statuses.compactMap(\.cluster).filter { $0.featureLevel != nil }.max { $0.recency < $1.recency }
+    }
+
+    private var isLevelHeld: Bool { levelView?.levelHolders?.isEmpty == false }
+
+    /// A line with the feature level and the members that hold it back; empty if no node reports a level.
+    private var levelLines: [String] {
+        guard let view = levelView, let level = view.featureLevel else { return [] }
+        let holders: String = (view.levelHolders ?? []).joined(separator: ", ")
+        return ["Feature level: \(level)" + (holders.isEmpty ? "." : ", held back by \(holders).")]
+    }
+
     /// The headline, what is wrong and what to do, and who may be stopped.
     var summary: [String] { summary(toStop: []) }
 
     /// The summary for an operator who wants to stop these nodes. It calls no node safe while they must wait.
     func summary(toStop nodes: [String]) -> [String] {
-        let lines = [headline] + Self.lines(health.conditions)
+        let lines = [headline] + Self.lines(health.conditions) + (isLevelHeld ? levelLines : [])
         let mustWait: Bool = !nodes.isEmpty && !obstacles(toStop: nodes).isEmpty
         return responses.count > 1 && !isSingle && !mustWait ? lines + [health.stops.text] : lines
     }
@@ -139,18 +153,19 @@ struct ClusterText {
 
     /// The summary, and a table of nodes.
     func text(wide: Bool, painter: Painter) -> String {
-        head.map { $0 + "\n" }.joined() + "\n" + table.text(wide: wide, painter: painter)
+        head(wide: wide).map { $0 + "\n" }.joined() + "\n" + table.text(wide: wide, painter: painter)
     }
 
     /// The same for a live view, which cuts off what exceeds `width`.
     func lines(fitting width: Int, wide: Bool, painter: Painter) -> [String] {
         let expendable: [String] = ["CONFIGURATION", "LEASE", "UP", "ZONE", "REPLICAS", "BEHIND", "OWNED"]
-        return head.flatMap { TextWidth.wrapped($0, to: width) } + [""]
+        return head(wide: wide).flatMap { TextWidth.wrapped($0, to: width) } + [""]
             + table.lines(fitting: width, expendable: expendable, wide: wide, painter: painter)
     }
 
-    private var head: [String] {
+    private func head(wide: Bool) -> [String] {
         var lines = summary
+        if wide, !isLevelHeld { lines += levelLines }
         if let note = statuses.first(where: { $0.nodeCount == 1 })?.note { lines.append(note) }
         return lines.map { Printable.text($0) }
     }

@@ -31,7 +31,7 @@ extension ChannelCatalogue {
         switch response {
         case .policy(let policy):
             guard accepts(request, policy) else { return }
-            let createdAt: WallTime = entries[request.key]?.createdAt ?? (datesNames ? wallMilliseconds : .zero)
+            let createdAt: WallTime = entries[request.key]?.createdAt ?? wallMilliseconds
             forget(request.key)
             reviewScope(app: app)
             var entry = ChannelEntry(app: app, policy: policy, state: .live)

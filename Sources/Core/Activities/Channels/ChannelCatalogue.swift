@@ -90,8 +90,6 @@ package final class ChannelCatalogue {
     private(set) var settings: OwnerSettings
     /// The cluster's time at the latest request.
     package var wallMilliseconds: WallTime = .zero
-    /// Whether all nodes can read `ChannelEntry.createdAt`.
-    package var datesNames: Bool = false
     var entries: [Key: ChannelEntry] = [:]
     /// The channels that each name had before its current one.
     var formers: [Key: FormerChannels] = [:]
@@ -308,7 +306,7 @@ package final class ChannelCatalogue {
         var entry = ChannelEntry(app: app, policy: policy, state: .intended)
         (entry.producer, entry.marks) = (producer.name, marks)
         entry.revision = known?.revision ?? 0
-        entry.createdAt = known?.createdAt ?? (datesNames ? wallMilliseconds : .zero)
+        entry.createdAt = known?.createdAt ?? wallMilliseconds
         entry.keptUntil = settings.endedChannelMilliseconds[app].map { wallMilliseconds + $0 } ?? .zero
         entry.waiters = [ChannelEntry.Waiter(origin: origin)]
         entries[key] = entry

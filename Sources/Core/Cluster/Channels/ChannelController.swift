@@ -94,9 +94,8 @@ struct ChannelController {
 
     /// Passes a request about channels, or APNs' response to one, to the catalogue. Returns false if there is no
     /// catalogue, because this node does not coordinate or has paused it.
-    func handle(_ input: ChannelInput, level: FeatureLevel = .newest, now: Moment) -> Bool {
+    func handle(_ input: ChannelInput, now: Moment) -> Bool {
         guard catalogue != nil else { return false }
-        catalogue?.datesNames = level.supports(.channelOrigins)
         catalogue?.wallMilliseconds = now.wall
         catalogue?.handle(input, now: now.boot)
         return true

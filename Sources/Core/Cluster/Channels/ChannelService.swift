@@ -21,6 +21,8 @@ final class ChannelService {
     private var earlyEvents = EarlyEvents()
     /// Whether this node is the coordinator.
     private var isLeading: Bool = false
+    /// Whether this coordinator has no catalogue yet, because it may write no channel's row below the floor.
+    private var awaitsFloor: Bool = false
 
     init(
         _ settings: NodeCoreSettings, _ me: NodeID, _ owner: OwnerCore, _ log: ClusterLog, _ outbox: Outbox,
@@ -44,18 +46,28 @@ final class ChannelService {
     func lead(with coordinator: Coordinator?) {
         isLeading = true
         replies.lead(with: coordinator)
+        openCatalogue()
+    }
+
+    private func openCatalogue() {
+        awaitsFloor = log.isBelowFloor
+        guard !awaitsFloor else { return }
         controller.lead(log.state.channels, appIndex: owner.appIndex)
         if log.consensus?.isTransferring == true { pause(dropping: []) }
     }
 
     func stepDown() {
         isLeading = false
+        awaitsFloor = false
         replies.stepDown()
         outbox.collect { controller.stepDown(into: &$0) }
     }
 
     /// Emits the replies and APNs requests that were waiting for log entries up to `index`.
-    func applied(upTo index: UInt64, now: Moment) { emit(now: now) { controller.applied(upTo: index, into: &$0) } }
+    func applied(upTo index: UInt64, now: Moment) {
+        if awaitsFloor { openCatalogue() }
+        emit(now: now) { controller.applied(upTo: index, into: &$0) }
+    }
 
     /// Emits the replies whose owners have confirmed. Call it after consensus has handled a message.
     func releaseReplies(now: Moment) { replies.releaseConfirmed(now: now.boot) }
@@ -69,7 +81,7 @@ final class ChannelService {
     }
 
     func channel(_ request: ChannelInput, now: Moment) {
-        guard isLeading, controller.handle(request, level: log.featureLevel, now: now) else {
+        guard isLeading, controller.handle(request, now: now) else {
             if let origin = request.origin { outbox.emit(ChannelController.moved(origin)) }
             return
         }
@@ -151,7 +163,7 @@ final class ChannelService {
         for name in names.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
             showChannel(name, now: now)
         }
-        guard !names.isEmpty, isLeading else { return }
+        guard !names.isEmpty, isLeading, !awaitsFloor else { return }
         // The catalogue skipped these channels while their apps were not configured, and would create them again.
         // Pausing makes it rebuild from the log.
         pause(dropping: [])

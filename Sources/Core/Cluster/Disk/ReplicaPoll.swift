@@ -20,9 +20,7 @@ struct ReplicaPoll {
     init(at position: ExportCursor.Position, holder: Int) {
         asked = 1 << holder
         guard Self.holder(named: position) == holder, position.epoch & Self.pollingFlag != 0 else { return }
-        // Release 0.8 sets no bits, and asks in ascending order.
-        let earlier = UInt32(truncatingIfNeeded: position.epoch >> 8)
-        asked |= earlier == 0 ? asked &- 1 : earlier
+        asked |= UInt32(truncatingIfNeeded: position.epoch >> 8)
         (responses, best) = (Int(position.epoch & 0xFF), Int(position.instance))
         watermark = ShardVersion(epoch: position.section, count: UInt64(position.size) << 32 | UInt64(position.done))
     }

@@ -25,6 +25,7 @@ final class ClusterLog {
     }
 
     private let entriesKept: Int
+    let floor: FeatureLevel
     private var phase: Phase = .joining
     /// The members, placement and channels that result from the log entries applied so far.
     private(set) var state = ClusterState()
@@ -41,8 +42,9 @@ final class ClusterLog {
     private(set) var storedVoterNames: [NodeID: String] = [:]
     private(set) var losses = ShardLosses()
 
-    init(entriesKept: Int) {
+    init(entriesKept: Int, floor: FeatureLevel = .floor) {
         self.entriesKept = entriesKept
+        self.floor = floor
     }
 
     private var joined: Joined? { if case .member(let joined) = phase { joined } else { nil } }
@@ -56,6 +58,13 @@ final class ClusterLog {
         let entries: [LogEntry] = storedUpgrades.compactMap { consensus?.log.entry(at: $0) }
         return entries.map(ClusterCommand.level).reduce(state.featureLevel, max)
     }
+
+    /// Whether the cluster has yet to reach `FeatureLevel.floor`, as far as this node knows. This is the one gate for
+    /// all features up to the floor: until then the node serves no request and writes no row of its own.
+    var isBelowFloor: Bool { state.featureLevel < floor && featureLevel < floor }
+
+    /// Whether an older release has placed shards below the floor. A new cluster reaches the floor before it has any.
+    var hasShardsBelowFloor: Bool { isBelowFloor && state.placement.version > 0 }
 
     /// The members that vote.
     var voters: [NodeID] { consensus?.voters.voters ?? [] }

@@ -92,6 +92,7 @@ final class Leadership {
     func coordinate(now: Moment) {
         guard coordinatesTerm != nil else { return }
         resignIfDegraded(now: now)
+        resignIfFloorIsBlocked(now: now)
         resignIfOutlier(now: now)
         guard coordinator?.nextDeadline ?? .distantFuture <= now.boot, let consensus = log.consensus,
             let bootstrapConfig = log.bootstrapConfig
@@ -111,6 +112,17 @@ final class Leadership {
         guard !log.state.placement.entries.contains(where: { $0.owner == me }) else { return }
         guard let heir = agreeingHeir ?? heirs.first else { return }
         consensus.transfer(to: heir, now: now.boot)
+    }
+
+    /// This node cannot hear a member that holds the cluster below the floor, and so cannot grant it a lease. A voter
+    /// of the previous release can.
+    private func resignIfFloorIsBlocked(now: Moment) {
+        guard log.hasShardsBelowFloor, now.boot >= resignAt,
+            coordinator?.isFloorBlocked(state: log.state, view: membership.rows) == true,
+            let heir = heirs.first(where: { membership.row($0)?.member.minor == MeshHeader.previousMinor })
+        else { return }
+        resignAt = now.boot + Self.resignMilliseconds
+        log.consensus?.transfer(to: heir, now: now.boot)
     }
 
     /// An outlier would manage an app's channels under the wrong bundle ID, or not at all. The log takes no proposals

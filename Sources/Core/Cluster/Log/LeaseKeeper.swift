@@ -42,11 +42,20 @@ final class LeaseKeeper {
         _ = clock.read(now)
     }
 
-    var nextDeadline: BootTime { client.nextDeadline }
+    var nextDeadline: BootTime { declinesLease ? .distantFuture : client.nextDeadline }
+
+    /// Below the floor this node serves no shard, so it lets its lease lapse, and a coordinator of the previous release
+    /// gives its shards to others. It asks only until the log has its run and its mesh version, which requests carry.
+    private var declinesLease: Bool {
+        guard log.hasShardsBelowFloor, let enrolled = log.state.members[me] else { return false }
+        return enrolled.generation == membership.me.incarnation.generation
+            && enrolled.member.minor == membership.me.minor
+    }
 
     /// When this node's lease ends; a past time if it has none. The lease is void once `log.isContradicted`, because a
-    /// coordinator with a diverged history has given the shards to other nodes.
-    var leaseUntil: BootTime { log.isContradicted ? .distantPast : client.until }
+    /// coordinator with a diverged history has given the shards to other nodes. It is void below the
+    /// floor too.
+    var leaseUntil: BootTime { log.isContradicted || log.hasShardsBelowFloor ? .distantPast : client.until }
 
     /// Whether this node holds a valid lease, and so may accept events as an owner and send pushes.
     func maySend(now: Moment) -> Bool { sendingLease.isHeld(at: now) }

@@ -23,7 +23,7 @@ final class PlacementService {
 
     func handle(_ request: PlacementRequest, origin: UInt64, _ coordinator: Coordinator, now: Moment) {
         do throws(Fault) {
-            guard log.state.featureLevel.supports(.placementCommands), log.hasQuorum(now: now) else {
+            guard !log.isBelowFloor, log.hasQuorum(now: now) else {
                 throw Fault(.noCoordinator)
             }
             guard request.isReadOnly || pending == nil else {

@@ -55,8 +55,11 @@ final class Failover {
 
     /// Whether `OwnerCore` may load (adopt) shards. Loading decides irreversibly which events are due and which come
     /// from a backup, so it waits until the coordinator has accepted the node's clock. The mutant
-    /// `countReusedAfterRestart` skips the wait, or it could never write.
-    private var mayAdopt: Bool { lease.clock.isProven || settings.shards.mutant == .countReusedAfterRestart }
+    /// `countReusedAfterRestart` skips the wait, or it could never write. Loading may write rows, so it also
+    /// waits for the floor.
+    private var mayAdopt: Bool {
+        !log.isBelowFloor && (lease.clock.isProven || settings.shards.mutant == .countReusedAfterRestart)
+    }
 
     /// Records that the placement has given this node a shard. `former` is its previous owner, if that was another
     /// node.

@@ -69,17 +69,16 @@ final class FormerVolumes {
         guard outbox.disk.durableBatch > 0 else { return true }
         // The process may be a later run than the one that was removed, and at another address.
         var sender: Member = message.introduction(of: header.sender) ?? former.member
-        (sender.incarnation.generation, sender.minor) = (header.generation, min(sender.minor, header.minor))
+        sender.incarnation.generation = header.generation
+        sender.minor = min(sender.minor, header.minor)
         let name: String = former.member.name
         let obstacle: FormerVolume.Obstacle? =
             former.isReplaced ? obstacle(for: sender, successor: successor.member.id, now: now) : .removed
         sightings[name] = obstacle.map {
             Sighting(volume: FormerVolume(name: name, obstacle: $0), successor: successor, time: now.boot)
         }
-        let knowsReasons: Bool = FeatureLevel(meshMinor: sender.minor).supports(.replacedMembers)
         let refusal: MembershipMessage = .refused(
-            code: knowsReasons ? Self.reason(for: obstacle) : .removed, detail: "this node was removed from the cluster"
-        )
+            code: Self.reason(for: obstacle), detail: "this node was removed from the cluster")
         outbox.emit(.sendControl(.membership(refusal), to: .duplicate(sender)))
         return true
     }

@@ -130,12 +130,9 @@ final class LinkProber {
         return false
     }
 
-    /// An owner that runs 0.5 names no version, so the copy counts as it is, once it is in that owner's epoch.
     private func hearRegistry(at version: ShardVersion, _ header: MeshHeader, askedAt: BootTime) {
         let entry: ShardEntry = log.state.placement[Shard.registry]
-        let assumed: ShardVersion = max(ShardVersion(epoch: entry.epoch, count: 0), shards.watermark(Shard.registry))
-        let newest: ShardVersion = header.minor >= 6 ? version : assumed
-        if header.sender == entry.owner, newest.epoch >= entry.epoch { registryWatch.hear(newest, askedAt: askedAt) }
+        if header.sender == entry.owner, version.epoch >= entry.epoch { registryWatch.hear(version, askedAt: askedAt) }
     }
 
     /// Whether failing links leave a shard of which this node is a replica with too few reachable replicas to commit.

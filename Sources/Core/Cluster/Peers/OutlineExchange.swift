@@ -42,8 +42,6 @@ final class OutlineExchange {
     func compare(_ header: MeshHeader, now: BootTime) {
         guard !table.isCurrent(header), isKnown(header.sender) else { return }
         if header.outlineDigest == ownDigest { return record(table.own, header) }
-        // The peer was rolled back to a release without outlines.
-        if header.outlineDigest == 0 { return table.removePeers { $0 == header.sender } }
         askedAt = askedAt.filter { now - $0.value < Self.repeatMilliseconds }
         guard askedAt[header.sender] == nil else { return }
         askedAt[header.sender] = now

@@ -1,4 +1,5 @@
 import CarillonConsensus
+import CarillonCoreTypes
 import CarillonMembership
 import Wire
 
@@ -44,6 +45,7 @@ final class PeerSender {
     func replicate(_ message: ReplicationMessage, to node: NodeID, isAfterStored: Bool) {
         guard outbox.disk.durableBatch > 0 else { return }
         guard let member = membership.row(node)?.member else { return outbox.counters.unaddressable += 1 }
+        guard !isTooOld(member) else { return }
         let effect = NodeEffect.sendReplication(message, to: member)
         if isAfterStored { outbox.emitWhenDurable(effect) } else { outbox.emit(effect) }
     }
@@ -58,6 +60,12 @@ final class PeerSender {
             outbox.counters.unaddressable += 1
             return nil
         }
-        return .sendControl(message, to: .member(member))
+        return isTooOld(member) ? nil : .sendControl(message, to: .member(member))
+    }
+
+    /// Whether this node refuses the member's frames, and knows it only from gossip. It must not hear from this node
+    /// either: as a coordinator it would grant leases that never arrive, and leave shards here that nobody serves.
+    private func isTooOld(_ member: Member) -> Bool {
+        member.minor < MeshHeader.previousMinor && FeatureLevel(meshMinor: member.minor) < log.floor
     }
 }

@@ -55,6 +55,13 @@ final class RequestRouter {
         .nowhere(Fault(.shardMoves, "this node was removed from its cluster; use another node"))
     }
 
+    /// The routing of any request below the floor: a refusal that is retryable, since older nodes can serve.
+    private static var belowFloor: Routing {
+        let level: String = FeatureLevel.floor.release
+        return .nowhere(
+            Fault(.shardMoves, "this node serves nothing until the cluster has the feature level of \(level)"))
+    }
+
     /// The `shardMoves` fault, with `detail`, for a request whose shard is not served. If there has been no coordinator
     /// for `electionMillisecondsMax`, it adds that failover is blocked.
     func unserved(_ detail: String, now: Moment) -> Fault {
@@ -86,7 +93,7 @@ final class RequestRouter {
 
     /// Where to ask for a page of an export.
     func routeExport(at cursor: ExportCursor, now: Moment) -> Routing {
-        guard !removal.isRemoved, let member = frozenShards(now: now).exporter(at: cursor) else {
+        guard !removal.isRemoved, !log.isBelowFloor, let member = frozenShards(now: now).exporter(at: cursor) else {
             return routeRequest(shard: cursor.shard, now: now)
         }
         return member.id == me ? .here : .node(member)
@@ -101,6 +108,7 @@ final class RequestRouter {
         guard let owner = log.state.placement.owner(of: shard) else {
             return .nowhere(unserved("shard \(shard) has no owner yet", now: now))
         }
+        guard !log.isBelowFloor else { return Self.belowFloor }
         guard owner == me else {
             let way = route(to: owner)
             guard case .nowhere(let fault) = way else { return way }
@@ -118,6 +126,12 @@ final class RequestRouter {
 
     /// Where to send a request for the coordinator, such as one about channels.
     func routeCoordinator() -> Routing {
+        guard !removal.isRemoved, log.isBelowFloor else { return routeRepair() }
+        return log.hasShardsBelowFloor ? Self.belowFloor : .nowhere(Fault(.noCoordinator))
+    }
+
+    /// The way to the coordinator, at any feature level.
+    func routeRepair() -> Routing {
         guard !removal.isRemoved else { return Self.afterRemoval }
         if leadership.coordinatesTerm != nil { return .here }
         guard let leader = log.coordinatorID, leader != me else {

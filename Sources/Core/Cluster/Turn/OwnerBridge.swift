@@ -62,6 +62,7 @@ final class OwnerBridge {
         wanted.drain { effect in
             switch effect {
             case .write(let writes, let batch):
+                assert(writes.isEmpty || !log.isBelowFloor, "the owner writes rows below the floor")
                 shards.write(writes, batch: batch, now: now.boot)
             case .reply(let origin, let reply): outbox.emit(.reply(origin: origin, reply))
             case .receipt(let receipt): outbox.emit(.receipt(receipt))

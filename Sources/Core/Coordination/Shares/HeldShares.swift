@@ -60,7 +60,7 @@ package struct HeldShares {
     }
 
     /// This node's granted share of a ceiling, in parts of `BudgetShare.whole`; 0 before the first lease. If the lease
-    /// has none, because the coordinator runs release 0.2 or the ceiling is new, all members take equal shares.
+    /// has none, because the ceiling is new, all members take equal shares.
     private func parts(of ceiling: Ceiling) -> Int {
         granted.map { $0[ceiling.name] ?? ShareLedger.pool / max(1, members) } ?? 0
     }

@@ -45,7 +45,7 @@ extension Gateway {
     ) {
         let boot = now.boot
         guard core.leaseUntil <= boot, call.hops == 0, gaps.areThere(now: boot), forwards.hasRoom(for: call.user),
-            let third = third(besides: nil, core, now: now),
+            !core.isHeldBelowFloor, let third = third(besides: nil, core, now: now),
             forwards.keepsOrder(of: request, for: third.id, by: third.id)
         else { return refuse(request, call, fault) }
         handOn(request, call, by: third, isDetour: true, core, now: now)

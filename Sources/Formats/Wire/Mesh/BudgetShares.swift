@@ -42,15 +42,14 @@ extension BudgetShare: MeshCoded {
     }
 }
 
-/// Codes the budget fields of lease requests and grants. They exist from mesh protocol 2.2, and are empty before it.
+/// Codes the budget fields of lease requests and grants.
 extension Coder {
     mutating func coded(shares: [BudgetShare]) -> [BudgetShare] {
-        meshMinor >= 2 ? coded(shares, limit: BudgetShare.appsMax, smallest: 5) : []
+        coded(shares, limit: BudgetShare.appsMax, smallest: 5)
     }
 
     mutating func coded(demand: BudgetDemand) -> BudgetDemand {
-        guard meshMinor >= 2 else { return BudgetDemand() }
-        return BudgetDemand(
+        BudgetDemand(
             appliedRequest: coded(demand.appliedRequest), held: coded(shares: demand.held),
             wanted: coded(shares: demand.wanted))
     }

@@ -45,10 +45,10 @@ public enum CoordinationMessage: Hashable, Sendable {
     /// message is repeated until the channel is gone.
     case channelOver(name: [UInt8])
     /// To the coordinator: create this channel unless it exists, and count it against the `channelsMax` channels that
-    /// `producer` may have. Since mesh protocol 2.2.
-    /// The highest `rank` is created first. Minor versions below 7 do not have it.
+    /// `producer` may have.
+    /// The highest `rank` is created first.
     case channelWanted(name: [UInt8], storesMessage: Bool, producer: [UInt8], channelsMax: UInt32, rank: UInt32 = .max)
-    /// To the coordinator: delete this channel if it exists. Since mesh protocol 2.2.
+    /// To the coordinator: delete this channel if it exists.
     case channelUnwanted(name: [UInt8])
     /// To the owner of the device registry: APNs refused the device token `address`. `kind` is a raw
     /// `Destination.Kind`. `fault` is a raw `TokenFault`, or 0 if the token is dead.
@@ -56,8 +56,7 @@ public enum CoordinationMessage: Hashable, Sendable {
     /// To the owner of the device registry: APNs accepted a push to the device token `address`, which was quarantined
     /// or registered long ago. The registry then keeps the token as valid.
     case tokenUsed(kind: UInt8, app: String, address: [UInt8])
-    /// The sender's outline, for a peer whose digest differs. With `wantsReply`, the peer sends its own. Since mesh
-    /// protocol 2.8.
+    /// The sender's outline, for a peer whose digest differs. With `wantsReply`, the peer sends its own.
     indirect case outline(SettingsOutline, wantsReply: Bool)
 
     /// Longest token in bytes.

@@ -15,10 +15,9 @@ public struct Forward: Hashable, Sendable {
     /// Which part of a split activity the request is for: the shard of one partition, or `Shard.registry` as a marker
     /// for the activity itself. Nil if the sender has chosen none, and always for events.
     package var part: UInt16?
-    /// How long the request has been in the cluster before it was sent on. Minor versions below 7 do not have it.
+    /// How long the request has been in the cluster before it was sent on.
     package var heldMilliseconds: UInt16 = 0
-    /// The index of the last Raft entry that the sender had applied when it chose the receiver. Nil in minor versions
-    /// below 10.
+    /// The index of the last Raft entry that the sender had applied when it chose the receiver. Nil for a detour.
     package var routedAtIndex: UInt64?
 
     /// The request, in a form that saves the receiver from repeating the sender's inspection.

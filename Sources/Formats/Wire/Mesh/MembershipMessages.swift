@@ -76,7 +76,7 @@ public enum RefusalReason: UInt8, Hashable, Sendable, CaseIterable {
     /// Another live process is running as this node, with the same data directory or a copy of it.
     case running = 6
     /// The node runs on a former data directory: it has since joined with another one, as its *successor*. It must keep
-    /// this directory for now. This reason and the following ones exist since mesh protocol 2.10.
+    /// this directory for now.
     case replaced = 7
     /// The same as `replaced`, and the successor is running at another address.
     case successorRuns = 8

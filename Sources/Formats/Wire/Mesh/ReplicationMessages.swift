@@ -65,7 +65,7 @@ public enum ReplicationMessage: Hashable, Sendable {
     /// Probes whether the data link works in both directions. The padding tests large messages.
     case linkAsked(number: UInt64, padding: [UInt8])
     /// The response to `linkAsked`, with padding of the same size. `registry` is the committed version of the device
-    /// registry if the sender serves it, and otherwise zero. Minor versions below 6 do not have it.
+    /// registry if the sender serves it, and otherwise zero.
     case linkHeard(number: UInt64, padding: [UInt8], registry: ShardVersion = .zero)
     /// A message between a large activity and one of its partitions, for the owner of `shard`. With `wantsRelay`, the
     /// receiver passes it on to that owner.

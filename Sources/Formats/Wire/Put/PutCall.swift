@@ -89,16 +89,12 @@ extension PutCall {
         coder.field(&digest.attributesType)
         coder.field(&digest.hasID)
         coder.field(&digest.hasClockRevision)
-        if coder.meshMinor >= 9 {
-            coder.field(&digest.hasBlankAlert)
-            coder.field(&digest.ignoresNestedKey)
-            coder.field(&digest.allowsReopen)
-        }
-        if coder.meshMinor >= 10 {
-            coder.optional(&digest.otherSpelling, blank: PutDigest.Spelling(content: 0, alert: 0)) { spelling, coder in
-                coder.field(&spelling.content)
-                coder.field(&spelling.alert)
-            }
+        coder.field(&digest.hasBlankAlert)
+        coder.field(&digest.ignoresNestedKey)
+        coder.field(&digest.allowsReopen)
+        coder.optional(&digest.otherSpelling, blank: PutDigest.Spelling(content: 0, alert: 0)) { spelling, coder in
+            coder.field(&spelling.content)
+            coder.field(&spelling.alert)
         }
         coder.bytes(&start, limit: ProducerProtocol.payloadBytesMax)
         coder.bytes(&type, limit: ProducerProtocol.attributesTypeBytesMax)

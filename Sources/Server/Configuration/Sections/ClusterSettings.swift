@@ -2,7 +2,7 @@
 public enum MeshProtocol: String, Sendable, CaseIterable {
     /// The highest version that this release supports.
     case current
-    /// The version of release 0.2, which lacks the features added since.
+    /// The version of the previous release, which lacks the features added since.
     case previous
 }
 
@@ -77,8 +77,8 @@ extension ClusterSettings: SettingsSection {
         .word(
             "mesh_protocol", \.meshProtocol,
             """
-            Version of the node-to-node protocol. `previous` is that of 0.2, and turns off what was added since. \
-            Nodes may use different values, and upgrades do not require a change.
+            Version of the node-to-node protocol. `previous` is that of 0.10: it keeps an upgrade from \
+            completing, so that you can still roll back. Nodes may use different values.
             """),
         .word(
             "event_log", \.eventLog,

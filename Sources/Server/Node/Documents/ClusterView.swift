@@ -100,6 +100,7 @@ struct ClusterView {
         facts.setup = SetupFacts(weakSecrets: settings.weakSecrets, isClockUnset: Clock.isUnset())
         let ownVolume: FormerVolume? = core.obstacleToReturn.map { FormerVolume(name: nodeName, obstacle: $0) }
         facts.setup.formerVolumes = ownVolume.map { [$0] } ?? core.formerVolumes(now: now)
+        if core.isHeldBelowFloor { facts.heldLevel = (core.featureLevel.release, core.membersHoldingLevel) }
         facts.hasCoordinator = core.coordinatorID != nil
         facts.hasLease = core.leaseUntil > now.boot
         facts.members = members(core).map { row in
@@ -178,6 +179,10 @@ struct ClusterView {
         cluster.voters = core.voterNames
         cluster.enrolled = core.state.present.prefix(Self.enrolledShown).map(\.member.name)
         if core.cluster == nil { cluster.founders = founders }
+        if core.state.placement.version > 0 {
+            cluster.featureLevel = core.featureLevel.release
+            cluster.levelHolders = Array(core.membersHoldingLevel.prefix(Self.enrolledShown))
+        }
         cluster.rebalance = rebalance
         cluster.isSingle = settings.isClusterOfOne
         cluster.lease = Metrics.lease.values(max(core.leaseUntil, now.boot) - now.boot)

@@ -77,7 +77,7 @@ struct StatusDocument {
             FeatureLevel(meshMinor: $0.member.minor).supports(.builtInDefaults)
         }
         status.configuration = reloader.configuration.report(
-            settings, level: core.featureLevel, sharesDefaults: sharesDefaults, gaps: core.settingsGaps)
+            settings, sharesDefaults: sharesDefaults, gaps: core.settingsGaps)
         status.credentials = credentials.report.byKind
         let view = ClusterView(core, settings, reloader.nodeName, now: now)
         view.add(to: &status, core, health.conditions(view, gateway, readings.apns, now: now), mesh.peers)

@@ -110,6 +110,10 @@ struct NodeFacts {
     var refusingSeeds: [String] = []
     /// The members that have recently sent a message that this node could not decode.
     var undecodable: [(sender: String, problem: String)] = []
+    /// The nodes whose frames this node refuses as too old, each with what it runs.
+    var oldPeers: [(name: String, software: String)] = []
+    /// While this node serves nothing below the floor: the cluster's level, and the members that hold it there.
+    var heldLevel: (release: String, holders: [String])?
     var setup = SetupFacts()
     var frozen: [FrozenSummary] = []
     /// Milliseconds since this node bootstrapped a new cluster with a CURVE key file more than a day old, which

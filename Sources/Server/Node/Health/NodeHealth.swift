@@ -67,7 +67,7 @@ struct NodeHealth {
         },
         weakSecret, wrongAddress, formerVolume, unsetClock, unjoined,
         unknownNames,
-        otherSecret,
+        otherSecret, blockedUpgrade,
         fewDescriptors,
     ]
 
@@ -75,7 +75,7 @@ struct NodeHealth {
     static let rules: [Rule] = [
         weakSecret, wrongAddress, foreignVolume, formerVolume, unsetClock, doubledName,
         unknownNames,
-        otherSecret, undecodable,
+        otherSecret, blockedUpgrade, undecodable,
         Rule(.nodeSilent) { facts in
             // Compare by name: a node that restarted with an empty disk has a new ID, and must not be reported as
             // silent while its dead former identity is still a member.

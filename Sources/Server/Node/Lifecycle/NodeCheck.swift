@@ -68,6 +68,7 @@ package enum NodeCheck {
             faults.append(fault)
         }
         if let fault = protocolObstacle(settings, node), obstacle?.code != .storageNewer { faults.append(fault) }
+        if findings.running != nil, let fault = floorObstacle(settings, node) { faults.append(fault) }
         // Runs a port check. If the node is running, "address in use" is ignored: the port is presumably its own.
         func attemptPort(_ body: () throws(Fault) -> Void) {
             attempt { () throws(Fault) in
@@ -114,6 +115,20 @@ package enum NodeCheck {
         }
         let detail: String = "the cluster has enabled newer features; set [cluster] mesh_protocol = \"current\""
         return Fault(.nodeLeftBehind, detail, at: settings.file)
+    }
+
+    /// For a running node: returns a fault if its cluster is below the floor, so that it cannot be upgraded node by
+    /// node. The format tells, and the release does not, because a member can hold newer nodes at an old level.
+    private static func floorObstacle(_ settings: Settings, _ node: NodeSettings) -> Fault? {
+        guard !settings.isClusterOfOne else { return nil }
+        var rolling = StoreSettings(settings)
+        rolling.oldestLayout = StoredLayout.number(at: .floor)
+        guard Store.obstacle(directory: node.dataDirectory, settings: rolling)?.code == .storageTooOld else {
+            return nil
+        }
+        let detail: String =
+            "\(node.name) is running in a cluster below the feature level of \(FeatureLevel.floor.release)"
+        return Fault(.peerTooOld, detail, at: node.dataDirectory)
     }
 
     private static func keyWarnings(_ role: Certificate.Role, _ directory: String) throws(Fault) -> [Fault] {

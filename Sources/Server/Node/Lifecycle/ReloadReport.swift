@@ -56,7 +56,7 @@ struct ConfigurationState {
     /// - Parameter sharesDefaults: whether all members have this release's built-in defaults. If not, the same file
     ///   gives them different hashes, so this node offers none for comparison.
     func report(
-        _ settings: Settings, level: FeatureLevel, sharesDefaults: Bool, gaps: [String]
+        _ settings: Settings, sharesDefaults: Bool, gaps: [String]
     ) -> StatusReport.Configuration {
         let marks: [(String, String)] = settings.marks
         let fieldsMax: Int = JSONLimits.nodeReport.keysPerObjectMax
@@ -66,9 +66,7 @@ struct ConfigurationState {
         report.sinceMilliseconds = sinceMilliseconds
         (report.needsRestart, report.differing) = (waiting.capped, gaps.capped)
         if sharesDefaults { report.sections = ReportMap(marks.prefix(fieldsMax).map { ($0.0, $0.1) }) }
-        // Release 0.2 has lower default limits, so `limits.*` is reported only once the whole cluster is upgraded.
-        let hasLimits: Bool = level.supports(.raisedLimits)
-        report.values = ReportMap(values.prefix(fieldsMax).filter { hasLimits || !$0.0.hasPrefix("limits.") })
+        report.values = ReportMap(values.prefix(fieldsMax).map { ($0.0, $0.1) })
         report.refusedAtMilliseconds = refusal?.atMilliseconds
         report.errors = refusal?.faults.capped.map { ReportedFault($0) }
         return report

@@ -104,7 +104,7 @@ final class NodeIO: PipelineIO {
 
     /// Looks after connections and health, once a turn's effects have left.
     func maintain(now: Moment) {
-        store.follow(core.featureLevel)
+        store.follow(core.storedLevel)
         producers.watchConnections(now: now)
         mesh.maintain(&pipeline.gateway, now: now)
         watchHealth(now: now)
@@ -204,7 +204,7 @@ final class NodeIO: PipelineIO {
     func perform(_ effect: NodeEffect, now: Moment) {
         switch effect {
         case .store(let batch, let writes, let isRetry):
-            store.follow(core.featureLevel)
+            store.follow(core.storedLevel)
             store.write(batch, writes, isRetry: isRetry)
         case .offer(let item, _): history.noteOffer(item, now: now)
         case .manage(let intent, let app, let operation): senders.manage(intent, app, operation)

@@ -32,6 +32,7 @@ final class MeshTransport {
     private var outbox = MeshOutbox()
     private(set) var peers = MeshPeers()
     private var undecodables = UndecodableMessages()
+    private var oldPeers = OldPeers()
     private var pingTimes = PingTimes()
     private var secrets: SecretWatch?
     private var setup: SetupWatch?
@@ -82,6 +83,7 @@ final class MeshTransport {
                     return noteImpostor(message.name, header, now: now)
                 }
                 peers.heard(header, from: core.knownName(of: header.sender))
+                if !oldPeers.isEmpty { oldPeers.forget(name(of: header, message)) }
                 setup?.received(control, header, in: message, now: now.boot.milliseconds)
                 let (leaps, unheard) = (core.counters.leaps, core.counters.unheard)
                 core.handle(.control(control, header), now: now)
@@ -151,13 +153,22 @@ final class MeshTransport {
         // With a shared key, only the header names the sender.
         let header: MeshHeader? = MeshFrame.header(of: message.bytes, as: meshMinor)
         let name: String = header.map { self.name(of: $0, message) } ?? message.name
+        guard fault.code != .peerTooOld else { return noteOldPeer(name, software: fault.detail, now: now) }
         if core.member(named: name) != nil { undecodables.record(fault, from: name, now: now.boot) }
         guard peers.claimComplaint(about: name, now: now.boot) else { return }
-        // Log the code's advice only for `peerTooOld`. The advice of the other decoding errors is meant for producers.
-        let text = fault.code == .peerTooOld ? "\(fault.code.meaning) \(fault.code.action)" : fault.detail
         log.warning(
             "dropped peer message: cannot decode",
-            ["member": .string(name), "code": .string(fault.code.id), "text": .string(text)])
+            ["member": .string(name), "code": .string(fault.code.id), "text": .string(fault.detail)])
+    }
+
+    private func noteOldPeer(_ name: String, software: String, now: Moment) {
+        oldPeers.record(name, software: software, now: now.boot)
+        guard peers.claimComplaint(about: name, now: now.boot) else { return }
+        let code: Code = .peerTooOld
+        let text: String = "\(name) runs \(software), which is too old for this release. \(code.action)"
+        log.warning(
+            "dropped peer message: sender is too old",
+            ["member": .string(name), "code": .string(code.id), "text": .string(text)])
     }
 
     // MARK: Sending
@@ -302,6 +313,7 @@ final class MeshTransport {
         facts.unknownNames = mesh?.unknownNames(now: now.boot.milliseconds) ?? []
         setup?.addFacts(to: &facts.setup, now: now.boot.milliseconds)
         facts.undecodable = undecodables.recent(now: now.boot)
+        facts.oldPeers = oldPeers.recent(now: now.boot)
         facts.refusingSeeds = secrets?.refusingSeeds ?? []
     }
 

@@ -90,6 +90,8 @@ struct Seat: Sendable {
         settings.membership.mutant = mutant
         settings.consensus.mutant = mutant
         settings.coordinator.mutant = mutant
+        // An older release serves below this one's floor.
+        if meshMinor < MeshHeader.minor { settings.coordinator.floor = .oldest }
         settings.coordinator.placedOnly = shards
         settings.coordinator.replicas = replicas
         settings.coordinator.rebalanceAfterMilliseconds = Self.rebalanceMilliseconds(plan)

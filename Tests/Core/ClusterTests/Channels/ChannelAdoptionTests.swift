@@ -45,13 +45,13 @@ import Wire
         #expect(matches == [true], "\(effects)", sourceLocation: sourceLocation)
     }
 
-    @Test(arguments: [false, true]) func aConfirmedChannelIsStoredBeforeAnyoneIsTold(datesNames: Bool) throws {
-        (catalogue.datesNames, catalogue.wallMilliseconds) = (datesNames, 5_000)
+    @Test func aConfirmedChannelIsStoredBeforeAnyoneIsTold() throws {
+        catalogue.wallMilliseconds = 5_000
         #expect(adopt() == [.manage(intent: 1, app: 0, .read(channelID: [65]))])
         let effects = answer()
         let entry = try #require(stored(effects))
         #expect(entry.channelID == [65] && entry.policy == .mostRecent && entry.state == .live)
-        #expect(entry.createdAt == (datesNames ? 5_000 : 0))
+        #expect(entry.createdAt == 5_000)
         let reply = Reply.channel(entry.summary(of: key), isNew: true)
         #expect(effects == [.write(key, entry.row), .changed(key), .response(origin: 1, reply)])
         #expect(adopt() == [.response(origin: 1, .channel(entry.summary(of: key), isNew: false))])

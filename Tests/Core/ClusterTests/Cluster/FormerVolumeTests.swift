@@ -107,15 +107,6 @@ import Wire
         }
     }
 
-    @Test mutating func anOlderReleaseIsToldOnlyWhatItCanDecode() throws {
-        let volume: Volume = try forgetVolume()
-        net.olderMinors["n3"] = 9
-        net.start("n3", from: volume)
-        net.advance(30_000)
-        let isRemoved = core("n3").isRemoved
-        #expect(net.begunAnew == 0 && isRemoved)
-    }
-
     @Test(arguments: [false, true]) mutating func onlyAVoterOfTheSameClusterIsBelieved(isVoter: Bool) throws {
         try settle()
         let stranger = NodeID(high: 7, low: 7)

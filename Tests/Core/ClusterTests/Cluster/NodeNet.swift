@@ -1,4 +1,5 @@
 import CarillonCoreFixtures
+import CarillonCoreTypes
 import CarillonDelivery
 import CarillonPrimitives
 import LiveActivity
@@ -50,7 +51,7 @@ struct NodeNet {
     var begunAnew = 0
     /// Nodes that are started as restored from a backup.
     var restored: Set<String> = []
-    /// Nodes that start with the previous mesh protocol.
+    /// Nodes that start as an older release, with its mesh protocol and without a floor.
     var olderMinors: [String: UInt8] = [:]
     /// The `lease_ms` with which a node starts, if it is not the default.
     var leaseMilliseconds: [String: Int64] = [:]
@@ -124,6 +125,7 @@ struct NodeNet {
         settings.coordinator.replicas = replicas
         if let outline = outlines[name] { settings.outline = outline }
         settings.coordinator.placedOnly = placedOnly
+        if olderMinors[name] != nil { settings.coordinator.floor = .oldest }
         if let lease = leaseMilliseconds[name] { settings.coordinator.leaseMilliseconds = lease }
         settings.isRestored = restored.contains(name)
         return settings
@@ -181,6 +183,8 @@ struct NodeNet {
     }
 
     private mutating func post(_ from: String, _ to: String, _ input: NodeInput) {
+        let isTooOld = olderMinors[from].map { $0 < MeshHeader.previousMinor } ?? false
+        guard !isTooOld || olderMinors[to] != nil else { return }
         guard !cut.contains([from, to]) else { return }
         guard delayMilliseconds > 0 else { return inbox.append((to, input)) }
         travelling.append((now.boot + delayMilliseconds, to, input))
@@ -367,8 +371,7 @@ struct NodeNet {
         var header = MeshHeader(
             cluster: node.core.bootstrapConfig?.cluster ?? .none, sender: record.id, generation: record.generation,
             target: member?.id ?? .none, targetGeneration: member?.incarnation.generation ?? 0)
-        let areBothCurrent = olderMinors[name] == nil && olderMinors[member?.name ?? ""] == nil
-        if areBothCurrent { header.outlineDigest = node.core.header(to: member).outlineDigest }
+        header.outlineDigest = node.core.header(to: member).outlineDigest
         return header
     }
 

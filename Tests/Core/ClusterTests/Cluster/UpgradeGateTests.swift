@@ -26,14 +26,16 @@ import Wire
         #expect(upgraded(net) == ["n1"])
     }
 
-    @Test(arguments: [1, 2] as [UInt8]) func theLastOldMemberHoldsTheUpgradeAndCannotReturnAfterIt(minor: UInt8) {
+    @Test func theLastOldMemberHoldsTheUpgradeAndCannotReturnAfterIt() {
+        let minor = MeshHeader.previousMinor
         var net = NodeNet([], voters: names, placedOnly: [0])
         net.olderMinors = ["n3": minor]
         for name in names { net.start(name) }
         let isServing = net.until(20_000) { $0.up.allSatisfy($0.maySend) }
         net.kill("n3")
         net.advance(12_000)
-        #expect(isServing && net.up.allSatisfy { net.nodes[$0]!.core.featureLevel == FeatureLevel(meshMinor: minor) })
+        #expect(isServing && net.up.allSatisfy { net.nodes[$0]!.core.featureLevel == .floor })
+        #expect(net.nodes["n1"]!.core.membersHoldingLevel == ["n3"])
 
         net.olderMinors = [:]
         net.start("n3")
@@ -49,6 +51,7 @@ import Wire
     @Test func aMemberHasTheHighestLevelThatItsProtocolCovers() {
         #expect((0...3).map(FeatureLevel.init(meshMinor:)) == [.release02, .release02, .release03, .release03])
         #expect(FeatureLevel(meshMinor: MeshHeader.minor) == .newest)
+        #expect(FeatureLevel(meshMinor: MeshHeader.previousMinor) == .floor)
     }
 
     @Test func anUpgradeInAnEntryOfTheOldestVersionIsMalformed() {

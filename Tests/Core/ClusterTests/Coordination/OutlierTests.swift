@@ -17,10 +17,10 @@ import Wire
     private static let noApp = SettingsOutline(["producer.rides": ""])
 
     private func cluster(
-        _ outlines: [SettingsOutline], older: [String: UInt8] = [:], placedOnly: Set<UInt16>? = Self.shards
+        _ outlines: [SettingsOutline], placedOnly: Set<UInt16>? = Self.shards
     ) -> NodeNet {
         var net = NodeNet([], voters: Self.names, placedOnly: placedOnly)
-        (net.outlines, net.olderMinors) = (Dictionary(uniqueKeysWithValues: zip(Self.names, outlines)), older)
+        net.outlines = Dictionary(uniqueKeysWithValues: zip(Self.names, outlines))
         for name in Self.names { net.start(name) }
         #expect(net.until(30_000) { isServed($0) })
         return net
@@ -72,11 +72,10 @@ import Wire
         #expect(served(net, by: "n3") > 0 && net.nodes["n3"]!.core.missingApps == ["ride"])
     }
 
-    @Test func tiesAndOlderNodesMoveNothing() {
+    @Test func tiesMoveNothing() {
         let third = SettingsOutline(["app.ride": "", "app.ride.bundle_id": "c", "producer.rides": ""])
         for var net in [
             cluster([Self.usual, Self.otherBundle, third]), cluster([Self.usual, Self.noApp, Self.noApp]),
-            cluster([Self.usual, Self.usual, Self.noApp], older: ["n1": 7]),
         ] {
             net.advance(3_000)
             #expect(Self.names.allSatisfy { served(net, by: $0) > 0 })

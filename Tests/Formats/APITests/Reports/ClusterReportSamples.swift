@@ -105,6 +105,7 @@ enum ClusterReportSamples {
     private static let statusCluster: String = """
         "term":2, "state_index":3, "troubles":[{\(statusCondition)}], "name":"s4", "identity":"s5",
         "node":{\(statusIdentity)}, "coordinator":"s6", "voters":["s7"], "enrolled":["s8"], "founders":["s9"],
+        "feature_level":"s13", "level_held_by":["s14"],
         "rebalance":{\(statusRebalance)}, "is_single":true, "lease":{"remaining_ms":10}, "healthy":true,
         "nodes_expected":11, "reasons":["s12"]
         """

@@ -8,9 +8,9 @@ import Testing
     private static let releases = URL(filePath: #filePath).deletingLastPathComponent()
         .appending(path: "../../../Fixtures/releases").standardizedFileURL
 
-    /// The releases from 0.8 on, each of which has a `mesh-full.txt`.
+    /// The releases from the previous one on, each of which has a `mesh-full.txt`.
     private static let recorded = ((try? FileManager.default.contentsOfDirectory(atPath: releases.path)) ?? [])
-        .filter { $0.first?.isNumber == true && $0.compare("0.8", options: .numeric) != .orderedAscending }.sorted()
+        .filter { $0.first?.isNumber == true && $0.compare("0.10", options: .numeric) != .orderedAscending }.sorted()
 
     /// The ends of the paths of fields that no frame carries.
     private static let neverSent = ["put.body", "reloaded.valueHash"]
@@ -59,7 +59,7 @@ import Testing
         }
     }
 
-    @Test func thereAreRecordings() { #expect(Set(Self.recorded).isSuperset(of: ["0.8", "0.9", "0.10"])) }
+    @Test func thereAreRecordings() { #expect(Self.recorded.contains("0.10")) }
 
     @Test(arguments: recorded) func aReleaseIsReadAndWrittenInItsOwnLayout(release: String) throws {
         let (minor, frames) = try recording(of: release)

@@ -15,7 +15,7 @@ enum MeshSamples {
         var header = MeshHeader(
             minor: minor, cluster: cluster, sender: alpha, generation: 1_788_000_000_001, target: beta,
             targetGeneration: 77)
-        if header.release != nil { header.release = ProgramVersion(0, 2, 0) }
+        header.release = ProgramVersion(0, 2, 0)
         return header
     }
 

@@ -40,7 +40,7 @@ import Wire
         #expect(ProducerMessage.decode(batch.frames()) == .success(batch))
     }
 
-    @Test func theMeshCarriesFullTimelinesButNotToAnOlderNode() throws {
+    @Test func theMeshCarriesFullTimelines() throws {
         var publish = try Samples.planned()
         let full = TimelineEntry(atMilliseconds: 1, payload: Array(repeating: 32, count: 5120))
         let layout = PayloadLayout(stampOffset: 8, stampLength: 0, stampInsertion: .beforeMembers)
@@ -51,7 +51,6 @@ import Wire
             var writer = DataFrameWriter(MeshSamples.header)
             _ = writer.append(message)
             #expect(try MeshFrame.decodeData(writer.bytes).get().1 == [message])
-            #expect(throws: WireFault.self) { try MeshFrame.decodeData(writer.bytes, as: 4).get() }
         }
     }
 }

@@ -56,6 +56,8 @@ import Wire
         (.volumeReplaced, "n3", facts { $0.setup.formerVolumes = [FormerVolume(name: "n3", obstacle: .removed)] }),
         (.clockUnset, "n1", facts { $0.setup.isClockUnset = true }),
         (.secretsDiffer, "n2", facts { $0.refusingSeeds = ["n2"] }),
+        (.upgradeBlocked, "n2", facts { $0.oldPeers = [("n2", "Carillon 0.9.0 with mesh protocol 2.9")] }),
+        (.upgradeBlocked, "n1", facts { $0.heldLevel = ("0.2", ["n3"]) }),
         (.messagesUndecodable, "n2 to n1", facts { $0.undecodable = [("n2", "forward-event: too short")] }),
         (.namesUnknown, "n1", facts { ($0.unknownNames, $0.hasCoordinator) = (["n2", "n3"], false) }),
         (.nodeSilent, "n3", facts { $0.members[2].isHeard = false }),

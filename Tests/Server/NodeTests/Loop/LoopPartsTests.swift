@@ -92,7 +92,10 @@ import Wire
         #expect(listener.receipts == 0 && listener.receiptsDropped == 1)
     }
 
-    @Test func meshTransportDropsAndCountsAnUndecodableFrame() throws {
+    @Test(arguments: [false, true]) func meshTransportDropsAndCountsAnUndecodableFrame(isTooOld: Bool) throws {
+        var header = MeshHeader(minor: 9, cluster: .none, sender: NodeID(high: 1, low: 2), generation: 1)
+        header.release = ProgramVersion(0, 9, 0)
+        let frame = isTooOld ? MeshFrame.encode(.membership(.nack(sequence: 1)), header) : Array("not a frame".utf8)
         let endpoints = MeshSettings(control: "tcp://127.0.0.1:*", data: "tcp://127.0.0.1:*", security: nil)
         let port = try MeshPort(context: MessagingContext(), settings: endpoints)
         let transport = MeshTransport(
@@ -105,9 +108,12 @@ import Wire
         var isSent = false
         while !transport.takeControl(now: Moment.now()), Clock.bootMilliseconds() < start + 30_000 {
             port.maintain(now: Clock.bootMilliseconds())
-            if !isSent { isSent = port.sendControl(Array("not a frame".utf8), to: "n1") == .sent }
+            if !isSent { isSent = port.sendControl(frame, to: "n1") == .sent }
             poll.wait(milliseconds: 10, ignoring: nil)
         }
         #expect(transport.undecodable == 1 && transport.impostors == 0)
+        var facts = NodeFacts(name: "n1")
+        transport.addFacts(to: &facts, now: Moment.now())
+        #expect(facts.oldPeers.map(\.software) == (isTooOld ? ["Carillon 0.9.0 with mesh protocol 2.9"] : []))
     }
 }

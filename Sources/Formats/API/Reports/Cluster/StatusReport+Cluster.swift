@@ -13,6 +13,10 @@ extension StatusReport {
         package var enrolled: [String] = []
         /// The nodes that must connect before a cluster forms. Nil once it has.
         package var founders: [String]?
+        /// The release whose features are on, such as `0.10`. Nil until this node knows it.
+        package var featureLevel: String?
+        /// The members that keep the feature level from rising.
+        package var levelHolders: [String]?
         /// Nil from a node of 0.2 or older.
         package var rebalance: Rebalance?
         package var isSingle: Bool = false
@@ -38,6 +42,8 @@ extension StatusReport {
             fields.field("voters", &voters)
             fields.field("enrolled", &enrolled)
             fields.field("founders", &founders)
+            fields.field("feature_level", &featureLevel)
+            fields.field("level_held_by", &levelHolders)
             fields.field("rebalance", &rebalance)
             fields.field("is_single", &isSingle)
             fields.field("lease", &lease)

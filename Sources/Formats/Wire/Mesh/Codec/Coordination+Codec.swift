@@ -133,7 +133,7 @@ extension CoordinationMessage: MeshMessage {
                 name: coder.coded(name, limit: Key.bytesMax, prefix: .fourBytes),
                 storesMessage: coder.coded(storesMessage),
                 producer: coder.coded(producer, limit: Int(UInt8.max), prefix: .fourBytes),
-                channelsMax: coder.coded(channelsMax), rank: coder.meshMinor >= 7 ? coder.coded(rank) : rank)
+                channelsMax: coder.coded(channelsMax), rank: coder.coded(rank))
         case .channelUnwanted(let name):
             self = .channelUnwanted(name: coder.coded(name, limit: Key.bytesMax, prefix: .fourBytes))
         case .tokenRefused(let kind, let app, let address, let fault):

@@ -31,8 +31,8 @@ extension Forward {
             coder.shard(&shard)
             part = shard
         }
-        if coder.meshMinor >= 7 { coder.field(&heldMilliseconds) }
-        if coder.meshMinor >= 10 { coder.optional(&routedAtIndex, blank: 0) { $1.scaled(&$0) } }
+        coder.field(&heldMilliseconds)
+        coder.optional(&routedAtIndex, blank: 0) { $1.scaled(&$0) }
     }
 }
 

@@ -95,7 +95,7 @@ public enum MeshFrame {
 
     /// The header of a frame whose messages may be unreadable; nil if it is unreadable too.
     package static func header(of bytes: [UInt8], as spoken: UInt8) -> MeshHeader? {
-        bytes.withUnsafeBytes { try? open($0, as: spoken).0 }
+        bytes.withUnsafeBytes { try? MeshHeader.read($0, as: spoken).0 }
     }
 
     // MARK: Parts
@@ -104,7 +104,9 @@ public enum MeshFrame {
         _ bytes: UnsafeRawBufferPointer, as spoken: UInt8
     ) throws(WireFault) -> (MeshHeader, Coder) {
         guard bytes.count <= bytesMax else { throw WireFault(.tooLarge, "\(bytes.count) bytes") }
-        return try MeshHeader.read(bytes, as: spoken)
+        let (header, coder) = try MeshHeader.read(bytes, as: spoken)
+        guard !header.isTooOld else { throw WireFault(.peerTooOld, header.software, field: "header") }
+        return (header, coder)
     }
 
     /// Reads one message; nil if its kind is unknown, or is not one of `Message`'s, such as a data message in a control

@@ -14,16 +14,16 @@ extension MeshHeader {
         guard bytes.count >= 5, bytes.prefix(magic.count).elementsEqual(magic) else {
             throw WireFault(.malformed, "no mesh frame", field: "header")
         }
-        guard bytes[3] != 1 else { throw WireFault(.peerTooOld, "major version 1", field: "header") }
+        guard bytes[3] != 1 else { throw WireFault(.peerTooOld, "Carillon 0.1", field: "header") }
         guard bytes[3] == major else {
             throw WireFault(.unsupportedVersion, "another major version", field: "header")
         }
         var header = MeshHeader(minor: bytes[4], cluster: .none, sender: .none, generation: 0)
-        var coder = Coder(reading: UnsafeRawBufferPointer(rebasing: bytes[5...]), skipsRest: header.minor > spoken)
-        let known = min(header.minor, spoken)
-        coder.meshMinor = known
+        var coder = Coder(
+            reading: UnsafeRawBufferPointer(rebasing: bytes[5...]), skipsRest: header.minor > spoken || header.isTooOld)
+        coder.meshMinor = min(header.minor, spoken)
         header.release = nil
-        coder.nested { header.code(&$0, minor: known) }
+        coder.nested { header.code(&$0) }
         if let problem = coder.problem { throw problem.fault(in: "header") }
         return (header, coder)
     }
@@ -33,22 +33,24 @@ extension MeshHeader {
         coder.write(Self.major)
         coder.write(minor)
         var header = self
-        coder.nested { header.code(&$0, minor: minor) }
+        coder.nested { header.code(&$0) }
     }
 
-    private mutating func code(_ coder: inout Coder, minor: UInt8) {
+    private mutating func code(_ coder: inout Coder) {
         cluster.code(&coder)
         sender.code(&coder)
         coder.field(&generation)
         target.code(&coder)
         coder.field(&targetGeneration)
+        // The header of a refused frame is read as far as it names the sender and its release, which 2.0 lacks.
         guard minor >= 1 else { return }
         var program = release ?? ProgramVersion(0, 0, 0)
         coder.field(&program.major)
         coder.field(&program.minor)
         coder.field(&program.patch)
         release = program
-        if minor >= 3 { coder.field(&roomMebibytes) }
-        if minor >= 8 { coder.field(&outlineDigest) }
+        guard !isTooOld else { return }
+        coder.field(&roomMebibytes)
+        coder.field(&outlineDigest)
     }
 }

@@ -34,13 +34,11 @@ extension Publish {
         coder.bytes(&payload, limit: ProducerProtocol.payloadBytesMax, prefix: .fourBytes)
         // Check the offsets here, because the code that inserts the timestamp relies on them.
         coder.require(inspection.layout.fits(payloadBytes: payload.count))
-        guard coder.meshMinor >= 2 else { return }
         coder.field(&conflate)
         var flags: UInt8 = (noStore ? 1 : 0) | (lifecycle.isEmpty ? 0 : 2)
         flags |= (replace ? 4 : 0) | (timeline == nil ? 0 : 8) | (put == nil ? 0 : 16)
         coder.field(&flags)
-        let flagsEnd: UInt8 = coder.meshMinor >= 8 ? 32 : coder.meshMinor >= 5 ? 16 : 4
-        coder.require(flags < flagsEnd)
+        coder.require(flags < 32)
         noStore = flags & 1 != 0
         if flags & 2 != 0 { lifecycle.code(&coder) }
         replace = flags & 4 != 0

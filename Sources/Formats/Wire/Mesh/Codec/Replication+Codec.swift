@@ -66,7 +66,7 @@ extension ReplicationMessage: MeshMessage {
         case .linkHeard(let number, let padding, let registry):
             self = .linkHeard(
                 number: coder.coded(number), padding: coder.coded(padding, limit: Self.paddingMax),
-                registry: coder.meshMinor >= 6 ? coder.coded(registry) : registry)
+                registry: coder.coded(registry))
         case .partition(var shard, let wantsRelay, let body):
             coder.shard(&shard)
             self = .partition(

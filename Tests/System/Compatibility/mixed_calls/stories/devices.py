@@ -99,9 +99,6 @@ def repairs(play: Play) -> None:
     play.on_activity("put", state={"n": 1}, revision=50)
     play.expect(ann, state={"n": 1})
     if play.offers("cards reset"):
-        if play.nodes.release.name == "0.9":
-            # One old revision is likely from a slower replica. 0.9 did not call it late, and so advised a reset.
-            play.transcript.excused |= {"is_late"}
         play.on_activity("put", state={"n": 2}, revision=7, refused="superseded")
         play.on_app("activities", prefix=play.prefix, status="not-applied")
         play.on_activity("cards reset", role="admin", skip_ended=True)

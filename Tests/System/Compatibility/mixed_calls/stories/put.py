@@ -157,9 +157,6 @@ def put_with_mistakes(play: Play) -> None:
     ann = card_of_app(play, "ann")
     play.on_activity("put", state={"n": 1, "game": {"clock": 1}}, ignore_changes=["game.clock", "clock"])
     play.expect(ann, state={"n": 1, "game": {"clock": 1}})
-    if play.nodes.release.name == "0.8":
-        # 0.8 warns `alert-blank` and rings. Later releases leave a blank alert out.
-        play.transcript.excused |= {"warnings", "alert", "rings"}
     play.on_activity("put", state={"n": 2}, alert={"title": "", "body": ""})
     play.expect(ann, state={"n": 2})
 
