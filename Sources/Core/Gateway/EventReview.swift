@@ -91,7 +91,7 @@ struct EventReview {
         var inspection = Inspection(
             event: .start, layout: layout, attributesType: type, followsChannel: report.followsChannel)
         inspection.alerts = localized?.alerts ?? []
-        // A start without `audience` or translations needs no room for a subscription, as in release 0.2.
+        // A start without `audience` or translations needs no room for a subscription.
         guard publish.audience != nil || localized != nil else { return .accepted(inspection) }
         // Composing the variants would be half of the core's work for a poller's `put`.
         let longestAlert: Int = inspection.alerts.map(\.json.count).max() ?? 0

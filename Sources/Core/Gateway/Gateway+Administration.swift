@@ -12,14 +12,6 @@ import Wire
 extension Gateway {
     mutating func carry(placement request: PlacementRequest, _ call: Call, _ core: NodeCore, now: Moment) {
         let kind: PendingRequest.Kind = request.isReadOnly ? .document : .recovery
-        guard core.featureLevel.supports(.placementCommands) else {
-            let isMixed = core.present.contains {
-                !FeatureLevel(meshMinor: $0.member.minor).supports(.placementCommands)
-            }
-            let detail = "Draining and rebalancing by command need version 0.3 on all nodes"
-            let fault = isMixed ? Fault(.placementRefused, detail) : Fault(.noCoordinator)
-            return refuse(pending(request.sequence, kind, call), fault)
-        }
         if request.action.isAboutApp, let fault = refusal(toPause: request.app, core) {
             return refuse(pending(request.sequence, kind, call), fault)
         }
@@ -37,9 +29,6 @@ extension Gateway {
         case .here:
             effects.append(
                 .reload(origin: remember(reload.sequence, kind: .reload, call: call), isTrial: reload.isTrial))
-        case .node(let member) where !FeatureLevel(meshMinor: member.minor).supports(.forwardedReload):
-            let detail = "\(member.name) runs an older version, which only reloads over a direct connection"
-            refuse(pending(reload.sequence, .reload, call), Fault(.unknownCommand, detail))
         case .node(let member):
             handOn(OutgoingRequest(.reload(reload), .reload, shard: nil), call, to: member, core, now: now)
         case .nowhere(let fault): refuse(pending(reload.sequence, .reload, call), fault)
@@ -47,7 +36,6 @@ extension Gateway {
     }
 
     private func refusal(toPause app: String, _ core: NodeCore) -> Fault? {
-        guard core.featureLevel.supports(.incidentCommands) else { return Fault(.upgradeIncomplete) }
         // An app that was removed while it was paused can still be resumed.
         let isKnown: Bool = core.owner.settings.apps.contains(app) || core.state.pause(of: app).isPaused
         return isKnown ? nil : Fault(.unknownApp, at: "app")

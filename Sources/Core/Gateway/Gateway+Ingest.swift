@@ -285,7 +285,6 @@ extension Gateway {
         switch review.verdict {
         case .refused(let nack): return nack
         case .accepted(let inspection):
-            if let nack = refusal(beforeUpgrade: publish, inspection, core, now: now) { return nack }
             trace(publish, .taken(from: session.user))
             var warnings = review.warnings(
                 reachesAndroid: settings.androidApps.contains(app), linkAttribute: settings.linkAttributes[app]

@@ -16,11 +16,10 @@ extension Gateway {
         _ publish: Publish, _ put: PutCall, app: UInt16, _ session: Session, _ core: NodeCore, now: Moment
     ) -> Nack? {
         if publish.audience != nil, let nack = refusal(ofStart: publish, app, session) { return nack }
-        let review: PutReview = review(publish, put, app: app, level: core.featureLevel, now: now)
+        let review: PutReview = review(publish, put, app: app, now: now)
         switch review.verdict {
         case .refused(let nack): return nack
         case .accepted(let inspection):
-            if let nack = refusal(beforeUpgrade: publish, inspection, core, now: now) { return nack }
             trace(publish, .taken(from: session.user))
             var warnings: [WireFinding] = review.warnings(
                 reachesAndroid: settings.androidApps.contains(app), linkAttribute: settings.linkAttributes[app])
@@ -31,22 +30,17 @@ extension Gateway {
             let call = Call(
                 caller: .session(session.serial), user: session.userBytes, warnings: warnings, since: arrivedAt,
                 subject: handled?.subject)
-            accept(review.routed(at: core.featureLevel), inspection, call, app: app, core, now: now)
+            accept(review.routed, inspection, call, app: app, core, now: now)
             return nil
         }
     }
 
-    /// Reviews a large call in compact JSON. An older owner knows a retry by its bytes, so until all nodes are
-    /// upgraded, only a call that would be refused is rewritten.
-    private func review(_ publish: Publish, _ put: PutCall, app: UInt16, level: FeatureLevel, now: Moment) -> PutReview
-    {
+    /// Reviews a large call in compact JSON.
+    private func review(_ publish: Publish, _ put: PutCall, app: UInt16, now: Moment) -> PutReview {
         func review(_ publish: Publish, _ put: PutCall) -> PutReview {
             PutReview(publish, call: put, app: app, linters: settings.linters, nowMilliseconds: now.wall)
         }
         guard let compact = publish.compactedCall, let call = compact.put else { return review(publish, put) }
-        if !level.supports(.putRepairs), case let written = review(publish, put), case .accepted = written.verdict {
-            return written
-        }
         return review(compact, call)
     }
 }

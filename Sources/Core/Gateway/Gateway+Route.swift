@@ -193,16 +193,6 @@ extension Gateway {
         _ request: ProducerMessage, _ registration: Registration, isNew: Bool, _ app: UInt16,
         _ call: Call, _ core: NodeCore, now: Moment
     ) {
-        if let environment = Destination.Environment(registration.environment),
-            !core.featureLevel.supports(.tokenEnvironments)
-        {
-            if isNew, let fault = settings.environments(ofApp: app).upgradeRefusal(for: environment) {
-                return refuse(pending(request.sequence, .register(instance: nil), call), fault)
-            }
-            var plain: Registration = registration
-            plain.environment = nil
-            return carry(isNew ? .register(plain) : .unregister(plain), plain, isNew: isNew, app, call, core, now: now)
-        }
         let limits = limits(of: call.user)
         guard let target = registration.target else {
             return direct(request, .register(instance: nil), call, core.routeRegistry(now: now), core, now: now) {
@@ -213,10 +203,6 @@ extension Gateway {
             }
         }
         let way = core.route(target.name, now: now)
-        if isNew, !registration.run.isEmpty, !core.featureLevel.supports(.tokenRuns), !way.isNowhere {
-            let nack = Nack(.upgradeIncomplete, sequence: request.sequence, detail: Fault.tokenRunsNeedUpgrade.detail)
-            return finish(pending(request.sequence, .register(instance: nil), call), .nack(nack))
-        }
         direct(request, .register(instance: target.instance), call, way, core, now: now) { origin in
             var input = RegisterInput(
                 origin: origin, key: target.name, instance: target.instance,
@@ -268,11 +254,9 @@ extension Gateway {
             }
         }
         if channel.action == .restore {
-            let (id, marks): ([UInt8], ChannelMarks) = (
-                Array(channel.channelID.utf8), channel.marks(at: core.featureLevel)
-            )
+            let id: [UInt8] = Array(channel.channelID.utf8)
             return direct(request, kind, call, core.routeCoordinator(), core, now: now) { origin in
-                .channel(.restore(origin: origin, app: app, key: key, channelID: id, marks: marks))
+                .channel(.restore(origin: origin, app: app, key: key, channelID: id, marks: channel.marks))
             }
         }
         guard takesEvents else {

@@ -54,55 +54,6 @@ extension Gateway {
         return publish.recipients.allSatisfy { access.allowsForwarded(user: user, app: app, startsFor: $0.user) }
             && topics.allSatisfy { access.allowsForwarded(user: user, app: app, startsTopic: Array($0.utf8)) }
     }
-
-    /// Refuses an event that uses a feature which not all nodes support yet, because an older owner would ignore it.
-    func refusal(beforeUpgrade publish: Publish, _ inspection: Inspection, _ core: NodeCore, now: Moment) -> Nack? {
-        guard let detail = Self.upgradeNeeded(by: publish, inspection, at: core.featureLevel) else { return nil }
-        // A node that has just started does not know the cluster's version yet.
-        if case .nowhere(let fault) = core.route(publish.target.name, now: now) {
-            let retry: Int64? = fault.code.retryable ? Self.moveRetryMilliseconds : nil
-            return Nack(fault.code, sequence: publish.sequence, detail: fault.detail, retryMilliseconds: retry)
-        }
-        return Nack(.upgradeIncomplete, sequence: publish.sequence, detail: detail, retryMilliseconds: 1000)
-    }
-
-    private static func upgradeNeeded(by publish: Publish, _ inspection: Inspection, at level: FeatureLevel) -> String?
-    {
-        if !level.supports(.put),
-            publish.put != nil || publish.timeline?.contains(where: { !$0.alertID.isEmpty }) == true
-        {
-            return "`put`, its `end` and `alert_id` need every node to be newer than 0.7"
-        }
-        if !level.supports(.putRepairs), publish.put?.digest.allowsReopen == true {
-            return "`allow_reopen` needs every node to be newer than 0.8"
-        }
-        if !level.supports(.staleDates), publish.isPutWithStaleDate {
-            return "`stale_at_ms` needs every node to be newer than 0.9"
-        }
-        if publish.timeline != nil, !level.supports(.timelines) {
-            return "An event with `timeline` needs every node to be newer than 0.4"
-        }
-        if publish.id.bytes.count > EventID.shortBytesMax, !level.supports(.longEvents) {
-            return "An ID of over \(EventID.shortBytesMax) bytes needs every node to be newer than 0.5"
-        }
-        if publish.timeline?.count ?? 0 > TimelineEntry.shortCountMax, !level.supports(.longEvents) {
-            return "A timeline of over \(TimelineEntry.shortCountMax) entries needs every node to be newer than 0.5"
-        }
-        if !level.supports(.timelineOptions),
-            publish.lifecycle.isStaleFromEvent
-                || publish.timeline?.contains(where: \.lifecycle.isStaleFromEvent) == true
-        {
-            return "An event with `stale_from_event` needs every node to be newer than 0.5"
-        }
-        if publish.replace, !level.supports(.replacingStarts) {
-            return "A start with `replace` needs every node to be newer than 0.4"
-        }
-        if !publish.lifecycle.isEmpty, !level.supports(.lifecycleFields) {
-            return "An event with lifecycle fields needs every node to be newer than 0.2"
-        }
-        guard publish.audience != nil || !inspection.alerts.isEmpty, !level.supports(.audiences) else { return nil }
-        return "A start with topics, several recipients or localized alerts needs every node to be newer than 0.2"
-    }
 }
 
 extension Publish {

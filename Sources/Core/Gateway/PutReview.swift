@@ -42,10 +42,10 @@ struct PutReview {
     }
 
     /// The call as it is passed to the owner: without its body, and without the null fields of its payloads.
-    func routed(at level: FeatureLevel) -> Publish {
+    var routed: Publish {
         var digest: PutDigest = call.digest
-        // An older owner would not find the alert that it remembers, and ring again.
-        if level.supports(.shownAlerts) { digest.switchSpelling() }
+        // The owner stores the hashes of what the call shows, not those of its spelling.
+        digest.switchSpelling()
         var routed: Publish = event.routed
         (routed.audience, routed.fallback) = (publish.audience, publish.fallback)
         routed.lifecycle = publish.lifecycle

@@ -63,8 +63,8 @@ import Wire
         #expect(heir.channel == .first)
     }
 
-    @Test func aPageHasLabelsOnlyIfAllNodesReadThem() throws {
-        func page(_ label: String, withChannels: Bool) -> [UInt8] {
+    @Test func aPageKeepsTheLabelsOfChannels() throws {
+        func page(_ label: String) -> [UInt8] {
             var ledger = StartLedger(app: 0, instance: 1)
             let states: [StoredStatus] = [
                 StoredStatus(state: .channel, since: 9_000), StoredStatus(state: .refused, reason: "Bad", since: 5_000),
@@ -73,10 +73,9 @@ import Wire
             for (number, status) in zip(UInt8(1)..., states) {
                 DeviceName(app: 0, user: [], device: [number]).withParts { ledger.append(user: $0, device: $1, status) }
             }
-            return StartPageRows.encodeStates(0..<4, of: ledger, withChannels: withChannels)
+            return StartPageRows.encodeStates(0..<4, of: ledger)
         }
-        let read: [StoredStatus] = try #require(StartPageRows.decodeStates(page("muted-1", withChannels: true))).states
+        let read: [StoredStatus] = try #require(StartPageRows.decodeStates(page("muted-1"))).states
         #expect(read.map(\.reason) == ["", "Bad", "muted-1", ""])
-        #expect(page("muted-1", withChannels: false) == page("", withChannels: true))
     }
 }

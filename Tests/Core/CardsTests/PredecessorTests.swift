@@ -93,7 +93,7 @@ import Wire
         #expect(CardRecord(.sent(.accepted), marks: .sent).mayHaveSent(1))
     }
 
-    @Test(arguments: [false, true]) func aPageKeepsWhenEachWaitBegan(withWaits: Bool) {
+    @Test func aPageKeepsWhenEachWaitBegan() {
         var ledger = StartLedger(app: 0, instance: 1)
         for (index, status) in [
             StoredStatus(state: .pending, since: now - 90_500),
@@ -104,11 +104,11 @@ import Wire
                 ledger.append(user: $0, device: $1, status)
             }
         }
-        let row = StartPageRows.encodeStates(0..<3, of: ledger, withWaits: withWaits)
-        #expect(StartPageRows.decodeStates(row)?.states.map(\.since) == [withWaits ? now - 90_000 : now, now, now])
+        let row = StartPageRows.encodeStates(0..<3, of: ledger)
+        #expect(StartPageRows.decodeStates(row)?.states.map(\.since) == [now - 90_000, now, now])
     }
 
-    @Test(arguments: [false, true]) func aPageKeepsWhenEachCardHasStopped(withStops: Bool) {
+    @Test func aPageKeepsWhenEachCardHasStopped() {
         var ledger = StartLedger(app: 0, instance: 1)
         let times = [now, now - 1, now - minute, now - 900 * minute]
         for (index, state) in [StartState.channel, .dismissed, .ended, .signedOut].enumerated() {
@@ -117,8 +117,8 @@ import Wire
                     user: $0, device: $1, StoredStatus(state: state, since: times[index]))
             }
         }
-        let row = StartPageRows.encodeStates(0..<4, of: ledger, withStops: withStops)
-        #expect(StartPageRows.decodeStates(row)?.states.map(\.since) == (withStops ? times : [now, now, now, now]))
+        let row = StartPageRows.encodeStates(0..<4, of: ledger)
+        #expect(StartPageRows.decodeStates(row)?.states.map(\.since) == times)
     }
 
     @Test func aRenewedCardThatHasRunOutIsNoSwipeInAnyPhase() {

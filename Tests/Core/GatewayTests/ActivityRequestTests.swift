@@ -90,24 +90,6 @@ import Wire
         #expect(rights.refusal(of: line)?.place == field)
     }
 
-    @Test func nothingNewIsRoutedBeforeTheUpgrade() throws {
-        signIn("ops", .admin)
-        let update: String = #""devices","action":"update""#
-        let cases: [(fields: String, line: String?, response: String)] = [
-            (#""activities""#, nil, "upgrade-incomplete"),
-            (#""schedule","action":"cancel","activity":"m""#, nil, "upgrade-incomplete"),
-            (#""cards","action":"end","activity":"m","user":"u""#, nil, "upgrade-incomplete"),
-            (#""cards","action":"check","activity":"m","device":"d","generation":1"#, nil, #"{"keep":true}"#),
-            (update, #"{"device":"d","muted":false}"#, "upgrade-incomplete"),
-            (update, #"{"device":"d","end_topics":[]}"#, "upgrade-incomplete"),
-            (update, #"{"device":"d","cards":[{"activity":"m","status":"running"}]}"#, "bad-field"),
-            (update, #"{"device":"d","cards":[{"activity":"m"}]}"#, #"{"accepted":1"#),
-        ]
-        for (fields, line, response) in cases {
-            #expect(try node.submit(beforeUpgrade: request(fields, body: line)).joined().hasPrefix("1/1 " + response))
-        }
-    }
-
     @Test(arguments: [
         (#""cards","action":"end","activity":"m""#, "user"),
         (#""cards","action":"end","activity":"m","user":"u","device":"""#, "device"),

@@ -37,12 +37,6 @@ import Wire
         #expect(try cluster.ask(move(to: 69, withTimeline: false)).contains(#""starts":1"#))
     }
 
-    @Test(arguments: [false, true]) func onlyAMoveWithTheTimelineWaitsForTheUpgrade(withTimeline: Bool) throws {
-        let request = try cluster.request(move(to: 30, withTimeline: withTimeline))
-        let response: String = cluster.node.submit(beforeUpgrade: request, level: .release05).joined()
-        #expect(response.contains(withTimeline ? "upgrade-incomplete" : #""starts":1"#))
-    }
-
     @Test func anIDSelectsTheStart() throws {
         let cancel: String = #""schedule","action":"cancel","activity":"match""#
         for request in [move(to: 30, withTimeline: false), cancel] {

@@ -129,32 +129,6 @@ import Wire
         #expect(try verdict(start) == ["bad-field", "replace"])
     }
 
-    @Test func bothWaitForEveryMember() throws {
-        var replacing = try event(nil, Self.start)
-        replacing.replace = true
-        let node = LoneNode()
-        let scores = Principal(user: "scores", credential: "scores#key", role: .producer)
-        _ = node.submit(.hello(Hello(sequence: 1, client: "test")), scores)
-        for (index, var publish) in [replacing, try event([entry(600)]), try event([])].enumerated() {
-            publish.id = try #require(EventID("e\(index)"))
-            #expect(node.submit(beforeUpgrade: .publish(publish), level: .release04) == ["1/2 upgrade-incomplete"])
-            #expect(node.submit(beforeUpgrade: .publish(publish), level: .release05) == ["1/2 ack"])
-        }
-    }
-
-    @Test func whatRelease05CannotStoreWaitsForEveryMember() throws {
-        var (named, stale) = (try event(nil), try event(nil))
-        named.id = try #require(EventID(String(repeating: "i", count: 255)))
-        (stale.lifecycle.isStaleFromEvent, stale.id) = (true, try #require(EventID("stale")))
-        let node = LoneNode()
-        _ = node.submit(
-            .hello(Hello(sequence: 1, client: "test")), Principal(user: "scores", credential: "k", role: .producer))
-        for publish in [named, stale, try event((1...64).map { entry(600 * $0) })] {
-            #expect(node.submit(beforeUpgrade: .publish(publish), level: .release05) == ["1/2 upgrade-incomplete"])
-            #expect(node.submit(beforeUpgrade: .publish(publish), level: .release06) == ["1/2 ack"])
-        }
-    }
-
     @Test func aTimelineHasATotalSize() throws {
         #expect(try verdict(event((1...64).map { entry($0, state(bytes: 1_900)) })) == [])
         #expect(try verdict(event((1...64).map { entry($0, state(bytes: 2_100)) })) == ["too-large", "timeline"])

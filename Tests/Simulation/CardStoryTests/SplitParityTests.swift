@@ -75,23 +75,6 @@ import Wire
         #expect(await crowd.updated() == Crowd.updateTokens)
     }
 
-    /// 0.4 has left a guest's token in the part of the new user, and another user's token in two parts.
-    @Test(arguments: ["", "ann"]) func tokensThatAnOlderClusterHasPlacedAreFound(first: String) async throws {
-        let crowd = try await startedCrowd(isSplit: true, of: first)
-        defer { crowd.close() }
-        for owner in crowd.node.owners { owner.featureLevel = .release04 }
-        await crowd.addTokens(of: first)
-        await crowd.addTokens(of: "bob")
-        #expect(Set(await crowd.updated()) == Set(Crowd.updateTokens))
-        for owner in crowd.node.owners { owner.featureLevel = .release05 }
-        if !first.isEmpty {
-            await crowd.addTokens(of: "bob")
-            #expect(await crowd.updated() == Crowd.updateTokens)
-        }
-        await crowd.postEach("activities/match/cards/end") { Crowd.name("bob", $0) }
-        #expect(await crowd.takePushes(.end) == Crowd.updateTokens)
-    }
-
     @Test(arguments: [false, true]) func erasureLeavesNothingOfAFormerGuest(isSplit: Bool) async throws {
         let crowd = try await startedCrowd(isSplit: isSplit, of: "")
         defer { crowd.close() }

@@ -93,7 +93,7 @@ extension ChannelCatalogue {
 
     private func warning(about entry: ChannelEntry) -> String? {
         guard !entry.isPermanent, let time = settings.endedChannelMilliseconds[entry.app] else { return nil }
-        // An adoption is not recorded until every node is upgraded.
+        // An import records no adoption.
         let end: String = entry.marks.contains(.adopted) ? "your backend ends it" : "any end"
         return "it will be deleted at APNs \(time) ms after \(end) (delete_channels_after_ms). To prevent that, create "
             + "it again with `permanent` (--permanent)"

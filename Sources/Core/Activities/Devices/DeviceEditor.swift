@@ -45,19 +45,15 @@ final class DeviceEditor {
     func apply(_ update: DeviceUpdate, by caller: Caller) throws(Fault) -> (isNew: Bool, changesTokens: Bool) {
         try update.validate(appCount: context.settings.apps.count)
         if update.fcmToken != nil { try checkAndroid(update.name.app) }
-        let update: DeviceUpdate =
-            context.featureLevel.supports(.cardControl) ? update : try update.withoutCardControl()
         let own = DeviceRecord(of: update.name, in: table)
         let holders: [DeviceRecord] = try otherHolders(of: update, by: caller)
         var merged: DeviceRecord = own
         merged.leaveAndroid(for: update)
-        for holder in holders where movesRecords && !hasLeft(holder, before: own.name) { merged.merge(holder) }
+        for holder in holders where !hasLeft(holder, before: own.name) { merged.merge(holder) }
         let wanted = update.tokens(replacing: merged.tokens).map { withEnvironment($0, after: update) }
         var profile: DeviceProfile = merged.profile ?? DeviceProfile()
         // A user who returns is still the former guest, whose part of a split activity has the device's records.
-        if own.isNew, profile.formerNames.isEmpty, let guest = registry.signOuts.formerGuest(of: own.name),
-            context.featureLevel.supports(.cardControl)
-        {
+        if own.isNew, profile.formerNames.isEmpty, let guest = registry.signOuts.formerGuest(of: own.name) {
             profile.formerNames = [StartTargets.Recipient(user: [], device: guest.device)]
         }
         profile.apply(update, topicScope: caller.topicScope, now: context.now.wall)
@@ -120,11 +116,7 @@ final class DeviceEditor {
         guard registry.erasures.count < context.settings.deviceTokensMax else { throw limitFault("recent erasures") }
         registry.noteErasure(of: user)
         let guests: [DeviceName] = formerNames(of: known, beyond: user).filter { table.tokens(of: $0).isEmpty }
-        if context.featureLevel.supports(.guestErasure) {
-            for guest in guests { registry.noteErasure(of: guest) }
-        } else {
-            signOut(formerNames: guests, ends: false)
-        }
+        for guest in guests { registry.noteErasure(of: guest) }
         return .removed(devices: known.count, tokens: known.reduce(0) { $0 + remove($1) })
     }
 
@@ -206,10 +198,6 @@ final class DeviceEditor {
 
     // MARK: Phones that change their names
 
-    /// Whether a device's profile and other tokens move along when one token is registered under a new name. False
-    /// while the cluster has older nodes, which can move only single tokens.
-    private var movesRecords: Bool { context.featureLevel.supports(.deviceProfiles) }
-
     /// The other devices that currently have one of the update's tokens, and so are the same phone. Only a token shows
     /// that, because many users may give their phones the same device name.
     private func otherHolders(of update: DeviceUpdate, by caller: Caller) throws(Fault) -> [DeviceRecord] {
@@ -241,12 +229,12 @@ final class DeviceEditor {
     /// out, which ends its cards.
     private func release(_ holder: DeviceRecord, to update: DeviceUpdate) {
         let isSwitch: Bool = hasLeft(holder, before: update.name)
-        if isSwitch, movesRecords {
+        if isSwitch {
             registry.noteSignOut(of: holder.name, ends: true)
             signOut(formerNames: table.formerNames(of: holder.name), ends: true)
         }
         registry.removeProfile(of: holder.name)
-        for token in holder.tokens where movesRecords || update.names(token.destination) {
+        for token in holder.tokens {
             registry.removeDeviceToken(token.destination)
             if isSwitch { lost.append(token.destination) }
         }
@@ -255,7 +243,6 @@ final class DeviceEditor {
     /// Drops the profile's oldest former names beyond `DeviceProfile.formerNamesMax`. They are signed out now, because
     /// no later sign-out would find their update tokens.
     private func trimFormerNames(of profile: inout DeviceProfile, app: UInt16) {
-        guard context.featureLevel.supports(.cardControl) else { return profile.formerNames = [] }
         let forgotten: [StartTargets.Recipient] = profile.formerNames.dropLast(DeviceProfile.formerNamesMax)
         profile.formerNames.removeFirst(forgotten.count)
         guard registry.signOuts.all.count < context.settings.deviceTokensMax else { return }
@@ -278,7 +265,7 @@ final class DeviceEditor {
     /// the oldest one without tokens, as reinstalls leave behind. Throws if all have tokens.
     private func deviceToEvict(for name: DeviceName, leaving: [DeviceRecord]) throws(Fault) -> DeviceName? {
         let (slots, most): ([Int], Int) = (table.slots(ofUser: name.user, app: name.app), DeviceTable.devicesPerUserMax)
-        guard slots.count >= most, !movesRecords || !leaving.contains(where: { $0.name.user == name.user }) else {
+        guard slots.count >= most, !leaving.contains(where: { $0.name.user == name.user }) else {
             return nil
         }
         let unused: [(time: WallTime, slot: Int)] = slots.filter { table.tokens(at: $0).isEmpty }.map {
@@ -295,9 +282,6 @@ final class DeviceEditor {
             let detail: String =
                 "the app does not send to Android; set fcm_key_file in [app.\(context.settings.apps[Int(app)])]"
             throw Fault(.badField, detail, at: "fcm_token")
-        }
-        guard context.featureLevel.supports(.android) else {
-            throw Fault(.upgradeIncomplete, "Android devices need every node to be upgraded", at: "fcm_token")
         }
     }
 

@@ -113,7 +113,6 @@ package final class DeviceRequests {
     }
 
     private func respond(_ input: DeviceInput) throws(Fault) -> DeviceResponse? {
-        guard context.featureLevel.supports(.deviceProfiles) else { throw Fault(.upgradeIncomplete) }
         switch input.operation {
         case .update(let updates): return try apply(updates, of: input)
         case .signOut(let pattern, let ends): return try editor.signOut(pattern, ends: ends)

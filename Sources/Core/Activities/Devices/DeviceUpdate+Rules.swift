@@ -17,20 +17,6 @@ extension DeviceUpdate {
 
     var fcmToken: Destination? { tokens.first { $0.destination.provider == .fcm }?.destination }
 
-    /// The update without its mute flag and card statuses, for a cluster that does not support
-    /// `FeatureLevel.Feature.cardControl` yet. Throws if the update mutes anything or ends topics.
-    func withoutCardControl() throws(Fault) -> DeviceUpdate {
-        guard traits.muted != true, mutedTopics.isEmpty, endedTopics.isEmpty else {
-            throw Fault(.upgradeIncomplete, "muting and `end_topics` need every node to be upgraded")
-        }
-        var update: DeviceUpdate = self
-        update.traits.muted = nil
-        update.cards = cards?.map {
-            ReportedCard(activity: $0.activity, instance: $0.instance, generation: $0.generation)
-        }
-        return update
-    }
-
     package func validate(appCount: Int) throws(Fault) {
         guard Int(name.app) < appCount else { throw Fault(.badField, "the app is not configured", at: "app") }
         try Self.check(name.user, 0...DeviceName.bytesMax, "user")

@@ -103,9 +103,7 @@ extension OwnerCore {
     package func findOwners(with find: @escaping () -> OwnerDirectory) { rivals.findOwners = find }
     package func split(of activity: Key) -> AudienceSplit? { events.keys.split(of: activity) }
     package func home(of device: DeviceName, token: [UInt8]) -> UInt32 { registry.table.home(of: device, token: token) }
-    package func homeIn04(of device: DeviceName, token: [UInt8]) -> UInt32 {
-        registry.table.homeIn04(of: device, token: token)
-    }
+    package func legacyHome(of device: DeviceName) -> UInt32 { registry.table.legacyHome(of: device) }
     package func mayTakeOverGuest(_ device: DeviceName) -> Bool { registry.table.mayTakeOverGuest(device) }
     package func token(_ token: Destination, of activity: Key) -> HeldToken? { partRequests.token(token, of: activity) }
     package func knows(_ device: DeviceName) -> Bool { registry.table.slot(of: device) != nil }

@@ -99,7 +99,7 @@ final class PartRequests {
     private func isFor(_ keyState: KeyState, _ share: AudienceShare, _ request: OwnerInput) -> Bool {
         func isHome(of name: DeviceName, token: [UInt8] = []) -> Bool {
             share.includes(registry.table.home(of: name, token: token))
-                || share.includes(registry.table.homeIn04(of: name, token: token))
+                || share.includes(registry.table.legacyHome(of: name, token: token))
         }
         func takes(_ input: RegisterInput) -> Bool {
             isHome(of: input.deviceName, token: input.destination.address)

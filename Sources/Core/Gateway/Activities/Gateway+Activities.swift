@@ -27,14 +27,6 @@ extension Gateway {
         }
     }
 
-    /// Refuses a request that needs a higher feature level. If there is no route, that is given as the reason instead,
-    /// because the node may have just started and not know the cluster's level yet.
-    mutating func refuseBeforeUpgrade(_ request: DeviceRequest, _ fault: Fault, _ call: Call, _ way: Routing) {
-        let refused: PendingRequest = pending(request.sequence, .activity, call)
-        if case .nowhere(let cause) = way { return refuse(refused, cause) }
-        finish(refused, .nack(Nack(fault.code, sequence: request.sequence, detail: fault.detail, field: fault.place)))
-    }
-
     mutating func carry(
         _ operation: ActivityOperation, on target: Target, in request: DeviceRequest, _ app: UInt16, _ call: Call,
         _ core: NodeCore, now: Moment
@@ -46,20 +38,6 @@ extension Gateway {
             case .restartCards, .endCards, .endActivity, .resetActivity: .cards
             case .moveStarts, .cancelStarts: .schedule
             }
-        guard core.featureLevel.supports(.cardControl) else {
-            // Tell a phone to keep its card: it would retry a refused check, and delay its token registrations.
-            guard operation.isCheck, !way.isNowhere else {
-                return refuseBeforeUpgrade(request, Fault(.upgradeIncomplete), call, way)
-            }
-            let check: PendingRequest = pending(request.sequence, kind, call)
-            return finish(check, GatewayMessage(card: .keep(nil), to: check))
-        }
-        if target.name.kind == .channel, !core.featureLevel.supports(.channelRepairs) {
-            return refuseBeforeUpgrade(request, .channelRepairsNeedUpgrade, call, way)
-        }
-        if let fault = operation.refusal(at: core.featureLevel) {
-            return refuseBeforeUpgrade(request, fault, call, way)
-        }
         direct(.devices(request), kind, call, way, core, now: now) { origin in
             func cards(_ action: CardInput.Operation) -> NodeInput {
                 let name = DeviceName(app: app, user: Array(request.user.utf8), device: Array(request.device.utf8))
@@ -94,10 +72,6 @@ extension Gateway {
         now: Moment
     ) {
         let way: Routing = core.route(shard: listing.partOf ?? listing.cursor.shard, now: now)
-        guard core.featureLevel.supports(listing.feature) else {
-            let fault: Fault = listing.scope == .channels ? .channelRepairsNeedUpgrade : Fault(.upgradeIncomplete)
-            return refuseBeforeUpgrade(request, fault, call, way)
-        }
         if case .session = call.caller { return askOwners(listing, in: request, app, call, core, now: now) }
         let scope: [[UInt8]] = settings.access.prefixes(
             user: String(decoding: call.user, as: UTF8.self), isAdmin: request.isFromAdmin, app: request.app)
@@ -123,32 +97,6 @@ extension Gateway {
             carry(part, in: request, app, Call(caller: .listing(page), user: call.user), core, now: now)
         }
     }
-}
-
-extension ActivityOperation {
-    fileprivate func refusal(at level: FeatureLevel) -> Fault? {
-        switch self {
-        case .endActivity where !level.supports(.incidentCommands): Fault(.upgradeIncomplete)
-        case .resetActivity where !level.supports(.putRepairs):
-            Fault(.upgradeIncomplete, "a reset needs every node to be newer than 0.8")
-        case .moveStarts where movesTimeline && !level.supports(.timelineOptions):
-            Fault(.upgradeIncomplete, "`with_timeline` needs every node to be newer than 0.5")
-        default: nil
-        }
-    }
-}
-
-extension ActivityListing {
-    fileprivate var feature: FeatureLevel.Feature {
-        if scope != .activities { return .channelRepairs }
-        if status == .notApplied { return .putRepairs }
-        return topic.isEmpty && status != .held ? .cardControl : .incidentCommands
-    }
-}
-
-extension Fault {
-    fileprivate static let channelRepairsNeedUpgrade = Fault(
-        .upgradeIncomplete, "`channel end` and `channel reset` need every node to be newer than 0.9")
 }
 
 extension Routing {

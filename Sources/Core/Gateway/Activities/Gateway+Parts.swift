@@ -27,9 +27,8 @@ extension Gateway {
             request = .devices(devices)
         }
         let whole = SplitRequest(message: request, activity: target, split: split, app: app, call: call)
-        let maySearch: Bool = core.featureLevel.supports(.partitionParity)
-        guard maySearch, request.concernsUpdateTokens else {
-            let divider = RequestDivider(whole, core.owner, held: maySearch ? [:] : nil)
+        guard request.concernsUpdateTokens else {
+            let divider = RequestDivider(whole, core.owner, held: [:])
             pass(divider.divide().shares, of: whole, for: call, core, now: now)
             return nil
         }

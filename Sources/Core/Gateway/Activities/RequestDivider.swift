@@ -25,11 +25,10 @@ struct RequestDivider {
 
     private let request: SplitRequest
     private let owner: OwnerCore
-    /// The registrations that a `TokenSearch` found for each of the request's tokens, with the part that has each. Nil
-    /// while the cluster has nodes of release 0.4, which cannot be searched.
-    private let held: [[UInt8]: [HeldToken]]?
+    /// The registrations that a `TokenSearch` found for each of the request's tokens, with the part that has each.
+    private let held: [[UInt8]: [HeldToken]]
 
-    init(_ request: SplitRequest, _ owner: OwnerCore, held: [[UInt8]: [HeldToken]]?) {
+    init(_ request: SplitRequest, _ owner: OwnerCore, held: [[UInt8]: [HeldToken]]) {
         (self.request, self.owner, self.held) = (request, owner, held)
     }
 
@@ -49,7 +48,8 @@ struct RequestDivider {
             case .tokens(let target, let lines): return divide(lines, for: target, in: devices)
             case .removeUpdateTokens: parts = holders(of: device, token: [])
             case .operate(_, .endCards) where device.isNamed:
-                parts = parts.filter([part(of: device), partIn04(of: device)].contains)
+                let legacy: UInt16? = split.part(of: owner.legacyHome(of: device))
+                parts = parts.filter { $0 == part(of: device) || $0 == legacy && !isOfPhone }
             default: if device.isNamed { parts = [part(of: device)] }
             }
         default: break
@@ -60,7 +60,7 @@ struct RequestDivider {
     /// The requests that remove each moved token from its other parts, if it has reached its new part.
     func removals(after moves: [HeldToken]) -> [Share] {
         moves.flatMap { (move: HeldToken) -> [Share] in
-            let parts: [UInt16?] = (held?[move.digits] ?? []).map(\.part)
+            let parts: [UInt16?] = (held[move.digits] ?? []).map(\.part)
             guard parts.contains(move.part), let token = PushToken(move.digits) else { return [] }
             let removal = Registration(
                 sequence: request.message.sequence, target: request.activity, token: token,
@@ -75,7 +75,6 @@ struct RequestDivider {
         let device: DeviceName = name(registration.user, registration.device)
         let (token, isMove): (HeldToken, Bool) = place(
             registration.token.digits, of: device, run: registration.run)
-        guard held != nil else { return Division(shares: sharesIn04(of: registration, at: token.part)) }
         var complete: Registration = registration
         if isMove {
             (complete.user, complete.device) = (Self.text(token.name.user), Self.text(token.name.device))
@@ -102,7 +101,7 @@ struct RequestDivider {
                     line.digits, of: DeviceName(app: request.app, user: line.user, device: line.device), run: line.run)
                 if isMove { bytes = Self.complete(line, from: token, instance: target.instance) }
                 let isRepeated: Bool = earlier.updateValue(token, forKey: token.digits) != nil
-                if held != nil, isMove || isRepeated { division.moves[token.digits] = token }
+                if isMove || isRepeated { division.moves[token.digits] = token }
                 part = token.part
             }
             batches[part, default: (JSONLines(), [])].lines.append(bytes)
@@ -121,7 +120,7 @@ struct RequestDivider {
     /// Returns the token's partition (`part`), user and device as they will be after it is registered for the device
     /// `given`. `isMove` says whether another part has the token now.
     private func place(_ digits: [UInt8], of given: DeviceName, run: String) -> (token: HeldToken, isMove: Bool) {
-        let known: [HeldToken] = held?[digits] ?? []
+        let known: [HeldToken] = held[digits] ?? []
         // Only the part that has a waiting token knows which run it waits for.
         let staying: HeldToken? = known.first { stays($0, as: given) || $0.awaitsRun && run.isEmpty }
         var token: HeldToken = staying ?? known.first ?? HeldToken()
@@ -160,18 +159,6 @@ struct RequestDivider {
         return writer.bytes
     }
 
-    /// Divides a registration in a cluster with nodes of 0.4, which cannot be searched. A backend may have registered
-    /// the token earlier without its user or device, so it is also removed from the parts where that would have put it.
-    private func sharesIn04(of registration: Registration, at own: UInt16?) -> [Share] {
-        let shorter: [UInt16?] = [name("", registration.device), name("", "")].map {
-            part(of: $0, token: registration.token.digits)
-        }
-        return [Share(part: own, request: .register(registration))]
-            + split.parts.filter { !isOfPhone && $0 != own && shorter.contains($0) }.map {
-                Share(part: $0, request: .unregister(registration))
-            }
-    }
-
     // MARK: Names
 
     private static func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
@@ -181,11 +168,7 @@ struct RequestDivider {
     }
 
     private func part(of device: DeviceName, token: [UInt8] = []) -> UInt16? {
-        held == nil ? partIn04(of: device, token: token) : split.part(of: owner.home(of: device, token: token))
-    }
-
-    private func partIn04(of device: DeviceName, token: [UInt8] = []) -> UInt16? {
-        split.part(of: isOfPhone ? owner.home(of: device, token: token) : owner.homeIn04(of: device, token: token))
+        split.part(of: owner.home(of: device, token: token))
     }
 
     /// The shards of the partitions (nil for the activity itself) that may have a device's token, which may have been
@@ -194,7 +177,7 @@ struct RequestDivider {
         guard device.isNamed, !device.user.isEmpty || owner.knows(device) else { return split.parts }
         var homes: [UInt32] = [device.user, []].map { AudienceSplit.home(user: $0[...], device: device.device[...]) }
         if !token.isEmpty { homes.append(AudienceSplit.home(token: token)) }
-        let found: [UInt16?] = [part(of: device)] + homes.map(split.part) + (held?[token] ?? []).map(\.part)
+        let found: [UInt16?] = [part(of: device)] + homes.map(split.part) + (held[token] ?? []).map(\.part)
         return split.parts.filter(found.contains)
     }
 }

@@ -20,42 +20,7 @@ extension Gateway {
             user: String(decoding: call.user, as: UTF8.self), isAdmin: request.isFromAdmin, app: request.app)
         let state = DeviceCall(request, app: app, rights, limits(of: call.user))
         let way = request.target.map { core.route($0.name, now: now) } ?? core.routeRegistry(now: now)
-        // An owner of an older release would respond with `unknownCommand`, so give the real reason here.
-        if case .node = way, !core.featureLevel.supports(.deviceProfiles) {
-            let nack = Nack(.upgradeIncomplete, sequence: request.sequence)
-            return finish(pending(request.sequence, .devices(state), call), .nack(nack))
-        }
-        if !core.featureLevel.supports(.cardControl), let fault = Self.refusal(beforeCardControl: request) {
-            return refuseBeforeUpgrade(request, fault, call, way)
-        }
-        if !core.featureLevel.supports(.tokenRuns), Self.namesRun(request) {
-            return refuseBeforeUpgrade(request, .tokenRunsNeedUpgrade, call, way)
-        }
         direct(.devices(request), .devices(state), call, way, core, now: now) { .request(state.input(origin: $0)) }
-    }
-
-    private static func namesRun(_ request: DeviceRequest) -> Bool {
-        guard case .tokens(_, let lines) = request.action else { return false }
-        return (0..<lines.count).contains { lines[$0].flatMap { try? TokenLine($0) }?.run.isEmpty == false }
-    }
-
-    /// Returns a fault if a device update uses a feature that a node of 0.3 lacks; else nil. A card's `status` gets the
-    /// same error as from such a node, after which CarillonKit sends its list of cards without statuses.
-    private static func refusal(beforeCardControl request: DeviceRequest) -> Fault? {
-        guard case .update(let lines) = request.action else { return nil }
-        for index in 0..<lines.count {
-            guard let bytes = lines[index], let line = try? DeviceLine(bytes) else { continue }
-            if line.isAndroid {
-                return Fault(.upgradeIncomplete, "Android devices need every node to be newer than 0.3")
-            }
-            if line.controlsCards {
-                return Fault(.upgradeIncomplete, "Muting and `end_topics` need every node to be newer than 0.3")
-            }
-            if line.cards?.contains(where: { $0.status != nil }) == true {
-                return Fault(.badField, "Omit `status` in `cards` until every node is newer than 0.3", at: "status")
-            }
-        }
-        return nil
     }
 
     /// Why a session may not make this request; nil if it may.
@@ -75,8 +40,4 @@ extension Gateway {
             Nack($0.code, sequence: request.sequence, detail: $0.detail, field: $0.place)
         }
     }
-}
-
-extension Fault {
-    static let tokenRunsNeedUpgrade = Fault(.upgradeIncomplete, "a token's `run` needs every node to be newer than 0.9")
 }

@@ -16,7 +16,7 @@ extension Gateway {
         _ request: DeviceRequest, from session: Session, _ call: Call, _ core: NodeCore, now: Moment
     ) -> Bool {
         guard case .update(let lines) = request.action, lines.count == 1, !request.keepsOwners, session.role != .admin,
-            core.featureLevel.supports(.cardControl), core.owner.maySend,
+            core.owner.maySend,
             let line = lines[0], let app = appIndex(Array(request.app.utf8)[...])
         else { return false }
         let rights: DeviceRights = settings.access.deviceRights(user: session.user, isAdmin: false, app: request.app)

@@ -48,7 +48,7 @@ extension Gateway {
     /// The entry as a request about an update token that must be searched for in the parts of a split activity; nil if
     /// it is any other request.
     private func searchable(_ entry: PhoneQueue.Entry, _ core: NodeCore) -> SplitRequest? {
-        guard let activity = entry.request.targetOfPhonesToken, core.featureLevel.supports(.partitionParity),
+        guard let activity = entry.request.targetOfPhonesToken,
             let split = core.owner.split(of: activity.name), let app = appIndex(activity.name.appBytes)
         else { return nil }
         return SplitRequest(message: entry.request, activity: activity, split: split, app: app, call: entry.call)

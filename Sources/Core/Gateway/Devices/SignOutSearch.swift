@@ -69,9 +69,7 @@ extension Gateway {
     mutating func takeUnregisteredSignOut(
         _ request: DeviceRequest, _ app: UInt16, _ call: Call, _ core: NodeCore, now: Moment
     ) -> Bool {
-        guard case .remove = request.action, case .session = call.caller, !call.user.isOfPhones,
-            core.featureLevel.supports(.signOutSearch)
-        else { return false }
+        guard case .remove = request.action, case .session = call.caller, !call.user.isOfPhones else { return false }
         let name = DeviceName(app: app, user: Array(request.user.utf8), device: Array(request.device.utf8))
         guard !core.owner.hasDevices(matching: name) else { return false }
         let (state, whole): (SignOutCall, PendingRequest) = (SignOutCall(), pending(request.sequence, .activity, call))

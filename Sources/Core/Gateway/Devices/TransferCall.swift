@@ -73,11 +73,6 @@ extension Gateway {
     ) {
         let state = TransferCall(transfer, node: settings.node, missingApps: core.missingApps)
         let shard: UInt16 = transfer.shard(by: core.shard)
-        guard core.featureLevel.supports(.transfer) else {
-            let detail = "Export and import need every node to be upgraded"
-            let nack = Nack(.upgradeIncomplete, sequence: request.sequence, detail: detail, retryMilliseconds: 1_000)
-            return finish(pending(request.sequence, .transfer(state), call), .nack(nack))
-        }
         let way: Routing =
             if case .export(let cursor, _) = transfer { core.routeExport(at: cursor, now: now) } else {
                 core.route(shard: shard, now: now)

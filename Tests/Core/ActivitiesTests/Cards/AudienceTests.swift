@@ -133,18 +133,6 @@ import Wire
         #expect(stadium.starts.map { $0.has("state-gate") } == [true])
     }
 
-    @Test mutating func duringAnUpgradeAStartSurvivesInTheRowsOfTheOlderRelease() {
-        stadium.driver.core.featureLevel = .release02
-        stadium.driver.registerStart("phone", "a")
-        stadium.driver.core.maySend = false
-        stadium.publish(Stadium.start("s", user: "u1"))
-        stadium.publish(Stadium.event("next"))
-        #expect(stadium.driver.disk.keys.allSatisfy { $0.kind <= StoredKind.startTimes.rawValue })
-        stadium.crash()
-        stadium.run()
-        #expect(stadium.started == ["a"] && stadium.effects.outcomes == ["s apns_accepted"])
-    }
-
     @Test mutating func topicStartsCountTowardsTheHourlyLimit() {
         stadium.add([Stadium.fan("a")])
         for number in 1...11 {

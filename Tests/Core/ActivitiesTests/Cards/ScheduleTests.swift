@@ -102,10 +102,6 @@ import Wire
             #expect(airport.change(.move(notBeforeMilliseconds: WallTime(milliseconds: time)), "a") == "bad-field")
         }
         #expect(airport.change(.cancel, "c") == "unknown-key")
-        airport.driver.core.featureLevel = .release03
-        #expect(airport.change(.cancel) == "upgrade-incomplete")
-        #expect(airport.schedule("again", at: 9).refusals == ["superseded"])
-        airport.driver.core.featureLevel = .newest
         #expect(airport.move("b", to: -1) == "1")
         airport.run()
         #expect(airport.change(.cancel, "b") == "superseded" && airport.cards == ["bb1"])

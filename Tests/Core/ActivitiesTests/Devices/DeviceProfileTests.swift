@@ -142,18 +142,6 @@ import Wire
         #expect(refusals(.updating(updates)) == ["1 bad-field", "2 bad-field", "3 bad-field"])
     }
 
-    @Test mutating func aProfileHasNoNewFieldsDuringARollingUpgrade() throws {
-        owner.core.featureLevel = .release03
-        var (move, mute) = (DeviceUpdate("u/new", token: "s"), DeviceUpdate("u/new"))
-        (move.traits.muted, move.cards) = (false, [ReportedCard(activity: [97], status: .running)])
-        mute.traits.muted = true
-        let updates = [DeviceUpdate("u/old", token: "s", topics: ["a"]), move, mute]
-        #expect(refusals(.updating(updates)) == ["2 upgrade-incomplete"])
-        let profile = try #require(table.profile(of: move.name))
-        #expect(profile.topics == [[97]] && profile.cards == [ReportedCard(activity: [97])])
-        #expect(profile.traits.muted == nil && profile.formerNames.isEmpty)
-    }
-
     @Test(arguments: [false, true]) mutating func devicesWithoutTokensCountAgainstLimits(isOfProducer: Bool) {
         var settings = OwnerSettings(apps: ["shop"])
         settings.deviceTokensMax = isOfProducer ? 9 : 1
@@ -233,14 +221,5 @@ import Wire
         let updates = [DeviceUpdate("u/a", token: "s"), .init("u/b", topics: ["b"]), .init("u/c", topics: [])]
         reader.observe(registry: send(.updating(updates)).writes.map(\.content))
         #expect(reader.registry.takeChangedDevices() == [DeviceName("u/a"), DeviceName("u/b")])
-    }
-
-    @Test mutating func noNewKindOfRowIsWrittenDuringARollingUpgrade() {
-        send(.updating([DeviceUpdate("u/d", token: "s")]))
-        owner.core.featureLevel = .release02
-        #expect(send(.signingOut("u/d", ends: true)).refusals == ["upgrade-incomplete"])
-        let move = DeviceTokenInput(
-            origin: 1, name: DeviceName("v/d"), destination: CoreDriver.startToken("s"), attributesType: [1])
-        #expect(Set(send(.registerDevice(move)).writes.map(\.kind)) == [StoredKind.deviceToken.rawValue])
     }
 }

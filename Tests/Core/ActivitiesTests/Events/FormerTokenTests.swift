@@ -106,15 +106,4 @@ import Wire
         register("old", in: &stadium)
         #expect(receivers("a", in: &stadium).contains("new"))
     }
-
-    @Test func rowsStayReadableForOlderNodesUntilTheUpgrade() {
-        var stadium = Stadium()
-        stadium.driver.core.featureLevel = .release06
-        register("old", "new", "old", in: &stadium)
-        #expect(receivers("a", in: &stadium) == ["new", "old"])
-        let rows = stadium.driver.disk.filter { $0.key.kind == StoredKind.token.rawValue }.map {
-            TokenRow(RowContent(kind: $0.key.kind, key: $0.key.key, value: $0.value))
-        }
-        #expect(rows.map { $0?.formerTokens } == [[], []])
-    }
 }

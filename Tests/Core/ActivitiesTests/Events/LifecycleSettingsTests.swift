@@ -102,15 +102,4 @@ import Wire
         stadium.run()
         #expect(stadium.starts.map { $0.item.expirationSeconds - zero } == [300, 1_300])
     }
-
-    @Test func nothingNewIsStoredBeforeTheUpgrade() throws {
-        var stadium = make(LifecycleOptions(endAfterIdleSeconds: 600))
-        stadium.driver.core.featureLevel = .release02
-        stadium.publish(Stadium.event("u"))
-        let record: EventRecord = try #require(stadium.driver.core.events.keys.newestRecord(of: CoreDriver.activity()))
-        #expect(record.lifecycle == nil)
-        var event: PublishInput = Stadium.event("v")
-        event.lifecycle.staleAfterSeconds = 5
-        #expect(stadium.publish(event) == ["upgrade-incomplete"])
-    }
 }

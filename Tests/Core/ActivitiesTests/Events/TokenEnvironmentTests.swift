@@ -61,12 +61,4 @@ import Testing
         #expect(register(nil, &driver).offers.isEmpty)
         #expect(driver.core.events.tokens.active[tokens[0]]?.row.environment == .sandbox)
     }
-
-    @Test func noEnvironmentIsStoredDuringAnUpgrade() {
-        var driver: CoreDriver = makeDriver()
-        driver.core.featureLevel = .release02
-        #expect(register(.sandbox, &driver).refusals == ["upgrade-incomplete"])
-        #expect(register(.production, &driver).offers.count == 1)
-        #expect(driver.core.events.tokens.environment(of: CoreDriver.token("t")) == nil)
-    }
 }

@@ -215,14 +215,6 @@ import Wire
         #expect(orders.count == 1)
     }
 
-    @Test mutating func aClusterWithOlderNodesStarts() {
-        open()
-        stadium.driver.core.featureLevel = .release04
-        list(cards(5))
-        stadium.deliver(Stadium.start())
-        #expect(orders.count == 1)
-    }
-
     @Test mutating func aTokenCardWorksUntilItsTimeLimit() {
         open(renewAfter: Stadium.renewalAge)
         stadium.deliver(Stadium.start())

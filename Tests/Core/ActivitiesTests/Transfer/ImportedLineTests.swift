@@ -46,16 +46,6 @@ import Wire
         return result.lines.created == 1 ? "imported" : "skipped"
     }
 
-    @Test mutating func androidSubscribersAndSplitsWaitForTheUpgrade() throws {
-        let lines = [Self.token("@token-of-the-droid:0") { $0.device = [1] }, Self.split(Self.partition)]
-        stadium.driver.core.featureLevel = .release03
-        for line in lines { #expect(try add(line) == "upgrade-incomplete") }
-        #expect(stadium.driver.disk.isEmpty)
-        #expect(try add(Self.token()) == "imported")
-        stadium.driver.core.featureLevel = .release04
-        for line in lines { #expect(try add(line, isDryRun: true) == "imported") }
-    }
-
     @Test mutating func aTokenThatItsDeviceHasReplacedIsSkipped() throws {
         stadium.deliver(Stadium.event("first"))
         stadium.reportToken(of: "ann")

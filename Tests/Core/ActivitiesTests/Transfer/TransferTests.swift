@@ -256,13 +256,6 @@ import Wire
         #expect(target.cards == ["aa2", "cc2"])
     }
 
-    @Test mutating func linesThatOlderNodesCannotStoreAreRefused() throws {
-        playWithControls()
-        target.driver.core.featureLevel = .release03
-        let codes = try target.restore(try export()).errors.map(\.fault.code)
-        #expect(codes == [Code](repeating: .upgradeIncomplete, count: 4))
-    }
-
     @Test mutating func liveDataWins() throws {
         play()
         let lines = try export()

@@ -279,9 +279,9 @@ final class LoneNode {
         core.owner.events.keys.states[key]?.newest.map { String(decoding: $0.record.eventID, as: UTF8.self) }
     }
 
-    /// Hands in a message as if a member still ran an older release.
-    func submit(beforeUpgrade message: ProducerMessage, level: FeatureLevel = .release03) -> [String] {
-        core.owner.featureLevel = level
+    /// Hands in a message as if a member still ran the previous release.
+    func submit(beforeUpgrade message: ProducerMessage) -> [String] {
+        core.owner.featureLevel = .release010
         return submit(message)
     }
 

@@ -20,13 +20,11 @@ package struct PartitionMessage: Hashable, Sendable {
         package var otherTokenCount: Int = 0
         /// Whether the partition is to forget the activity.
         package var isOver: Bool = false
-        /// Whether the activity's timeline has an entry to come. Always false while a node of release 0.4 is in the
-        /// cluster.
+        /// Whether the activity's timeline has an entry to come.
         package var hasPendingEntry: Bool = false
         /// Whether `put` serves `instance` (`RunMemory.usesPut`).
         package var usesPut: Bool = false
-        /// The activity's runs once `changes` are applied. Nil if it has none, if further changes follow, or while a
-        /// node of release 0.9 is in the cluster.
+        /// The activity's runs once `changes` are applied. Nil if it has none, or if further changes follow.
         package var runs: KnownRuns?
 
         package init() {}

@@ -47,7 +47,7 @@ package struct KnownRuns: Hashable, Sendable {
         return memory
     }
 
-    /// Codes the last field of a message. Nil takes no bytes, so that older nodes can read that message.
+    /// Codes the last field of a message. Nil takes no bytes.
     static func code(trailing value: inout KnownRuns?, _ coder: inout Coder) {
         guard coder.isReading ? coder.remaining > 0 : value != nil else { return }
         var memory: RunMemory = value?.memory(of: 1) ?? RunMemory()

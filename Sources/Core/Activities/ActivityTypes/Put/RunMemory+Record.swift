@@ -3,7 +3,7 @@ package import Wire
 
 /// Converts between a `RunMemory` and its stored form.
 ///
-/// The stored form has no field for two of the states, and earlier releases must read it during an upgrade:
+/// The stored form has no field for two of the states:
 ///
 /// | State | Stored as |
 /// |---|---|

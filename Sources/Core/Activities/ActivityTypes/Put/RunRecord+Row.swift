@@ -4,7 +4,7 @@ package import Wire
 extension RunRecord {
     package static let layoutVersion: UInt8 = 3
 
-    /// The lowest version that holds this record. Release 0.8 reads version 1, and 0.9 reads version 2.
+    /// The lowest version that holds this record. A reader refuses a longer form.
     private var neededVersion: UInt8 { resetRun != 0 ? 3 : replacedRuns.isEmpty ? 1 : 2 }
 
     /// Whether both know the same runs, and agree on which are over.

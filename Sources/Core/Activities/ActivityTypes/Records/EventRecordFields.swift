@@ -12,7 +12,6 @@ package import Wire
     /// The layout version of a start with an audience, which is appended to the basic layout.
     static let startLayoutVersion: UInt8 = 6
     /// The layout version of a record with a `StoredLifecycle`. That follows the audience, which may then be empty.
-    /// Release 0.2 cannot read this layout.
     package static let lifecycleLayoutVersion: UInt8 = 7
     /// The longest payload that a stored record may have, in bytes.
     package static let payloadBytesMax = 32_768

@@ -18,14 +18,6 @@ package struct AppEnvironments: Hashable, Sendable {
         let detail: String = "The app has no channels in \(environment.rawValue); use a push token on this device"
         return Fault(.channelOtherEnvironment, detail, at: "environment")
     }
-
-    /// The fault for a token of the app's other APNs environment during an upgrade from release 0.2, whose nodes cannot
-    /// read a token's environment. Nil for the app's own environment, which need not be stored.
-    package func upgradeRefusal(for environment: Destination.Environment?) -> Fault? {
-        guard isOther(environment) else { return nil }
-        let detail: String = "Tokens of the app's other environment need every node to be upgraded"
-        return Fault(.upgradeIncomplete, detail, at: "environment")
-    }
 }
 
 extension OwnerSettings {

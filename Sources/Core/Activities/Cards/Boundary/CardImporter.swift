@@ -22,7 +22,7 @@ package struct CardImporter {
 
     /// Whether the activity's first start (`StartPlan.anchor`) has its own row. Records of topic starts can be imported
     /// only after that.
-    package func hasAudience(_ keyState: KeyState) -> Bool { records[keyState]?.anchor?.storage == .ownRow }
+    package func hasAudience(_ keyState: KeyState) -> Bool { records[keyState]?.anchor?.hasOwnRow == true }
 
     /// Whether an imported `audience` line should replace the known start with the same event ID; nil if there is none.
     /// It does if the known start is the same event, is still closed as the import left it, and either has no targets
@@ -35,7 +35,7 @@ package struct CardImporter {
             else {
                 return false
             }
-            return $0.storage != .ownRow
+            return !$0.hasOwnRow
                 || opens && record.notBeforeMilliseconds == audience.event.notBefore.map(WallTime.init(milliseconds:))
         }
     }
@@ -124,7 +124,7 @@ package struct CardImporter {
         let (keyState, plan, event) = (request.keyState, request.plan, request.storedEvent)
         if let known { reconciler.stop(known, as: .expired) }
         if let anchor = plan.anchor, anchor !== known {
-            if anchor.storage != .ownRow { records.store(anchor) }
+            if !anchor.hasOwnRow { records.store(anchor) }
         } else {
             plan.anchor = request
         }

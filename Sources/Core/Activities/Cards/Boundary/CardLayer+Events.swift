@@ -17,8 +17,7 @@ extension CardLayer {
 
     // MARK: Checks
 
-    /// Why a start is refused, if it exceeds a limit on records, memory or size, or needs all nodes to be upgraded;
-    /// else nil.
+    /// Why a start is refused, if it exceeds a limit on records, memory or size; else nil.
     package func limitFault(for event: PublishInput, _ keyState: KeyState?) -> Fault? {
         if limits.hasReached(event.limits.starts, producer: event.producer, app: event.app, keyState) {
             let detail =
@@ -33,9 +32,6 @@ extension CardLayer {
         }
         if let fault = context.memoryRoom.refusal(ofStartFor: followerCount(of: event)) { return fault }
         guard let targets = event.targets else { return nil }
-        guard context.featureLevel.supports(.audiences) else {
-            return Fault(.upgradeIncomplete, "audiences need all nodes to be upgraded")
-        }
         let most = context.settings.topicStartsMax
         guard !targets.topics.isEmpty,
             context.isFull(.topicStarts, count: records.topicCount, own: records.topicCounts[event.app], most: most)
@@ -75,9 +71,8 @@ extension CardLayer {
         let (targets, plan) = (event.targets ?? StartTargets(audience), records[keyState])
         let former: StartRequest? = schedules.request(replacedBy: event, keyState)
         if let fault = former.flatMap({ schedules.refusal(toReplace: $0, with: event) }) { return fault }
-        if context.featureLevel.supports(.audiences),
-            former != nil || plan.map({ $0.lostStarts.replaced(by: event, in: $0).isEmpty }) == false
-                || selector.addsAnybody(targets, attributesType: audience.attributesType, to: keyState)
+        if former != nil || plan.map({ $0.lostStarts.replaced(by: event, in: $0).isEmpty }) == false
+            || selector.addsAnybody(targets, attributesType: audience.attributesType, to: keyState)
         {
             return roomFault(for: targets, in: keyState)
         }
@@ -86,7 +81,6 @@ extension CardLayer {
         if devices.compactMap(ledger.ordinal).contains(where: { ledger.status(at: $0).state == .dismissed }) {
             return Fault(.dismissed)
         }
-        guard context.featureLevel.supports(.audiences) else { return running }
         let advice: String = self.remedy(forLostCardOn: devices, app: event.app, in: keyState) ?? remedy
         return Fault(.superseded, "the activity is already running, and this start adds nobody; \(advice)")
     }
@@ -138,7 +132,7 @@ extension CardLayer {
         let plan = records.plan(of: keyState)
         let request = StartRequest(stored, options: options, targets: event.targets, in: plan)
         request.channelsMax = event.limits.channels
-        if let anchor = plan.anchor, anchor.storage != .ownRow { records.store(anchor) }
+        if let anchor = plan.anchor, !anchor.hasOwnRow { records.store(anchor) }
         // A start that is the key's newest event must be `StartPlan.anchor`, so it takes over from a cancelled one.
         let former: StartRequest? = keyState.newest === stored ? plan.anchor.take() : nil
         plan.anchor = plan.anchor ?? request
@@ -152,16 +146,9 @@ extension CardLayer {
         largeActivities.record(keyState, count: plan.requests.count, most: Self.keptStartsMax)
     }
 
-    /// Gives a start another row before a new event replaces the key's newest record, if that is the start's only row.
-    /// That happens only during and right after an upgrade from 0.2.
+    /// Gives a start its own row before a new event replaces the key's newest record, if that is the start's only row.
     package func preserveStart(of keyState: KeyState) {
-        guard let start = records[keyState]?.anchor, start.storage == .newestRecord else { return }
-        guard !context.featureLevel.supports(.audiences) else { return records.store(start) }
-        guard !start.outcome.isFinal, start.storedEvent.isDue(now: context.now), keyState.protected == nil else {
-            return
-        }
-        context.buffer.write(keyState.shard, keyState.moveIntoProtectedRow(start.storedEvent))
-        start.storage = .protectedRow
+        if let start = records[keyState]?.anchor, !start.hasOwnRow { records.store(start) }
     }
 
     /// Schedules the deletion of the activity's channels and, if its end is due, stops its starts. Call it when an end

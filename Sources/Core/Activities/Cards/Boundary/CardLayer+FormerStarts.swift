@@ -105,8 +105,7 @@ extension CardLayer {
     /// Keeps the starts that lack their token. Call it when the plan's instance is over, before the key's runs change.
     func keepFormerStarts(of plan: StartPlan) {
         let hasOneRun: Bool = plan.anchor?.storedEvent.isOfFormerRun != true
-        let namesRun: Bool = hasOneRun && context.featureLevel.supports(.tokenRuns)
-        let run: UInt64? = namesRun ? plan.keyState.knownRuns(now: context.now).latest.run : nil
+        let run: UInt64? = hasOneRun ? plan.keyState.knownRuns(now: context.now).latest.run : nil
         var backlog = FormerStarts.Backlog(keyState: plan.keyState, ledger: plan.ledger, planID: plan.id, run: run)
         if !read(&backlog, atMost: Self.formerRecordsAtOnce) { records.formerStarts.backlogs.append(backlog) }
     }

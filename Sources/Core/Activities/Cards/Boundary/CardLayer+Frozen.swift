@@ -30,9 +30,7 @@ extension CardLayer {
 
     /// The warnings for the ack of a `put` or `end`.
     package func takeFrozenWarnings(of keyState: KeyState, endsRun: Bool) -> [Fault] {
-        // Until all nodes know the reset, there is no command to print.
-        guard context.featureLevel.supports(.putRepairs) else { return [] }
-        return frozen.takeWarnings(of: keyState, endsRun: endsRun).map { cards in
+        frozen.takeWarnings(of: keyState, endsRun: endsRun).map { cards in
             let key: Key = keyState.key
             var advice: String = cards.advice(app: key.app, activity: key.name)
             if !ShellWord.fitsInFault(advice) { advice = "The console has the repair command." }

@@ -144,7 +144,7 @@ extension CardLayer {
     private func delete(_ plan: StartPlan) -> CardRemains {
         var rest = CardRemains(
             rowKey: plan.keyState.rowKey, shard: plan.keyState.shard, creator: plan.keyState.creator)
-        if let anchor = plan.anchor, anchor.storage == .ownRow {
+        if let anchor = plan.anchor, anchor.hasOwnRow {
             context.buffer.write(plan.keyState, .startPlan, StartRowKey(anchor).bytes, nil)
         }
         rest.starts = Array(plan.ledger.prefix(plan.pages.firstOrdinal))

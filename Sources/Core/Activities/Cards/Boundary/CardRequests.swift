@@ -34,7 +34,6 @@ package struct CardRequests {
         }
         let keyState: KeyState? = events.keys.states[input.key]
         if case .check(let generation) = input.operation { return check(generation, input, keyState) }
-        guard context.featureLevel.supports(.cardControl) else { throw Fault(.upgradeIncomplete) }
         guard input.operation == .end || context.settings.cardPolicies[input.name.app] != nil else {
             throw Fault(.badField, "a restart needs `identify_cards = true` in the app's settings")
         }

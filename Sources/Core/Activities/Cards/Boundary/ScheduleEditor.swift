@@ -69,7 +69,6 @@ package struct ScheduleEditor {
 
     /// The scheduled starts that `input` would move or cancel. Empty if it cancels starts that are already cancelled.
     private func find(_ input: ScheduleInput) throws(Fault) -> [StartRequest] {
-        guard context.featureLevel.supports(.cardControl) else { throw Fault(.upgradeIncomplete) }
         guard let keyState = events.keys.states[input.key] else { throw Fault(.unknownKey) }
         let hint: String =
             keyState.scheduledTime(now: context.now) == nil
@@ -168,8 +167,7 @@ package struct ScheduleEditor {
 
     /// The scheduled start that `start` replaces, because it has exactly the same audience; nil if there is none.
     func request(replacedBy start: PublishInput, _ keyState: KeyState) -> StartRequest? {
-        guard count(of: keyState) > 0, context.featureLevel.supports(.cardControl),
-            let targets = start.targets ?? start.audience.map(StartTargets.init)
+        guard count(of: keyState) > 0, let targets = start.targets ?? start.audience.map(StartTargets.init)
         else { return nil }
         let candidates: [StartRequest]? =
             targets.topics.first.map { index.requests(topic: $0, app: start.app) }

@@ -194,7 +194,7 @@ final class FactCollector {
             wanted.isMuted = isMuted(name, in: plan)
             seen = read(profile, for: plan)
             if seen.listsCards { wanted.policy = wanted.policy?.renewing }
-            if table.isFull(name), seen.listsCards, context.featureLevel.supports(.fullPhones) { seen.room = .full }
+            if table.isFull(name), seen.listsCards { seen.room = .full }
             seen.mayLackLaterList =
                 seen.reportedAt < plan.anchor?.loadedAt ?? .zero && seen.room != .full
                 && profile.cards.allSatisfy(\.isCurrent)

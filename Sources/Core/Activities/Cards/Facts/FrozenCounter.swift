@@ -41,7 +41,7 @@ struct FrozenCounter {
     }
 
     /// This part's start totals, in which frozen cards have their `FrozenCards.Cause` as the reason. That is how a
-    /// partition reports them, and older releases add them up like any others.
+    /// partition reports them.
     func totals(of keyState: KeyState) -> [AudienceTotals.Starts] {
         guard let plan = records[keyState] else { return [] }
         let rules: FreezeRules = rules(for: plan)

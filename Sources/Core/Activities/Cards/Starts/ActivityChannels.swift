@@ -171,8 +171,7 @@ final class ActivityChannels {
     /// Stores the end that is still to be repeated on the channels of a former instance; nil deletes it.
     func store(_ end: ActivityChannelRow.End?, of keyState: KeyState, instance: UInt32) {
         let own: [Binding] = keyState.channels(of: instance).compactMap { bindings[$0.key] }
-        guard context.featureLevel.supports(.keptFacts),
-            let binding = own.first(where: { $0.row.end != nil }) ?? own.first,
+        guard let binding = own.first(where: { $0.row.end != nil }) ?? own.first,
             binding.row.end != end
         else { return }
         binding.row.end = end

@@ -155,7 +155,7 @@ final class CardReviewer {
         let isFull: ByProvider<Bool> = ByProvider { plan.attemptCounts[$0] >= Self.inFlightMax }
         let hasRoom: Bool = !isFull[.apns] || registry.table.hasAndroid && !isFull[.fcm]
         guard context.shards.releases(plan.keyState.shard), context.hasCurrentDevices,
-            context.featureLevel.supports(.cards), hasRoom, plan.anchor.map(conditions.hasStaleRegistry) != true
+            hasRoom, plan.anchor.map(conditions.hasStaleRegistry) != true
         else {
             // Spread the retries over a second, so that they do not all compete at once for the `inFlightMax` starts.
             records.schedule.check(ordinals.lowerBound, in: plan, at: now + 100 + Int64(ordinals.lowerBound % 997))
@@ -227,9 +227,6 @@ final class CardReviewer {
                 return nil
             case .subscribe: subscriptions.resume(facts, at: ordinal, in: plan)
             case .record(let event):
-                // Until all nodes have `cardControl`, rows cannot say that a card which has gone is to be started
-                // again.
-                guard decision.reason == .shown || context.featureLevel.supports(.cardControl) else { return nil }
                 editor.apply(event, at: ordinal, in: plan)
                 if event == .dropped, facts.rules.decideFallback(for: .dropped), let request = facts.request {
                     fallbacks.add(ordinal, of: request)

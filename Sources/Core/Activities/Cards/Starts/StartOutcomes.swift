@@ -18,7 +18,6 @@ struct StartOutcomes {
         let (event, keyState) = (request.storedEvent, request.keyState)
         request.outcome = keyState.allowingForLostResponses(outcome(of: request), of: event)
         records.flush(request.plan)
-        records.leaveProtectedRow(request)
         records.store(request)
         // Only the start that began the instance is among the key's events, and affects the key's health.
         if keyState.unsettled.contains(where: { $0 === event }) {

@@ -11,15 +11,6 @@ import Wire
 /// A closed request never reopens, although cards may still be repeated and renewed with its attributes. It gets one
 /// final receipt, even if a late device then changes its outcome to `apnsAccepted`.
 final class StartRequest {
-    /// Which row stores the start.
-    enum Storage {
-        /// Only as the activity's newest record, as in 0.2.
-        case newestRecord
-        /// In the row of the key's protected event, where a node of 0.2 finds it.
-        case protectedRow
-        case ownRow
-    }
-
     /// What the start waits for in `StartQueue`.
     enum Wait: Equatable {
         /// It is not queued, until a lane's report or a newly matching device wakes it.
@@ -46,6 +37,8 @@ final class StartRequest {
     private var unpacked: Details?
     /// The start's own row, which the shard's table shares.
     var row: RowContent?
+    /// False if only the activity's newest record holds the start, as before an import has read its `audience` line.
+    var hasOwnRow: Bool { row != nil }
     private var packedTally = Tally()
     /// Whether the published payload already says whether the card gets a channel or an update token.
     let choosesSubscription: Bool
@@ -57,7 +50,6 @@ final class StartRequest {
     var loadedAt: WallTime?
     /// Whether a former owner's broadcast of the start's alert may still have been on its way at `loadedAt`.
     var mayCrossBroadcast: Bool = false
-    var storage: Storage = .newestRecord
     var wait: Wait = .idle
     var isWatched: Bool = false
     var lastProvider: PushProvider = .apns

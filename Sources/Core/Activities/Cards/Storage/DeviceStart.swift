@@ -12,7 +12,7 @@ struct DeviceStart: Hashable, Sendable {
     var sinceMilliseconds: WallTime
     var reason = ""
     var card: StoredCard?
-    /// Nil if they are to be inferred from the state. Releases before 0.6 cannot read them.
+    /// Nil if they are to be inferred from the state.
     var marks: CardMarks?
 }
 

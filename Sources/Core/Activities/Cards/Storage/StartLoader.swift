@@ -61,9 +61,8 @@ struct StartLoader {
             request = open(event, nil, outcome, in: records.plan(of: keyState), isAnchor: true)
         }
         guard protected != nil else { return }
-        guard let request, event === protected else { return context.buffer.writeKeyRow(keyState, .beside, nil) }
-        request.storage = .protectedRow
-        records.store(request)
+        context.buffer.writeKeyRow(keyState, .beside, nil)
+        if let request, event === protected { records.store(request) }
     }
 
     /// After data loss, permanently closes the published starts that were already due. Some devices' records may be
@@ -86,7 +85,6 @@ struct StartLoader {
             keys.writer.touchSettlement(keyState)
         }
         if event.isLost, keyState.newest === event { keys.writer.touchRecord(keyState) }
-        records.leaveProtectedRow(request)
         records.store(request)
     }
 
@@ -194,7 +192,8 @@ struct StartLoader {
             ?? StoredEvent(loaded: record, keyHandle: plan.keyState.keyHandles.current)
         if record.expiresAtMilliseconds != event.record.expiresAtMilliseconds { event.apply(.closed) }
         guard let request = open(event, row.targets, row.outcome, in: plan, isAnchor: isAnchor) else { return false }
-        (request.storage, request.channelsMax, request.row) = (.ownRow, row.channelsMax, stored)
+        request.channelsMax = row.channelsMax
+        request.row = stored
         return true
     }
 

@@ -1,6 +1,6 @@
 /// Divides a `StartLedger`'s records into rows, and tracks which rows have to be written.
 ///
-/// The first records have a row each, in the format of 0.2. All later ones lie in pages. A page has two rows: its
+/// The first records have a row each. All later ones lie in pages. A page has two rows: its
 /// device names, which are written once, and their states, which are small and rewritten.
 /// The pages cover every ordinal from `firstOrdinal` to the ledger's end, in order and without gaps.
 struct StartPages {

@@ -81,7 +81,7 @@ final class StartRecords {
         let ordinal = plan.ledger.count
         device.withParts { plan.ledger.append(user: $0, device: $1, status) }
         let isLarge = ordinal >= DeviceTable.devicesPerUserMax || status.marks.contains(.ofTopic)
-        if ordinal > plan.pages.firstOrdinal || isLarge && plan.anchor?.storage == .ownRow {
+        if ordinal > plan.pages.firstOrdinal || isLarge && plan.anchor?.hasOwnRow == true {
             plan.pages.append(ordinal)
         }
         count(status, 1, plan)
@@ -121,12 +121,8 @@ final class StartRecords {
 
     func policy(of plan: StartPlan) -> CardPolicy? { plan.policy(context.settings) }
 
-    /// Stores only as much of the card as every node in the cluster can read, which may be nothing.
     private func setCard(_ card: StoredCard?, at ordinal: Int, in plan: StartPlan) {
-        guard context.featureLevel.supports(.cards) || plan.ledger.hasCards else { return }
-        var readable: StoredCard? = context.featureLevel.supports(.keptFacts) ? card : card?.withoutPredecessor
-        if !context.featureLevel.supports(.cardControl) { readable = card?.basic }
-        plan.ledger.setCard(readable, at: ordinal)
+        plan.ledger.setCard(card, at: ordinal)
         scheduleRenewal(at: ordinal, in: plan)
     }
 
@@ -178,25 +174,15 @@ final class StartRecords {
 
     // MARK: Rows
 
-    /// Writes a published start to a row of its own, unless some node in the cluster could not read it yet.
+    /// Writes a published start to a row of its own.
     func store(_ request: StartRequest) {
-        guard request.plan.isCurrent, context.featureLevel.supports(.audiences) || request.storage == .ownRow else {
-            return
-        }
-        leaveProtectedRow(request)
-        request.storage = .ownRow
+        guard request.plan.isCurrent else { return }
         let row = StartRequestRow(
             request.storedEvent.record, request.targets, request.outcome, channelsMax: request.channelsMax)
         let content = RowContent(
             kind: StoredKind.startPlan.rawValue, joining: StartRowKey(request).bytes[...], row.bytes[...])
         request.row = content
         context.buffer.write(request.keyState.shard, content)
-    }
-
-    func leaveProtectedRow(_ request: StartRequest) {
-        guard request.storage == .protectedRow else { return }
-        request.storage = .newestRecord
-        if request.keyState.protected?.isStored != true { context.buffer.writeKeyRow(request.keyState, .beside, nil) }
     }
 
     func hasUnwritten(in shard: UInt16) -> Bool { dirty.all.contains { $0.key.shard == shard } }
@@ -212,10 +198,7 @@ final class StartRecords {
                 let names = StartPageRows.encodeNames(page.ordinals, of: plan.ledger)
                 context.buffer.write(plan.keyState, .startPlan, StartRowKey(plan, .names, page.number).bytes, names)
             }
-            let states = StartPageRows.encodeStates(
-                page.ordinals, of: plan.ledger, withWaits: context.featureLevel.supports(.waitTimes),
-                withStops: context.featureLevel.supports(.keptFacts),
-                withChannels: context.featureLevel.supports(.cardChannels))
+            let states = StartPageRows.encodeStates(page.ordinals, of: plan.ledger)
             context.buffer.write(plan.keyState, .startPlan, StartRowKey(plan, .states, page.number).bytes, states)
         }
         holdHandoff(plan.keyState.shard)
@@ -241,7 +224,7 @@ final class StartRecords {
         guard start.name.isNamed else { return }
         let marks: CardMarks = plan.ledger.status(at: ordinal).marks
         let needsMarks: Bool = marks.contains(.hadFallback) || start.card?.card.isRetired == true
-        if needsMarks, context.featureLevel.supports(.keptFacts) { start.marks = marks }
+        if needsMarks { start.marks = marks }
         let isBlank: Bool = start.state == .wanted && start.card?.card.floor ?? 0 == 0 && start.marks == nil
         let value = isBlank ? nil : DeviceStartRows.startValue(start)
         context.buffer.write(keyState, .start, DeviceStartRows.startKey(keyState.rowKey, start.name), value)

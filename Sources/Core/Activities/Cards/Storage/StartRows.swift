@@ -107,18 +107,14 @@ enum StartPageRows {
         return isValid ? names : nil
     }
 
-    /// Encodes a page's statuses and cards. `withWaits` adds when each wait for an update token began, which needs
-    /// `FeatureLevel.Feature.waitTimes`. `withStops` adds when each card has stopped, which needs `keptFacts`.
-    /// `withChannels` adds which channel each card follows, which needs `cardChannels`.
-    static func encodeStates(
-        _ ordinals: Range<Int>, of ledger: StartLedger, withWaits: Bool = true, withStops: Bool = true,
-        withChannels: Bool = true
-    ) -> [UInt8] {
+    /// Encodes a page's statuses and cards. Where they are needed, it adds when each wait for an update token began,
+    /// when each card has stopped, and which channel each card follows.
+    static func encodeStates(_ ordinals: Range<Int>, of ledger: StartLedger) -> [UInt8] {
         var states = ordinals.map(ledger.status)
         let latest: WallTime = states.reduce(.zero) { max($0, $1.since) }
-        let hasChannels: Bool = withChannels && states.contains { !$0.reason.isEmpty && !$0.state.hasFailed }
-        let hasStops: Bool = hasChannels || withStops && states.contains { $0.hasStopped && $0.since < latest }
-        let hasWaits: Bool = hasStops || withWaits && states.contains { $0.awaitsToken && latest - $0.since >= 1_000 }
+        let hasChannels: Bool = states.contains { !$0.reason.isEmpty && !$0.state.hasFailed }
+        let hasStops: Bool = hasChannels || states.contains { $0.hasStopped && $0.since < latest }
+        let hasWaits: Bool = hasStops || states.contains { $0.awaitsToken && latest - $0.since >= 1_000 }
         var cards: [StoredCard?] = ledger.hasCards ? ordinals.map(ledger.storedCard) : []
         return Coder.encode(capacity: 16 + 2 * ordinals.count + 4 * cards.count) { coder in
             code(&states, &coder)

@@ -30,7 +30,7 @@ struct StoredCard: Hashable, Sendable {
         }
     }
 
-    /// The part that nodes without `FeatureLevel.Feature.cardControl` can read.
+    /// The part that the shortest form of a stored card holds.
     var basic: StoredCard {
         StoredCard(
             card: Card(
@@ -38,7 +38,7 @@ struct StoredCard: Hashable, Sendable {
                 confirmed: card.confirmed, attempts: card.attempts, isOnChannel: card.isOnChannel))
     }
 
-    /// The part that exports hold, and that nodes without `FeatureLevel.Feature.keptFacts` can read.
+    /// The part that exports hold.
     var withoutPredecessor: StoredCard {
         var stored: StoredCard = self
         (stored.card.predecessorDistance, stored.card.predecessorAge) = (0, 0)

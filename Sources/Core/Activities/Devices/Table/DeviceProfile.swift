@@ -172,15 +172,14 @@ package struct DeviceProfile: Hashable, Sendable {
         if coder.isReading ? coder.remaining > 0 : hasAppendix { codeAppendix(&coder) }
     }
 
-    /// Whether the profile uses any of the fields that need `FeatureLevel.Feature.cardControl` (see `codeAppendix`).
-    package var hasAppendix: Bool {
+    /// Whether the profile uses any of the fields of `codeAppendix`.
+    private var hasAppendix: Bool {
         traits.muted != nil || !mutedTopics.isEmpty || !endedTopics.isEmpty || !formerNames.isEmpty
             || !laterFields.isEmpty
             || cards.contains { $0.status != nil }
     }
 
-    /// Encodes or decodes the fields that need `FeatureLevel.Feature.cardControl`: mutes, card statuses, ended topics
-    /// and former names.
+    /// Encodes or decodes the optional end of the row: mutes, card statuses, ended topics and former names.
     private mutating func codeAppendix(_ coder: inout Coder) {
         traits.muted = Self.flag(in: coder.coded(Self.bits(of: traits.muted)))
         for index in cards.indices {

@@ -65,7 +65,7 @@ extension DeviceTable {
 
     /// Like `home(of:token:)`, but as release 0.4 computes it for a backend's request. Gateways of 0.4 may still route
     /// requests by this hash, and tokens may still be stored in the part that it selects.
-    package func homeIn04(of name: DeviceName, token: [UInt8] = []) -> UInt32 {
+    package func legacyHome(of name: DeviceName, token: [UInt8] = []) -> UInt32 {
         home(of: name, token: token, followsGuest: name.device.count >= Self.uniqueIDBytesMin)
     }
 

@@ -96,7 +96,7 @@ package final class UpdateTokens {
 
     /// The `formerTokens` for the row of the device's new token, once the tokens that it replaces are removed.
     package func predecessors(of token: Destination, on owner: TokenOwner) -> [UInt32] {
-        guard !owner.device.isEmpty, context.featureLevel.supports(.formerTokens) else { return [] }
+        guard !owner.device.isEmpty else { return [] }
         return former[owner].filter { $0 != TokenRow.mark(of: token) }.suffix(TokenRow.formerTokensMax)
     }
 

@@ -15,16 +15,15 @@ extension KeyState {
     /// Whether this is a channel that has ended, and that an admin has reset since.
     package var isResetChannel: Bool { isChannel && hasRunMemory && runMemory.closure == .waived }
 
-    /// Records a refusal for `why`, if this is a channel and a retry would be refused too. `knowsRepairs` says whether
-    /// the cluster can end and reset channels.
-    package func noteRefusal(_ fault: Fault, of event: PublishInput, knowsRepairs: Bool, now: Moment) {
+    /// Records a refusal for `why`, if this is a channel and a retry would be refused too.
+    package func noteRefusal(_ fault: Fault, of event: PublishInput, now: Moment) {
         guard isChannel, let cause = cause(of: fault, event, now: now) else { return }
         let hasEnded: Bool = isOver(instance, now: now)
         // Such an end has what it asks for, or is that of an earlier instance.
         if event.event == .end, hasEnded || cause == .runReplaced { return }
         // A reset would keep an end that a pause holds back, although the cards can still be saved from it.
         let hasHeldEnd: Bool = cause == .runEnded && hasUnsentEnd && newest?.isReleased == false
-        let needsForget: Bool = cause == .runReplaced || cause == .scheduledEnd || hasHeldEnd || !knowsRepairs
+        let needsForget: Bool = cause == .runReplaced || cause == .scheduledEnd || hasHeldEnd
         let repair: Dispute.Repair = needsForget ? .forget : event.event == .end ? .end : .reset
         let count: Int = 1 + (dispute.flatMap { $0.cause == cause ? $0.count : nil } ?? 0)
         // A backend may never repeat a refused end, so one is enough.

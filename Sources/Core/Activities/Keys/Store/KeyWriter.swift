@@ -58,9 +58,7 @@ package final class KeyWriter {
 
     /// Stores the key's `channelOrigin` if it has changed; nil deletes it.
     package func write(channelOrigin time: WallTime?, of keyState: KeyState) {
-        guard time != keyState.channelOrigin, time == nil || context.featureLevel.supports(.channelOrigins) else {
-            return
-        }
+        guard time != keyState.channelOrigin else { return }
         keyState.channelOrigin = time
         context.buffer.writeKeyRow(keyState, .channelOrigin, time.map(SmallRows.encodeOrigin))
     }
@@ -75,11 +73,7 @@ package final class KeyWriter {
     }
 
     /// Stores the key's `RunRecord`; nil deletes it.
-    package func write(runRecord: RunRecord?, of keyState: KeyState) {
-        var record: RunRecord? = runRecord
-        // Release 0.8 cannot read a row that has these.
-        if !context.featureLevel.supports(.putRepairs) { record?.replacedRuns = [] }
-        if !context.featureLevel.supports(.resetRuns) { record?.resetRun = 0 }
+    package func write(runRecord record: RunRecord?, of keyState: KeyState) {
         if !keyState.subscribers.awaitingRuns.isEmpty, let record, keyState.runRecord?.hasRuns(of: record) != true {
             keysWithNewRuns.append(keyState)
         }

@@ -53,7 +53,7 @@ struct PartInspector {
         }
         totals.starts = cards.reportedTotals(of: keyState)
         (totals.funnel, totals.hasLostChannel) = (cards.counts(of: keyState), cards.hasLostChannel(keyState))
-        // The reason travels as a count of zero, which older releases add up harmlessly.
+        // The reason travels as a count of zero.
         if let reason = totals.funnel.noChannel {
             totals.starts.append(AudienceTotals.Starts(state: .channel, reason: reason.rawValue, count: 0))
         }
@@ -64,9 +64,7 @@ struct PartInspector {
         (totals.miss, totals.isInUse) = (events.monitor.misses[keyState]?.outcome, !retention.isUnused(keyState))
         totals.waitingCards = keyState.waitingCards
         totals.appCardAt = keyState.share?.appCardAt
-        if context.featureLevel.supports(.successorCounts) {
-            totals.successorCount = cards.successorCount(of: keyState)
-        }
+        totals.successorCount = cards.successorCount(of: keyState)
         return totals
     }
 }

@@ -113,7 +113,7 @@ final class PartitionFeed {
             (feed.base, feed.changes) = log.next(after: link.position)
             (feed.questions, feed.instance, feed.isOver) = (events.questions, keyState.instance, isOver)
             (feed.hasPendingEntry, feed.usesPut) = (keyState.hasPendingEntry, keyState.usesPut)
-            if keyState.hasRunMemory, context.featureLevel.supports(.tokenRuns), feed.lastPosition == position {
+            if keyState.hasRunMemory, feed.lastPosition == position {
                 feed.runs = keyState.knownRuns(now: context.now)
             }
             feed.split = link.isMissing ? share.split : nil
@@ -187,9 +187,7 @@ final class PartitionFeed {
         }
         guard report.results.values.contains(where: { $0.standing == .absent }) else { return [] }
         var starts: [ActivityChange] = cards.repairs(ofScheduledStartsOf: keyState)
-        if !context.featureLevel.supports(.partitionParity) || !starts.contains(where: { lacks($0.record) }) {
-            starts = []
-        }
+        if !starts.contains(where: { lacks($0.record) }) { starts = [] }
         let hasInstance: Bool = report.instance == keyState.instance || !starts.isEmpty
         guard let newest = keyState.newest, !newest.isStart, !newest.isExpired(now: context.now), lacks(newest.record),
             !newest.isDue(now: context.now) || !newest.isEnd && hasInstance

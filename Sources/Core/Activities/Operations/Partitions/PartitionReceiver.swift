@@ -149,7 +149,7 @@ final class PartitionReceiver {
             if let record = change.record, record.flags.contains(.ofFormerRun),
                 keyState.newest?.record.eventID == record.eventID
             {
-                inspector.events.markEventsAsOfFormerRun(in: keyState, context: context)
+                inspector.events.markEventsAsOfFormerRun(in: keyState)
             }
         }
         keyState.noteToken(of: feed.instance)

@@ -60,7 +60,7 @@ package final class SplitActivities {
 
     /// Call it before the first event of a run that takes over its predecessor's instance.
     func noteNextRun(in keyState: KeyState) {
-        if context.featureLevel.supports(.tokenRuns) { feeds[keyState]?.markEventsAsOfFormerRun() }
+        feeds[keyState]?.markEventsAsOfFormerRun()
     }
 
     func noteToken(of keyState: KeyState) {

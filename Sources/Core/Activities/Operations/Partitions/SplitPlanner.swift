@@ -32,7 +32,7 @@ struct SplitPlanner {
     func split(of keyState: KeyState) -> AudienceSplit? {
         let (devices, starts): (Int, Int) = cards.size(of: keyState)
         let most: Int = TransferRecord.Split.residentsMax
-        guard context.featureLevel.supports(.partitions), context.shards.membersCount >= settings.ownersMin,
+        guard context.shards.membersCount >= settings.ownersMin,
             context.knowsDevices, keyState.isUsed, keyState.share == nil, !keyState.isChannel,
             !keyState.stem.isOfPartition, !keyState.hasEnded || keyState.newest?.isDue(now: context.now) == false,
             max(devices, keyState.subscribers.tokenCount) <= most / 2, starts <= Self.startsMax
@@ -64,7 +64,6 @@ struct SplitPlanner {
     /// The changes that list the users whose cards a producer has ended. Every partition needs them, because such a
     /// user's next device may belong to any.
     private func revocations(in keyState: KeyState) -> [ActivityChange] {
-        guard context.featureLevel.supports(.partitionParity) else { return [] }
         let devices: [DeviceName] = cards.requests.revokedDevices(in: keyState)
         return stride(from: 0, to: devices.count, by: Self.usersPerChange).map {
             ActivityChange(revoking: devices[$0...].prefix(Self.usersPerChange))

@@ -82,7 +82,7 @@ final class Deduplication {
 
     /// Stores the `earlier` openings, and the event that has begun the key's newest instance if it is a start.
     func noteOpening(_ record: EventRecord, after earlier: Openings, of keyState: KeyState) {
-        guard context.featureLevel.supports(.openings), !keyState.stem.isOfPartition else { return }
+        guard !keyState.stem.isOfPartition else { return }
         var openings: Openings = earlier
         if record.event == .start { openings.add(InstanceOpening(record)) }
         writer.write(openings, of: keyState)

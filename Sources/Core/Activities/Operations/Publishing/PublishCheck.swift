@@ -60,11 +60,7 @@ final class PublishCheck {
             event.lifecycle.endAfterIdleSeconds = Int32(clamping: idle)
         }
         guard defaults != nil || !event.lifecycle.isEmpty else { return .success(instance) }
-        guard context.featureLevel.supports(.lifecycleFields) else {
-            guard !event.lifecycle.isEmpty else { return .success(instance) }
-            return .failure(Fault(.upgradeIncomplete, "lifecycle fields need all nodes to be upgraded"))
-        }
-        if event.lifecycle.isStaleFromEvent, event.waits(now), context.featureLevel.supports(.staleDateOrigins) {
+        if event.lifecycle.isStaleFromEvent, event.waits(now) {
             event.audience?.isStaleFromEvent = true
         }
         let policy = LifecyclePolicy(
@@ -136,11 +132,6 @@ final class PublishCheck {
         }
         guard let keyState else { return .success(event.instance ?? 1) }
         if context.mutant == .endNotFinal, keyState.hasEnded { return .success(keyState.instance) }
-        if keyState.share != nil, keyState.isOvertaken(by: event, now: now),
-            !context.featureLevel.supports(.overtakingEnds)
-        {
-            return .failure(Fault(.upgradeIncomplete, "a split activity keeps its scheduled end until then"))
-        }
         let joins: Bool = !event.replaces && cards.joinsInstance(event, keyState)
         switch joins ? .startedAlready : keyState.chooseInstance(for: event, now: now) {
         case .refused(let fault): return .failure(fault)

@@ -59,7 +59,7 @@ package final class Publisher {
         if let keyState, let known = deduplication.repeated(event, keyState) {
             let response: Acknowledgement
             do { response = try known.get() } catch {
-                noteRefusal(error, of: event, keyState)
+                keyState.noteRefusal(error, of: event, now: now)
                 return context.outbox.refuse(event.origin, error.code, error.detail, at: "id")
             }
             context.outbox.counters.repeated += 1
@@ -69,7 +69,7 @@ package final class Publisher {
         }
         switch checks.admit(&event, key, keyState) {
         case .failure(let fault):
-            noteRefusal(fault, of: event, keyState)
+            keyState?.noteRefusal(fault, of: event, now: now)
             if let keyState, event.event != .update, fault.mayMeanDone {
                 return context.buffer.refuseAsDone(event.origin, fault, in: keyState.shard)
             }
@@ -95,10 +95,6 @@ package final class Publisher {
         if !keyState.hasEnded { markRunReplaced(keyState) }
         _ = accept(keyState.makeEnd(replacedBy: event, now: now), keyState, instance: keyState.instance)
         return checks.reasonToWait(event, keyState, instance: instance)
-    }
-
-    private func noteRefusal(_ fault: Fault, of event: PublishInput, _ keyState: KeyState?) {
-        keyState?.noteRefusal(fault, of: event, knowsRepairs: context.featureLevel.supports(.channelRepairs), now: now)
     }
 
     private func markRunReplaced(_ keyState: KeyState) {
@@ -166,7 +162,7 @@ package final class Publisher {
             let keyState = events.keys.states[key]
             if let keyState, let known = deduplication.repeated(event, keyState) {
                 guard case .success(let response) = known else {
-                    noteRefusal(Fault(.reusedID), of: event, keyState)
+                    keyState.noteRefusal(Fault(.reusedID), of: event, now: now)
                     return context.outbox.refuse(channel.origin, .reusedID, at: "id")
                 }
                 responses.append(response)
@@ -174,7 +170,7 @@ package final class Publisher {
             }
             switch checks.admit(&event, key, keyState) {
             case .failure(let fault):
-                noteRefusal(fault, of: event, keyState)
+                keyState?.noteRefusal(fault, of: event, now: now)
                 let place = fault.place.isEmpty ? key.kind.name : fault.place
                 guard event.event != .update, fault.mayMeanDone else {
                     return context.outbox.refuse(channel.origin, fault.code, fault.detail, at: place)
@@ -287,10 +283,9 @@ package final class Publisher {
     }
 
     /// Sets the key's timer for its automatic end, and postpones that end to the event's if that is later, as after a
-    /// start that only adds devices. A scheduled start postpones it only when it is due, unless an older node could own
-    /// the key by then.
+    /// start that only adds devices. A scheduled start postpones it only when it is due.
     private func scheduleIdleEnd(of keyState: KeyState, after event: StoredLifecycle, isScheduled: Bool) {
-        if !isScheduled || !context.featureLevel.supports(.cardControl), keyState.postponeIdleEnd(to: event) {
+        if !isScheduled, keyState.postponeIdleEnd(to: event) {
             events.writer.touchRecord(keyState)
         }
         events.timers.watch(keyState)

@@ -24,12 +24,6 @@ struct TimelineCheck {
                 + "to the timeline"
             return Fault(.badField, detail, at: "not_before_ms")
         }
-        guard context.featureLevel.supports(.timelines) else {
-            return Fault(.upgradeIncomplete, "timelines need all nodes to be upgraded")
-        }
-        if !context.featureLevel.supports(.put), entries.contains(where: { !$0.alertID.isEmpty }) {
-            return Fault(.upgradeIncomplete, "`alert_id` needs all nodes to be upgraded")
-        }
         if let keyState, onlyAddsDevices(event, keyState, instance: instance) {
             let detail: String =
                 "`timeline` is not allowed on a start that only adds devices; publish it with an update"

@@ -67,7 +67,7 @@ struct Disputes {
         if plan.start != nil, hasTokenWithoutDevice { others.append(Fault(.tokenWithoutDevice, at: "device")) }
         let isHeld: Bool = plan.memory.holdsAudience(of: call, now: now)
         let dispute: Dispute? =
-            isHeld ? Dispute(.heldAudience, available(.remove), isLate: true) : differenceDispute(plan.memory)
+            isHeld ? Dispute(.heldAudience, .remove, isLate: true) : differenceDispute(plan.memory)
         return plan.warnings + accept(dispute, with: others)
     }
 
@@ -78,7 +78,7 @@ struct Disputes {
             let text: String = "The call was not applied in full, because \(dispute.cause.text). \(advice(dispute))"
             warnings.append(Fault(.notApplied, text, at: "activity"))
         }
-        guard !warnings.isEmpty, context.featureLevel.supports(.putRepairs) else { return [] }
+        guard !warnings.isEmpty else { return [] }
         return keyState.changeCalls { $0.admitsWarnings(now: now) } ? warnings : []
     }
 
@@ -115,7 +115,7 @@ struct Disputes {
     }
 
     private func differenceDispute(_ memory: RunMemory) -> Dispute? {
-        difference(memory).map { Dispute($0, available(.remove)) }
+        difference(memory).map { Dispute($0, .remove) }
     }
 
     /// A poller repeats its audience, so the comparison is kept until the call or the starts change.
@@ -138,11 +138,7 @@ struct Disputes {
         let needsNewCards: Bool =
             cause == .attributesType || keyState.scheduledEnd(now: context.now) != nil
             || difference(rules.memory) != nil
-        return available(needsNewCards ? .remove : .reset)
-    }
-
-    private func available(_ reset: Dispute.Repair) -> Dispute.Repair {
-        context.featureLevel.supports(.putRepairs) ? reset : .forget
+        return needsNewCards ? .remove : .reset
     }
 
     private func advice(_ dispute: Dispute) -> String {

@@ -46,7 +46,6 @@ package final class Putter {
         let planner = PutPlanner(
             context: context, events: events, cards: cards, input: input, keyState: keyState, rules: rules)
         do throws(PutRefusal) {
-            guard context.featureLevel.supports(.put) else { throw PutRefusal(Fault(.upgradeIncomplete), nil) }
             if let keyState, let fault = splits.refusal(toChange: keyState) { throw PutRefusal(fault, nil) }
             if let keyState, let retries = PutRetries(input, keyState, rules, publisher.deduplication) {
                 try serveKnownID(retries, planner)
@@ -130,9 +129,7 @@ package final class Putter {
 
     private func publish(_ plan: PutPlan, _ planner: PutPlanner) throws(Fault) {
         let (input, known): (PutInput, KeyState?) = (planner.input, planner.keyState)
-        // An older owner would not know this hash, and refuse a true retry.
-        let storesHash: Bool = input.call.digest.hasID && context.featureLevel.supports(.putRepairs)
-        let callHash: UInt16? = storesHash ? plan.event?.callHash : nil
+        let callHash: UInt16? = input.call.digest.hasID ? plan.event?.callHash : nil
         let (key, origin): (Key, UInt64) = (input.event.key.base, input.event.origin)
         var plan: PutPlan = plan
         let instance: UInt32 = try admit(&plan, input, known)

@@ -46,7 +46,7 @@ package final class FullPhones {
     }
 
     private var now: Moment { context.now }
-    private var hasWork: Bool { registry.table.mayHaveFullPhones && context.featureLevel.supports(.fullPhones) }
+    private var hasWork: Bool { registry.table.mayHaveFullPhones }
 
     /// When `takeTurn` next needs a turn; `.distantFuture` if no phone is full.
     package var deadline: BootTime { hasWork ? nextStepAt + (isBehind ? 0 : idlePauseMilliseconds) : .distantFuture }

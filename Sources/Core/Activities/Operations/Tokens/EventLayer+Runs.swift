@@ -19,12 +19,11 @@ extension EventLayer {
             signOutEnds.begin(for: token)
         }
         if !named.isEmpty { settler.review(keyState) }
-        markEventsAsOfFormerRun(in: keyState, context: context)
+        markEventsAsOfFormerRun(in: keyState)
     }
 
     /// Keeps the instance's events from the tokens that name a later run. Those that name none still get them.
-    func markEventsAsOfFormerRun(in keyState: KeyState, context: OwnerContext) {
-        guard context.featureLevel.supports(.tokenRuns) else { return }
+    func markEventsAsOfFormerRun(in keyState: KeyState) {
         if let protected = keyState.protected, !keyState.isApart(protected), !protected.isOfFormerRun {
             protected.markAsOfFormerRun()
             writer.writeProtected(keyState)

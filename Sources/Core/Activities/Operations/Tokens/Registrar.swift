@@ -140,7 +140,6 @@ package final class Registrar {
 
     /// Serves one registration. The order of the checks decides which refusal a caller sees.
     private func admit(_ request: RegisterInput) throws(Refusal) -> Reply {
-        let request: RegisterInput = try withStorableEnvironment(request)
         try checkFields(of: request)
         // Nil for a new activity. The steps below may remove its tokens, but never the activity itself.
         let keyState: KeyState? = events.keys.states[request.key.base]
@@ -272,16 +271,6 @@ package final class Registrar {
         throw Refusal(.producerLimit, detail, at: fault.place)
     }
 
-    private func withStorableEnvironment(_ input: RegisterInput) throws(Refusal) -> RegisterInput {
-        guard !context.featureLevel.supports(.tokenEnvironments) else { return input }
-        var input: RegisterInput = input
-        let environments: AppEnvironments = context.settings.environments(ofApp: input.destination.app)
-        if let fault = environments.upgradeRefusal(for: input.destination.environment.take()) {
-            throw Refusal(fault.code, fault.detail, at: fault.place)
-        }
-        return input
-    }
-
     private func add(_ new: NewToken, to keyState: KeyState) {
         let (input, instance, role): (RegisterInput, UInt32, CardSuccession.Role) = (new.input, new.instance, new.role)
         let destination = input.destination
@@ -340,7 +329,7 @@ package final class Registrar {
     /// Ends the card that a renewal has replaced, by each token that its device has for that run.
     private func endRenewedCard(_ old: TokenEntry) {
         let (row, keyState): (TokenRow, KeyState) = (old.row, old.keyState)
-        // A token with a `run` may stand beside one without, which was registered before an upgrade was complete.
+        // A token with a `run` may stand beside one without.
         let named: TokenEntry? = events.tokens.active.tokens(of: old.owner, app: old.destination.app)
             .last { $0.row.run != nil && $0 !== old }
         old.markReplaced()

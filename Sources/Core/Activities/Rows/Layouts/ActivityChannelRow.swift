@@ -31,7 +31,6 @@ package struct ActivityChannelRow: Hashable {
     /// When the link was created.
     package var createdAt: WallTime = .zero
     package var deleteAt: WallTime?
-    /// Releases before 0.6 cannot read a row that has this.
     package var end: End?
 
     package init(activity: [UInt8] = [], instance: UInt32 = 0, createdAt: WallTime = .zero, deleteAt: WallTime? = nil) {

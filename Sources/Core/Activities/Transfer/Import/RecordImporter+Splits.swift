@@ -13,9 +13,6 @@ import Wire
 /// give a token two senders.
 extension RecordImporter {
     func add(_ line: TransferRecord.Split) throws(Fault) -> Bool {
-        guard context.featureLevel.supports(.partitions) else {
-            throw Fault(.upgradeIncomplete, "nodes of 0.3 cannot store this line; finish the upgrade and import again")
-        }
         if let known = try find(line.key) {
             guard known.share?.split.id == line.id else { throw otherSplit(of: line.key) }
             // An imported activity may create its empty partitions before their own lines arrive.

@@ -57,7 +57,6 @@ extension RecordImporter {
 
     func add(_ start: TransferRecord.Start) throws(Fault) -> Bool {
         let state: StartState = try Self.states.named(start.state, by: \.name, field: "state")
-        if start.card?.control != nil { try require(.cardControl) }
         let known: KeyState? = try find(start.key)
         guard known?.newest != nil || !options.isDryRun else { return true }
         let keyState: KeyState

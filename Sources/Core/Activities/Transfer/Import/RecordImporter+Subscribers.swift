@@ -14,8 +14,6 @@ import Wire
 extension RecordImporter {
     func add(_ token: TransferRecord.Token) throws(Fault) -> Bool {
         let destination = Destination(kind: .token, app: try index(ofApp: token.key.app), address: token.digits)
-        if destination.provider == .fcm { try require(.cardControl) }
-        if token.run != nil { try require(.tokenRuns) }
         var row = TokenRow(
             activity: Array(token.key.nameBytes), instance: token.instance,
             registeredAtMilliseconds: WallTime(milliseconds: token.registeredAt), user: token.user, device: token.device
@@ -91,7 +89,6 @@ extension RecordImporter {
         // A linked channel is deleted with its activity, which must never happen to a producer's own.
         guard link.channel.hasPrefix("auto/"), let channel = Key(app: link.key.app, kind: .channel, name: link.channel)
         else { throw Fault(.badField, "`channel` must be a name that begins with auto/", at: "channel") }
-        if channel.isOfMutedChannel { try require(.cardControl) }
         let keyState: KeyState? = try find(link.key)
         guard !cards.importer.isLinked(channel, to: link.instance) else { return false }
         if let keyState, keyState.newest != nil, link.instance > keyState.instance {
@@ -178,7 +175,6 @@ extension RecordImporter {
             DeviceProfile.EndedTopic(name: $0.topic, atMilliseconds: WallTime(milliseconds: $0.endedAt))
         }
         profile.formerNames = try formerNames(of: device)
-        if profile.hasAppendix || tokens.first?.destination.provider == .fcm { try require(.cardControl) }
         guard device.updatedAt != nil || tokens.isEmpty || profile != DeviceProfile() else { return (nil, tokens) }
         profile.updatedAtMilliseconds = device.updatedAt.map(WallTime.init(milliseconds:)) ?? now.wall
         return (profile, tokens)

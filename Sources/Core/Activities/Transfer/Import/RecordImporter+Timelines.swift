@@ -11,18 +11,7 @@ extension RecordImporter {
     private static let emptyState: [UInt8] = Array(#"{"aps":{"event":"update","content-state":{}}}"#.utf8)
 
     func checkTimeline(of state: TransferRecord.State, hasEnded: Bool) throws(Fault) {
-        let listsEntries: Bool = state.recent.count > RecentEvents.countMax || state.recent.contains(where: \.isEntry)
-        guard state.timeline != nil || listsEntries else { return }
-        guard context.featureLevel.supports(.timelines) else {
-            throw Fault(.upgradeIncomplete, "nodes of 0.4 cannot store a timeline; finish the upgrade and import again")
-        }
-        guard let timeline = state.timeline else { return }
-        let pending: [TimelineEntry] = timeline.pending
-        try checkIDs([timeline.eventID])
-        if timeline.past.count + pending.count > TimelineEntry.shortCountMax { try require(.longEvents) }
-        if pending.contains(where: \.lifecycle.isStaleFromEvent) { try require(.timelineOptions) }
-        if pending.contains(where: { !$0.alertID.isEmpty }) { try require(.put) }
-        guard !pending.isEmpty else { return }
+        guard let pending = state.timeline?.pending, !pending.isEmpty else { return }
         guard !hasEnded, state.key.partitionShard == nil else {
             throw Fault(.badField, "an ended instance or a partition cannot have `pending` entries", at: "timeline")
         }

@@ -65,12 +65,7 @@ struct RecordImporter {
 
     /// Throws unless all nodes can store the events whole.
     func checkLayouts(of events: [TransferRecord.Event]) throws(Fault) {
-        try checkIDs(events.map(\.id))
         if events.contains(where: { $0.lifecycle?.idleTime != nil }) { try require(.idleTimes) }
-    }
-
-    func checkIDs(_ ids: [[UInt8]]) throws(Fault) {
-        if ids.contains(where: { $0.count > EventID.shortBytesMax }) { try require(.longEvents) }
     }
 
     /// The key's state on this node; nil if it has none. Throws if its app is not configured.
@@ -109,8 +104,6 @@ struct RecordImporter {
     private func add(_ state: TransferRecord.State) throws(Fault) -> Bool {
         let imported: [ImportedEvent] = try importedEvents(of: state)
         let (newest, recent) = (imported[imported.count - 1], try RecentEvents(state.recent, with: imported))
-        if !state.openings.isEmpty { try require(.openings) }
-        if state.runs != nil { try require(.put) }
         try checkLayouts(of: [state.newest, state.previous].compactMap(\.self))
         try checkTimeline(of: state, hasEnded: newest.fields.event == .end)
         let known: KeyState? = try find(state.key)

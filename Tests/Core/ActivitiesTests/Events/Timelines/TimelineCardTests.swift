@@ -188,8 +188,6 @@ import Wire
             state.timeline?.pending[0].payload = payload
             #expect(try target.restore([TransferRecord.state(state).line]).refused == 1)
         }
-        target.driver.core.featureLevel = .release04
-        #expect(try target.restore([line]).refused == 1)
     }
 
     @Test func aRowIsReadBackOrRefused() {

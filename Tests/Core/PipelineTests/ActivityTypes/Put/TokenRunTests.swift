@@ -348,12 +348,6 @@ import Wire
         #expect(pushes() == ["52 end 2", "53 update 3"])
     }
 
-    @Test func theFieldWaitsForTheUpgrade() throws {
-        poller.node.core.owner.featureLevel = .release09
-        #expect(try forward(51, Self.a) == "upgrade-incomplete" && forwardBatch() == "upgrade-incomplete")
-        #expect(try forward(51) == "1")
-    }
-
     @Test func anOlderNodeIsToldToRefuseTheField() throws {
         let request = try poller.cluster.request(#""register","activity":"match","token":"abab",\#(Self.a)"#)
         #expect(String(decoding: request.frames()[1], as: UTF8.self).contains(#""run":"a","strict":true"#))

@@ -173,22 +173,10 @@ import Wire
         }
     }
 
-    @Test(arguments: [
-        #""cards","action":"end-all","channel":"match""#, #""cards","action":"reset","channel":"match""#,
-        #""activities","channels":true"#, #""channel","action":"create","channel":"match","permanent":true"#,
-    ])
-    func itWaitsForTheUpgrade(fields: String) throws {
-        let request = try poller.cluster.request(fields)
-        #expect(poller.node.submit(beforeUpgrade: request, level: .release09) == ["1/1 upgrade-incomplete"])
-        // An older node refuses a field that it does not know only if the request is strict.
-        let header = String(decoding: request.frames()[1], as: UTF8.self)
-        #expect(fields.contains("cards") || header.contains(#""strict":true"#))
-    }
-
-    @Test func anImportOrAnOlderClusterRecordsNoAdoption() {
+    @Test func anImportRecordsNoAdoption() {
         var request = ChannelRequest(action: .create, app: "shop", channel: "match", channelID: "QQ==")
-        #expect(request.marks(at: .newest) == .adopted && request.marks(at: .release09) == [])
+        #expect(request.marks == .adopted)
         (request.isImported, request.isPermanent) = (true, true)
-        #expect(request.marks(at: .newest) == .permanent)
+        #expect(request.marks == .permanent)
     }
 }

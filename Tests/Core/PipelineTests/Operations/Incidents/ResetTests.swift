@@ -163,9 +163,4 @@ import Wire
         try poller.end()
         #expect(try poller.put(1, Poller.anna) == "refused: ended")
     }
-
-    @Test func itWaitsForTheUpgrade() throws {
-        let request = try poller.cluster.request(#""cards","action":"reset","activity":"match""#)
-        #expect(poller.node.submit(beforeUpgrade: request, level: .release08) == ["1/1 upgrade-incomplete"])
-    }
 }

@@ -82,13 +82,6 @@ import Wire
         #expect(cluster.split == nil && cluster.takePushes(.start).count == 19)
     }
 
-    @Test func nothingIsSplitBeforeTheUpgrade() throws {
-        let batch = try cluster.request(
-            #""devices","action":"tokens","activity":"match""#, lines: cluster.tokenLines(0..<40))
-        #expect(cluster.node.submit(beforeUpgrade: batch).joined().contains(#""accepted":40"#))
-        #expect(cluster.split == nil)
-    }
-
     @Test func tokensFromBeforeAndAfterTheSplitGetEachEventOnce() throws {
         try cluster.publish("update")
         try cluster.addTokens(0..<25)

@@ -132,13 +132,6 @@ import Wire
         #expect(try poller.put(2, #""run":1"#) == "refused: ended" && poller.dispute()?.cause == .runReplaced)
     }
 
-    @Test func beforeTheUpgradeTheAdviceAndTheRowsAreThoseThatRelease08Knows() throws {
-        poller.node.core.owner.featureLevel = .release08
-        for run in [1, 2, 1] { try poller.put(run, #""run":\#(run)"#) }
-        #expect(poller.nack?.text.contains("carillon activity forget") == true)
-        #expect(poller.nack?.text.contains("replaced") == false)
-    }
-
     @Test func aRetryThatIsNoLongerShownWarnsOnceAMinuteIfTheBackendInsists() throws {
         try poller.put(1, #""id":"a""#)
         try poller.put(2)

@@ -137,7 +137,7 @@ import Wire
         try put(run: 1, for: 50)
         let call = try poller.cluster.request(
             #""put","activity":"match""#, lines: [#"{"state":{},"run":2,"users":["u60"],"attributes_type":"T"}"#])
-        _ = poller.node.submit(beforeUpgrade: call, level: .release010)
+        _ = poller.node.submit(beforeUpgrade: call)
         poller.wait(seconds: 1)
         #expect(!hasStoredUser())
         poller.node.core.owner.featureLevel = .newest

@@ -92,20 +92,4 @@ import Wire
         #expect(hashes.prefix(4).allSatisfy { $0.shown == hashes[0].written })
         #expect(Set(hashes.map(\.shown)).count == 4)
     }
-
-    @Test(arguments: [FeatureLevel.release09, .release010]) func nothingRingsAgainAtTheUpgrade(_ first: FeatureLevel)
-        throws
-    {
-        let alert = #""alert":\#(Self.spellings[1])"#
-        poller.node.core.owner.featureLevel = first
-        try poller.put(1, alert)
-        let key = try #require(Key(app: "shop", kind: .activity, name: "match"))
-        let stored = try #require(poller.node.core.owner.events.keys.states[key]?.runRecord)
-        let hash = AlertHash(of: Array(Self.spellings[1].utf8))
-        #expect(stored.alert == (first == .release09 ? hash.written : hash.shown))
-        poller.node.core.owner.featureLevel = first == .release09 ? .release010 : .release09
-        poller.wait(seconds: 61)
-        #expect(try [poller.put(1, alert), poller.put(2, alert)] == ["unchanged", "updated"])
-        #expect(poller.pushes() == ["1 update 1 Hello", "1 update 2"])
-    }
 }

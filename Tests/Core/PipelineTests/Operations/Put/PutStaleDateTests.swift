@@ -61,10 +61,4 @@ import Wire
         #expect(dates.first == 300)
         #expect((110...112).contains(dates.last.flatMap(\.self) ?? 0))
     }
-
-    @Test func itWaitsForTheUpgrade() throws {
-        poller.node.core.owner.featureLevel = .release09
-        #expect(try poller.put(1, staleAt(300)) == "refused: upgrade-incomplete")
-        #expect(try poller.put(1, #""stale_after_s":0"#) == "opened")
-    }
 }

@@ -121,11 +121,6 @@ import Wire
         #expect(poller.node.submit(call) == [] && poller.node.submit(call) == [])
     }
 
-    @Test func anOlderClusterRefusesTheCall() throws {
-        let call = try poller.cluster.request(#""put","activity":"match""#, lines: [#"{"state":{}}"#])
-        #expect(poller.node.submit(beforeUpgrade: call, level: .release06) == ["1/1 upgrade-incomplete"])
-    }
-
     @Test func findingsNameTheFieldsOfTheBody() throws {
         #expect(try poller.put(1, #""alert":{"title":1}"#) == "refused: lint-failed")
         #expect(poller.nack?.findings.map(\.path) == ["alert.title"] && poller.nack?.text.contains("aps") == false)
