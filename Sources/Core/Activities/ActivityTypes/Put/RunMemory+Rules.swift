@@ -65,16 +65,6 @@ extension RunMemory {
 
     // MARK: Alerts
 
-    /// Recognizes what an earlier call has left under the other kind of hash, as across an upgrade.
-    package mutating func adoptSpelling(of call: PutDigest) {
-        guard let other = call.otherSpelling else { return }
-        if content == other.content { content = call.content }
-        if alert == other.alert { alert = call.alert }
-        for index in recentAlerts.indices where recentAlerts[index].alert == other.alert {
-            recentAlerts[index].alert = call.alert
-        }
-    }
-
     /// Records a call's alert, or that it has none. Returns whether the alert is new, and so is to be sent.
     package mutating func admitAlert(of call: PutDigest, now: WallTime) -> Bool {
         recentAlerts.removeAll { abs(now - WallTime(milliseconds: $0.at)) >= Self.quietMilliseconds }

@@ -51,18 +51,17 @@ struct StartLoader {
         }
     }
 
-    /// Loads a start that has no row of its own, and is stored only as the key's newest or protected event, as in 0.2.
+    /// Loads a start that has no row of its own, such as an imported one whose `audience` line has yet to come.
     func loadFromRecords(of keyState: KeyState) {
-        let protected = keyState.protected?.isPushToStart == true ? keyState.takeLoadedProtected() : nil
-        guard let event = keyState.newest?.isPushToStart == true ? keyState.newest : protected else { return }
-        var request: StartRequest?
-        if event.record.instance == keyState.instance, records[keyState]?.anchor == nil {
-            let outcome = keyState.recent.outcome(ofSequence: event.sequence) ?? .accepted
-            request = open(event, nil, outcome, in: records.plan(of: keyState), isAnchor: true)
-        }
-        guard protected != nil else { return }
-        context.buffer.writeKeyRow(keyState, .beside, nil)
-        if let request, event === protected { records.store(request) }
+        moveProtectedStart(of: keyState)
+        if let newest = keyState.newest, newest.isPushToStart { _ = openWithoutRow(newest, of: keyState) }
+    }
+
+    /// Opens a start as the first of the key's newest instance; nil if it is of another, or that has one already.
+    func openWithoutRow(_ event: StoredEvent, of keyState: KeyState) -> StartRequest? {
+        guard event.record.instance == keyState.instance, records[keyState]?.anchor == nil else { return nil }
+        let outcome: EventOutcome = keyState.recent.outcome(ofSequence: event.sequence) ?? .accepted
+        return open(event, nil, outcome, in: records.plan(of: keyState), isAnchor: true)
     }
 
     /// After data loss, permanently closes the published starts that were already due. Some devices' records may be

@@ -12,7 +12,7 @@ extension DeviceTable {
     /// When `devices(following:)` filters, it examines at most this many devices for each one that it was asked to
     /// return.
     private static let testsPerDevice: Int = 32
-    /// Release 0.4 assumed that a backend's device ID of at least this length identifies a single phone.
+    /// A device ID of at least this length is taken to identify a single phone.
     static let uniqueIDBytesMin: Int = 16
 
     /// Returns up to `atMost` more devices that follow a topic, and advances `cursor`. A device that follows it
@@ -63,13 +63,7 @@ extension DeviceTable {
         home(of: name, token: token, followsGuest: true)
     }
 
-    /// Like `home(of:token:)`, but as release 0.4 computes it for a backend's request. Gateways of 0.4 may still route
-    /// requests by this hash, and tokens may still be stored in the part that it selects.
-    package func legacyHome(of name: DeviceName, token: [UInt8] = []) -> UInt32 {
-        home(of: name, token: token, followsGuest: name.device.count >= Self.uniqueIDBytesMin)
-    }
-
-    private func home(of name: DeviceName, token: [UInt8], followsGuest: Bool) -> UInt32 {
+    func home(of name: DeviceName, token: [UInt8], followsGuest: Bool) -> UInt32 {
         guard name.isNamed || !name.user.isEmpty else { return AudienceSplit.home(token: token) }
         let own: Int? = slot(of: name)
         if followsGuest, own.map(hasTokens) != true,

@@ -111,8 +111,7 @@ final class Deduplication {
     private func hasSameContent(
         _ event: PublishInput, as known: RecentEvents.Entry, isOfStart: Bool, _ keyState: KeyState
     ) -> Bool {
-        // Events that were migrated from 0.1 have no payload hash.
-        guard known.content != 0 else { return true }
+        guard !known.lacksContentHash else { return true }
         let payloadHash: UInt16 = RecentEvents.content(of: event.payload, event.layout)
         guard isOfStart else { return known.content == payloadHash ^ event.timelineHash }
         guard event.timeline != nil, let recent = keyState.recent.find(id: event.eventID, instance: known.instance)

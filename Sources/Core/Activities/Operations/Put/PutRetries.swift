@@ -37,8 +37,7 @@ struct PutRetries {
         for var event in [input.event, input.silentEvent] {
             event.begins = event.event != .end
             let hash: UInt16 = repeatsLatest ? known.content : event.callHash
-            // Release 0.8 stored a hash of the bytes, which also says whether the call cleared an earlier timeline.
-            for timeline in event.timeline == nil ? [nil, []] : [event.timeline] {
+            for timeline in Self.hashedTimelines(of: event) {
                 event.timeline = timeline
                 switch deduplication.repeated(event, keyState, callHash: hash) {
                 case .success(let ack): return ack
