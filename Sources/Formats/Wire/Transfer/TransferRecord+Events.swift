@@ -193,7 +193,7 @@ extension TransferRecord {
 
         mutating func code(_ coder: inout LineCoder) {
             coder.key(&key, .activity)
-            coder.integer("instance", &instance, 1...UInt32.max)
+            coder.integer("instance", &instance, 0...UInt32.max)
             coder.text("user", &user)
             coder.text("device", &device, 1...ProducerProtocol.subjectBytesMax)
             coder.text("state", &state, 1...32)

@@ -9,10 +9,15 @@ import Wire
 
 /// The starts of earlier runs that lack their token, in exports.
 @Suite struct FormerStartTransferTests {
-    @Test func aLateTokenJoinsNoOtherUsersRunAfterAnImport() throws {
+    @Test(arguments: [false, true]) func aLateTokenJoinsNoOtherUsersRunAfterAnImport(erasesNextUser: Bool) throws {
         var source = Stadium(renewAfter: 0, fans: [Stadium.fan("aa", os: "17.2"), Stadium.fan("bb", os: "17.2")])
         for user in ["aa", "bb"] {
             try source.put(#"{"state":{},"run":"\#(user)","users":["\#(user)"],"attributes_type":"Score"}"#)
+        }
+        if erasesNextUser {
+            source.send(
+                .devices(DeviceInput(origin: 1, .erase(DeviceName(app: 0, user: Array("bb".utf8), device: [])))))
+            source.run()
         }
         let lines = try source.export()
         var target = Stadium(renewAfter: 0, fans: [])
