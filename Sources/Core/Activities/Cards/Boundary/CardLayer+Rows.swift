@@ -52,6 +52,7 @@ extension CardLayer {
     package func isQuiet(_ shard: UInt16) -> Bool {
         !sender.isSending(in: shard) && !fallbacks.inFlight.hasAny(of: shard, pauses: context.pauses)
             && !records.hasUnwritten(in: shard)
+            && !records.formerStarts.hasRowsToWrite
             && !records.formerStarts.backlogs.contains { $0.keyState.shard == shard }
     }
 

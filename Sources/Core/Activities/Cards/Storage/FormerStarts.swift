@@ -46,7 +46,9 @@ final class FormerStarts {
     private var isStored: Bool { context.featureLevel.supports(.formerStarts) }
 
     /// Whether the next turn has ledgers to read or rows to write.
-    var hasWork: Bool { !backlogs.isEmpty || isStored && !unwritten.isEmpty }
+    var hasWork: Bool { !backlogs.isEmpty || hasRowsToWrite }
+
+    var hasRowsToWrite: Bool { isStored && !unwritten.isEmpty }
 
     /// The starts that a token of this name may be of, oldest first. Its app may have left out the device or, if
     /// `mayLackUser`, the user. And a guest may have signed in since.
@@ -108,13 +110,13 @@ final class FormerStarts {
         drop(keyState)
     }
 
-    /// Drops an activity's former starts from memory, and returns those that `keeps` chooses. Only their rows stay.
+    /// Removes and returns the starts that `keeps` chooses, so that their rows outlast the activity. Call it just before
+    /// that is forgotten.
     func detach(from keyState: KeyState, where keeps: (FormerStart) -> Bool) -> [FormerStart] {
-        let all: [FormerStart] = tables[keyState]?.starts.all.map(\.value) ?? []
-        guard all.contains(where: keeps) else { return [] }
-        for start in all where !keeps(start) { write(nil, as: start.id, of: keyState) }
-        drop(keyState)
-        return all.filter(keeps)
+        guard let table = tables[keyState] else { return [] }
+        let kept: [FormerStart] = table.starts.all.map(\.value).filter(keeps)
+        for start in kept { table.starts.removeValue(forKey: start.id) }
+        return kept
     }
 
     /// Gives the starts from `detach` to the activity that has replaced theirs.
@@ -130,12 +132,11 @@ final class FormerStarts {
     /// between make it skip nothing.
     func writeUnwritten(atMost count: Int) {
         var left: Int = count
-        while isStored, left > 0, !unwritten.isEmpty {
+        while hasRowsToWrite, left > 0 {
             let (keyState, end): (KeyState, Int) = unwritten.entry(at: unwritten.count - 1)
             unwritten.removeValue(forKey: keyState)
             left -= 1
-            // The rows of a shard that is being handed off are final.
-            guard let table = tables[keyState], context.shards.releases(keyState.shard) else { continue }
+            guard let table = tables[keyState] else { continue }
             let positions: Range<Int> = (0..<min(end, table.starts.count)).suffix(left + 1)
             for position in positions {
                 let start: FormerStart = table.starts.entry(at: position).value
