@@ -25,6 +25,8 @@ enum SetAsideDatabases {
         try files.replace([], at: marker(in: directory), mode: 0o600)
     }
 
+    static func unmark(in directory: String) throws(Fault) { try files.remove(marker(in: directory)) }
+
     /// Deletes them and then their marker, and returns how many there were.
     static func remove(from directory: String) throws(Fault) -> Int {
         let count: Int = names.count { exists("\(directory)/\($0)") }

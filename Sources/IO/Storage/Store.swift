@@ -63,6 +63,8 @@ public final class Store: Sendable {
     /// process may have the directory open.
     public static func putAside(directory: String) throws(Fault) {
         CommitNote.remove(directory)
+        // A pending deletion was decided for the earlier one. This database may be the only copy of a former cluster.
+        try SetAsideDatabases.unmark(in: directory)
         // Move the write-ahead log first. If it were left behind, SQLite would apply it to the next database.
         for suffix in ["-wal", "-shm", ""] {
             let aside: String = "\(directory)/\(SetAsideDatabases.outdatedName)\(suffix)"

@@ -31,5 +31,9 @@ import Testing
 
         setAside()
         #expect(try isKeptByANode(erasures: 0, isServed: true))
+
+        #expect(try isKeptByANode(erasures: 1, isServed: false))
+        try Store.putAside(directory: directory)
+        #expect(try isKeptByANode(erasures: 0, isServed: true))
     }
 }
