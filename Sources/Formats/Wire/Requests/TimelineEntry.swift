@@ -7,8 +7,6 @@ public struct TimelineEntry: Hashable, Sendable {
     public static let countMax: Int = 64
     /// Most bytes that the payloads of a timeline may have together.
     public static let totalBytesMax: Int = 131_072
-    /// The most entries that release 0.5 takes.
-    package static let shortCountMax: Int = 16
     package static let alertIDBytesMax: Int = 255
 
     /// When the entry is due, in milliseconds since 1970. One in the past is due at once, or is skipped if
