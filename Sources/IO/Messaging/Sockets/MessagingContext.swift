@@ -41,15 +41,6 @@ public final class MessagingContext: @unchecked Sendable {  // libzmq contexts a
 
     deinit { while zmq_ctx_term(pointer) != 0 && zmq_errno() == EINTR {} }
 
-    /// `major.minor.patch` of the library that is loaded.
-    public static var libraryVersion: String {
-        var major: Int32 = 0
-        var minor: Int32 = 0
-        var patch: Int32 = 0
-        zmq_version(&major, &minor, &patch)
-        return "\(major).\(minor).\(patch)"
-    }
-
     /// Whether the library can encrypt.
     public static var hasCurve: Bool { zmq_has("curve") == 1 }
 }

@@ -28,9 +28,6 @@ final class Repair {
 
     init(_ kind: Kind, _ context: CallerContext) { (self.kind, self.context) = (kind, context) }
 
-    /// Whether the command may have been carried out.
-    var hasCommanded: Bool { if case .commanding = phase { true } else { false } }
-
     /// Takes the next step, and returns whether the backend may start again.
     func step(_ caller: any BackendCaller, _ feed: Feed) -> Bool {
         guard context.requests.isSettled else { return false }
