@@ -36,7 +36,8 @@ struct CSVConflicts {
 
     /// Removes from the record what other rows supersede, and throws if no row wins.
     func resolve(_ record: inout CSVRecord, line: Int) throws(Fault) {
-        let (moved, replaced) = ("the same token with another user or device", "another token for the same device")
+        let moved = "the same token with another user or device"
+        let replaced = "another token for the same device"
         for claim in CSVClaim.all(of: record, line: line) {
             // The row's other token leads to the same phone, so it must not stay with a former user.
             if let winner = try winner(.owner, over: claim, moved) { return record.supersede(by: winner, moved) }

@@ -14,7 +14,9 @@ struct CSVDevice {
     private static let apnsFields: [CSVColumns.Field] = [.token, .ordinaryToken, .startToken]
 
     init(cells: [String], columns: CSVColumns, kind: String?) {
-        (self.cells, self.columns, self.kind) = (cells, columns, kind)
+        self.cells = cells
+        self.columns = columns
+        self.kind = kind
         let stated: Bool? = statedAndroid
         strayFields = Self.apnsFields.filter { field in
             // A column of push-to-start tokens says that its rows are iPhones.
@@ -91,14 +93,17 @@ struct CSVDevice {
     }
 
     private func iOSDevice() throws(Fault) -> DeviceRegistration {
-        var (start, ordinary) = (try token(.startToken), try token(.ordinaryToken))
+        var start = try token(.startToken)
+        var ordinary = try token(.ordinaryToken)
         if let token = try token(.token) {
             if try isStartKind() { start = start ?? token } else { ordinary = ordinary ?? token }
         }
         guard let first = start ?? ordinary else { throw missingAPNsToken }
         var device: DeviceRegistration = try named(after: first.digits)
-        (device.startToken, device.ordinaryToken) = (start, ordinary)
-        (device.attributesType, device.environment) = (try text(.attributesType) ?? "", try environment())
+        device.startToken = start
+        device.ordinaryToken = ordinary
+        device.attributesType = try text(.attributesType) ?? ""
+        device.environment = try environment()
         return device
     }
 

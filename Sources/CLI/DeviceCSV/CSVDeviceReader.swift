@@ -50,7 +50,10 @@ package final class CSVDeviceReader {
             missingKind = Fault(.argumentMissing, detail)
         }
         skipsAndroid = columns.ignoresAndroid
-        (self.lines, self.columns, self.delimiter, self.kind) = (lines, columns, delimiter, kind)
+        self.lines = lines
+        self.columns = columns
+        self.delimiter = delimiter
+        self.kind = kind
     }
 
     /// Reads all of `copy`, a second reader of the same file, so that a conflict is known at its first row. Without
@@ -63,7 +66,8 @@ package final class CSVDeviceReader {
             else { continue }
             if !status.isActive || !status.allowsAlerts {
                 conflicts.noteOptOut(record, line: number, isInactive: !status.isActive)
-                (record.device.ordinaryToken, record.device.fcmToken) = (nil, nil)
+                record.device.ordinaryToken = nil
+                record.device.fcmToken = nil
             }
             if status.isActive { conflicts.add(record, line: number) }
         }
@@ -74,7 +78,8 @@ package final class CSVDeviceReader {
         skipsAndroid = true
         countAndroid(count + androidOptOuts)
         let optOuts: Int = skipped[.optedOut, default: 0] - androidOptOuts
-        (skipped[.optedOut], androidOptOuts) = (optOuts > 0 ? optOuts : nil, 0)
+        skipped[.optedOut] = optOuts > 0 ? optOuts : nil
+        androidOptOuts = 0
     }
 
     private func countAndroid(_ count: Int) {
@@ -125,7 +130,8 @@ package final class CSVDeviceReader {
     private func nextRow() throws(Fault) -> (Int, Result<CSVDevice, Fault>)? {
         while try lines.peek() != nil {
             try admit(lines.number)
-            let (number, row) = (lines.number, try CSVRow(lines, delimiter: delimiter))
+            let number = lines.number
+            let row = try CSVRow(lines, delimiter: delimiter)
             lines.skip(row.lineCount)
             if let problem = row.problem { return (number, .failure(Fault(.malformed, problem))) }
             // Files that were joined repeat their header.
@@ -144,7 +150,8 @@ package final class CSVDeviceReader {
         guard !first.starts(with: [0x50, 0x4B, 3, 4]), !first.starts(with: [0xD0, 0xCF, 0x11, 0xE0]) else {
             throw Fault(.badCSV, "the file is a workbook or a ZIP archive; save the sheet as CSV")
         }
-        var (widest, previous): ([String], [String]) = ([], [])
+        var widest: [String] = []
+        var previous: [String] = []
         while lines.number <= titleLinesMax, try lines.peek() != nil {
             let (row, delimiter) = try widestRow(lines)
             if let position = row.cells.lastIndex(where: { TokenShape($0) != nil }) {
@@ -185,7 +192,8 @@ package final class CSVDeviceReader {
 
     /// The cells of the next rows, which are not consumed.
     private static func sample(_ lines: CSVLines, delimiter: UInt8) throws(Fault) -> [[String]] {
-        var (rows, ahead): ([[String]], Int) = ([], 0)
+        var rows: [[String]] = []
+        var ahead: Int = 0
         while ahead < sampleLinesMax, try lines.peek(ahead) != nil {
             let row = try CSVRow(lines, delimiter: delimiter, ahead: ahead)
             if row.problem == nil, !row.isBlank { rows.append(row.cells) }

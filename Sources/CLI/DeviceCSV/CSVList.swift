@@ -20,7 +20,8 @@ enum CSVList {
     }
 
     private static func split(_ text: Substring, isBracketed: Bool = false) -> [String]? {
-        var (rest, items): (Substring, [String]) = (text, [])
+        var rest: Substring = text
+        var items: [String] = []
         while true {
             rest = rest.drop { $0.isWhitespace || separators.contains($0) }
             guard let first = rest.first else { return items.filter { !$0.isEmpty } }

@@ -16,13 +16,15 @@ package struct CSVRecord {
     var hasToken: Bool { device.startToken != nil || device.ordinaryToken != nil || device.fcmToken != nil }
 
     mutating func supersede(by line: UInt32, _ difference: String) {
-        (isSuperseded, ignored) = (true, [Self.loss(of: "row", to: line, difference)])
+        isSuperseded = true
+        ignored = [Self.loss(of: "row", to: line, difference)]
     }
 
     mutating func removeToken(isStart: Bool, by line: UInt32, _ difference: String) {
         guard device.fcmToken == nil else {
             // Without its token, the row would be stored as a device of no platform.
-            (device.fcmToken, device.addTopics) = (nil, [])
+            device.fcmToken = nil
+            device.addTopics = []
             return supersede(by: line, difference)
         }
         if isStart { device.startToken = nil } else { device.ordinaryToken = nil }

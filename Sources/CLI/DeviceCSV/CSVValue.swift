@@ -80,7 +80,8 @@ enum CSVValue {
             let offset = Int((zone.filter(\.isNumber) + "0000").prefix(4))
         else { return nil }
         // Years that begin in March end with their leap day.
-        let (year, month): (Int, Int) = (parts[1] > 2 ? parts[0] : parts[0] - 1, (parts[1] + 9) % 12)
+        let year: Int = parts[1] > 2 ? parts[0] : parts[0] - 1
+        let month: Int = (parts[1] + 9) % 12
         let leapDays: Int = year / 4 - year / 100 + year / 400
         let dayOfYear: Int = (153 * month + 2) / 5 + parts[2]
         let days: Int = 365 * year + leapDays + dayOfYear - 719_469

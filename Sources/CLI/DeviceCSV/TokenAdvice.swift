@@ -9,7 +9,10 @@ struct TokenAdvice {
     private let field: CSVColumns.Field
     private let columns: CSVColumns
 
-    init(_ field: CSVColumns.Field, in columns: CSVColumns) { (self.field, self.columns) = (field, columns) }
+    init(_ field: CSVColumns.Field, in columns: CSVColumns) {
+        self.field = field
+        self.columns = columns
+    }
 
     /// For an APNs token in a column of FCM tokens.
     var forAPNsToken: String {

@@ -37,7 +37,8 @@ package final class CSVImport {
             }
         }
         reader = try open()
-        (self.console, self.isConfiguredForAndroid) = (console, isConfiguredForAndroid)
+        self.console = console
+        self.isConfiguredForAndroid = isConfiguredForAndroid
         progress = ProgressLine("Devices", isTerminal: console.diagnosticsAreTerminal, at: Clock.bootMilliseconds())
         say(reader.columns.summary)
         if let warning = reader.columns.warning { say(warning) }
@@ -68,7 +69,8 @@ package final class CSVImport {
             Descriptor.writeAll(2, progress.finish() ?? "")
             for message in capacityRefusals.messages { say(message) }
         }
-        var (ios, android): (CSVBatch, CSVBatch) = (CSVBatch(), CSVBatch())
+        var ios = CSVBatch()
+        var android = CSVBatch()
         var androidRows: [CSVDeviceReader.Row] = []
         while true {
             let row: CSVDeviceReader.Row?
@@ -85,7 +87,8 @@ package final class CSVImport {
             }
             if row == nil || isDue(android, rowCount: androidRows.count) {
                 try await send(android, of: androidRows, client, app: app)
-                (android, androidRows) = (CSVBatch(), [])
+                android = CSVBatch()
+                androidRows = []
             }
             if row == nil { return finish() }
         }

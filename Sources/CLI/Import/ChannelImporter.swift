@@ -76,7 +76,8 @@ struct ChannelImporter: Sendable {
         async throws(Refusal)
     {
         var request = ChannelRequest(action: action, app: channel.key.app, channel: channel.key.name, channelID: id)
-        (request.isImported, request.isPermanent) = (!channel.isAdopted, channel.isPermanent && action == .create)
+        request.isImported = !channel.isAdopted
+        request.isPermanent = channel.isPermanent && action == .create
         _ = try await client.channel(request)
     }
 

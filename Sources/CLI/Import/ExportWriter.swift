@@ -12,14 +12,17 @@ package enum ExportWriter {
     ) async throws(Refusal) -> Int {
         defer { progress.clear() }
         let output: PrivateOutput = try locally { () throws(Fault) in try PrivateOutput(path) }
-        var (header, trailer, cursor) = (TransferRecord.Header(), TransferRecord.Trailer(), ExportCursor())
+        var header = TransferRecord.Header()
+        var trailer = TransferRecord.Trailer()
+        var cursor = ExportCursor()
         header.exportedAt = Clock.wallMilliseconds()
         var unwritten: [UInt8] = TransferRecord.header(header).line + [0x0A]
         var leftovers: Set<String> = []
         while cursor.phase != .finished {
             let page: ExportPage = try await client.exportPage(at: cursor)
             try locally { () throws(Fault) in try output.write(unwritten + page.lines) }
-            (cursor, unwritten) = (page.next, [])
+            cursor = page.next
+            unwritten = []
             trailer.records += page.count
             leftovers.formUnion(page.skipped.apps)
             progress.show(trailer.records)

@@ -29,7 +29,9 @@ package final class Importer {
     private var mayLackStarts: Bool = false
 
     package init(_ client: CarillonProducer, _ options: ImportOptions, _ console: Console, total: Int? = nil) {
-        (self.client, self.options, self.console) = (client, options, console)
+        self.client = client
+        self.options = options
+        self.console = console
         progress = TransferProgress(options.isDryRun ? "Checked" : "Imported", console, total: total)
     }
 
@@ -90,11 +92,14 @@ package final class Importer {
     /// Sends the batch, except for its last lines if they are of the same key as `next` and not the only ones. A node
     /// must see all lines of an activity together to tell whether it was an erased user's alone.
     private func flush(keepingKeyOf next: [UInt8]) async throws(Refusal) {
-        let (all, allNumbers, key) = (lines, numbers, (try? TransferRecord(next))?.key)
+        let all = lines
+        let allNumbers = numbers
+        let key = (try? TransferRecord(next))?.key
         func isOfKey(_ index: Int) -> Bool { (try? TransferRecord(all[index] ?? []))?.key == key }
         guard key != nil, !isOfKey(0), let last = (0..<all.count).last(where: { !isOfKey($0) }) else { return }
         func load(_ range: Range<Int>) {
-            (lines, numbers) = (JSONLines(), Array(allNumbers[range]))
+            lines = JSONLines()
+            numbers = Array(allNumbers[range])
             for index in range { lines.append(all[index] ?? []) }
         }
         load(0..<last + 1)
@@ -114,7 +119,8 @@ package final class Importer {
             try record(batch.lines)
             var rest = JSONLines()
             for line in batch.remaining { rest.append(lines[line - 1] ?? []) }
-            (lines, numbers) = (rest, batch.remaining.map { numbers[$0 - 1] })
+            lines = rest
+            numbers = batch.remaining.map { numbers[$0 - 1] }
         }
     }
 

@@ -62,7 +62,8 @@ package struct PlanList: Sendable {
 
     /// Prints the table, unless the output is JSON, and says what to do.
     package func show(on console: Console) {
-        let (lost, revived): ([Row], [Row]) = (rows(lost: true), rows(lost: false))
+        let lost: [Row] = rows(lost: true)
+        let revived: [Row] = rows(lost: false)
         if console.format != .json, !isEmpty {
             let columns: [Table.Column] = ["FATE", "APP", "NAME", "KIND", "ID", "DUE"].map { Table.Column.text($0) }
             let most: Int = console.isTerminal && console.format == .table ? Self.shownMax : .max

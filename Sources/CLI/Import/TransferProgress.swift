@@ -10,7 +10,9 @@ package final class TransferProgress {
     private var loggedAt: Int64 = Clock.bootMilliseconds()
 
     package init(_ label: String, _ console: Console, total: Int? = nil) {
-        (self.label, self.console, self.total) = (label, console, total)
+        self.label = label
+        self.console = console
+        self.total = total
         line = ProgressLine(label, isTerminal: console.diagnosticsAreTerminal, at: Clock.bootMilliseconds())
     }
 

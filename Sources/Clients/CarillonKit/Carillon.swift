@@ -31,14 +31,16 @@ public import Foundation
 
     /// `isDirect` says that `transport` leads to the phone listener, and not to a relay.
     init(phone: any Phone, file: any StateFile, isDirect: Bool = false, transport: @escaping Transport) {
-        (self.phone, self.isDirect) = (phone, isDirect)
+        self.phone = phone
+        self.isDirect = isDirect
         self.transport = transport
         store = Store(file: file)
         restoreCheck = RestoreCheck(phone: phone, store: store)
         silence = Silence(launchingWith: store.state)
         knownStartTokens = store.state.startTokens
         hold = BackgroundHold(phone: phone)
-        (listTimer, checkTimer) = (SettlingTimer(phone: phone), SettlingTimer(phone: phone))
+        listTimer = SettlingTimer(phone: phone)
+        checkTimer = SettlingTimer(phone: phone)
         takeoverTimer = SettlingTimer(phone: phone)
     }
 

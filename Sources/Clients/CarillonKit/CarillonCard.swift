@@ -18,7 +18,10 @@ public struct CarillonCard: Codable, Hashable, Sendable {
 
     /// Makes a label for previews and tests. `start` labels the cards that it starts.
     public init(activity: String, instance: Int? = nil, generation: Int = 0, channel: Bool = false) {
-        (self.activity, self.instance, self.generation, self.channel) = (activity, instance, generation, channel)
+        self.activity = activity
+        self.instance = instance
+        self.generation = generation
+        self.channel = channel
     }
 
     /// Whether both labels name the same card.

@@ -11,7 +11,9 @@ import Foundation
     private var isRetrySet: Bool = false
 
     init(phone: any Phone, store: Store) {
-        (self.phone, self.store, unconfirmed) = (phone, store, store.state)
+        self.phone = phone
+        self.store = store
+        unconfirmed = store.state
         run()
     }
 
@@ -24,7 +26,8 @@ import Foundation
             store.state = store.state.separated(from: file)
             phone.log("This phone has a new device ID, because its state file came from another phone.")
         }
-        (store.state.owner, unconfirmed) = (identifier, nil)
+        store.state.owner = identifier
+        unconfirmed = nil
     }
 
     /// Calls `action` when the phone may have been unlocked.

@@ -201,9 +201,8 @@ extension Consensus {
         } else {
             peer.agreed(upTo: response.matchIndex)
             if BootTime(milliseconds: Int64(response.round)) >= peer.acceptedAt {
-                (peer.acceptedAt, peer.acceptedIndex) = (
-                    BootTime(milliseconds: Int64(response.round)), response.matchIndex
-                )
+                peer.acceptedAt = BootTime(milliseconds: Int64(response.round))
+                peer.acceptedIndex = response.matchIndex
             }
         }
         peers[from] = peer

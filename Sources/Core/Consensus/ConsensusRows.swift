@@ -28,7 +28,8 @@ package enum ConsensusRows {
         coder.version(layoutVersion)
         coder.field(&hardState.term)
         coder.require(hardState.term <= Consensus.termMax)
-        var (hasVote, vote) = (hardState.vote != nil, hardState.vote ?? NodeID.none)
+        var hasVote = hardState.vote != nil
+        var vote = hardState.vote ?? NodeID.none
         coder.field(&hasVote)
         vote.code(&coder)
         hardState.vote = hasVote ? vote : nil

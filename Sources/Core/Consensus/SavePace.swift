@@ -20,7 +20,8 @@ struct SavePace: Hashable, Sendable {
     mutating func saved(now: BootTime) -> Int64 {
         let milliseconds = now - (waitsSince ?? now)
         let usual = min(milliseconds, lastMilliseconds)
-        (waitsSince, lastMilliseconds) = (nil, milliseconds)
+        waitsSince = nil
+        lastMilliseconds = milliseconds
         return usual > Self.fastMilliseconds ? min(2 * usual, Self.extraDelayMax) : 0
     }
 }

@@ -56,7 +56,9 @@ struct ClockWatch: Sendable {
         firstSeenAt = firstSeenAt ?? now
         clocks = clocks.filter { now - $0.value.seenAt <= Self.memoryMilliseconds }
         var clock = clocks[node] ?? Clock(milliseconds: shown, seenAt: now, isProven: isProven)
-        (clock.milliseconds, clock.seenAt, clock.isProven) = (shown, now, isProven)
+        clock.milliseconds = shown
+        clock.seenAt = now
+        clock.isProven = isProven
         clocks[node] = clock
     }
 

@@ -57,7 +57,8 @@ package struct ClusterState: Hashable, Sendable {
     /// Applies the commands of one log entry. Every node ignores malformed payloads and inapplicable commands alike.
     package mutating func apply(_ payload: [UInt8]) -> [ClusterChange] {
         var changes: [ClusterChange] = []
-        let (formerMembers, formerLevel): ([NodeID: EnrolledMember], FeatureLevel) = (members, featureLevel)
+        let formerMembers: [NodeID: EnrolledMember] = members
+        let formerLevel: FeatureLevel = featureLevel
         for command in ClusterCommand.decode(payload) ?? [] { apply(command, into: &changes) }
         for case .removed(let node) in changes { recordCause(ofRemoving: node) }
         assert(featureLevel >= formerLevel && formerMembers.values.allSatisfy(hasOnlyAdvanced), "the state went back")
@@ -217,7 +218,8 @@ package struct ClusterState: Hashable, Sendable {
         var stored = Stored(
             nextNumber: nextNumber, members: members.values.sorted { $0.number < $1.number }, placement: placement,
             channels: channels.sorted { $0.key.lexicographicallyPrecedes($1.key) })
-        (stored.isPaused, stored.appPauses) = (isPaused, appPauses)
+        stored.isPaused = isPaused
+        stored.appPauses = appPauses
         stored.level = featureLevel
         return Coder.encode(capacity: 128 << 10 + channelBytes) { stored.code(&$0) }
     }
@@ -227,7 +229,8 @@ package struct ClusterState: Hashable, Sendable {
         var stored = Stored(placement: placement)
         guard Coder.decode(bytes, { stored.code(&$0) }) else { return nil }
         featureLevel = stored.level
-        (isPaused, appPauses) = (stored.isPaused, stored.appPauses)
+        isPaused = stored.isPaused
+        appPauses = stored.appPauses
         nextNumber = stored.nextNumber
         placement = stored.placement
         for member in stored.members {

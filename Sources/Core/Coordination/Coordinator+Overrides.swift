@@ -87,7 +87,8 @@ extension Coordinator {
         var nodes = Dictionary(
             uniqueKeysWithValues: situation.present.map { ($0.member.id, row(of: $0, situation, voters)) })
         for shard in 0...Shard.registry where settings.placedOnly?.contains(shard) ?? true {
-            let (entry, goal) = (state.placement[shard], plan[shard])
+            let entry = state.placement[shard]
+            let goal = plan[shard]
             for node in entry.replicas { nodes[node]?.replicas += 1 }
             for node in entry.former where !entry.replicas.contains(node) { nodes[node]?.replicas += 1 }
             for node in goal { nodes[node]?.targetReplicas += 1 }

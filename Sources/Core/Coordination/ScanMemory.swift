@@ -31,7 +31,9 @@ struct ScanMemory: Sendable {
         else { return }
         self = ScanMemory()
         isPaused = key.isPaused
-        (abilities, candidates, layout) = (key.abilities, key.candidates, key.layout)
+        abilities = key.abilities
+        candidates = key.candidates
+        layout = key.layout
     }
 
     func isCalm(_ index: Int, epoch: UInt64) -> Bool { epoch != 0 && calm[index] == epoch }

@@ -131,7 +131,11 @@ struct EventReview {
         // An end clears the timeline anyway.
         event.timeline = report.event == .end ? nil : timeline?.routed
         if let rewrittenPayload { event.payload = rewrittenPayload }
-        if ignoresAudience { (event.user, event.device, event.fallback) = ("", "", false) }
+        if ignoresAudience {
+            event.user = ""
+            event.device = ""
+            event.fallback = false
+        }
         return event
     }
 

@@ -86,7 +86,8 @@ extension Gateway {
         _ principal: Principal, on connection: Connection, client: String, sequence: Int64, now: Moment
     ) -> Bool {
         if let session = sessions.session(of: connection.number) {
-            (session.address, session.role) = (principal.address, principal.role)
+            session.address = principal.address
+            session.role = principal.role
             return true
         }
         // These callers are never told their credit (how many events may await an ack), so grant the maximum. Their
@@ -142,7 +143,9 @@ extension Gateway {
         }
         // A repeated `hello` keeps the session, so that its unanswered requests still count against its credit.
         if let former = sessions.session(of: connection.number), former.credential == principal.credential {
-            (former.address, former.role, former.mustGreet) = (principal.address, role, false)
+            former.address = principal.address
+            former.role = role
+            former.mustGreet = false
             return former
         }
         let session = Session(

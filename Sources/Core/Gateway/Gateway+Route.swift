@@ -150,7 +150,8 @@ extension Gateway {
                 .request(.get(origin: origin, key: get.target.name, instance: get.target.instance))
             }
         case .status(let query):
-            let (key, instance) = (query.target.name, query.target.instance)
+            let key = query.target.name
+            let instance = query.target.instance
             direct(request, .status, call, core.route(key, now: now), core, now: now) { origin in
                 .request(.status(origin: origin, eventID: query.id.bytes, key: key, instance: instance))
             }
@@ -198,7 +199,8 @@ extension Gateway {
             return direct(request, .register(instance: nil), call, core.routeRegistry(now: now), core, now: now) {
                 origin in
                 var input = DeviceTokenInput(registration, app: app, origin: origin)
-                (input.producer, input.tokensMax) = (call.user, limits.deviceTokens)
+                input.producer = call.user
+                input.tokensMax = limits.deviceTokens
                 return .request(isNew ? .registerDevice(input) : .unregisterDevice(input))
             }
         }
@@ -209,7 +211,9 @@ extension Gateway {
                 destination: Destination(kind: .token, app: app, address: registration.token.digits),
                 user: Array(registration.user.utf8), device: Array(registration.device.utf8))
             input.destination.environment = Destination.Environment(registration.environment)
-            (input.producer, input.keysMax, input.tokensMax) = (call.user, limits.names, limits.updateTokens)
+            input.producer = call.user
+            input.keysMax = limits.names
+            input.tokensMax = limits.updateTokens
             input.generation = registration.generation
             input.isOutsideClaim = registration.isOutsideClaim && call.user.isOfPhones
             input.setRun(named: registration.run)

@@ -16,7 +16,8 @@ extension Gateway {
             let detail: String = "A start needs a topic, a user or a device (over ZeroMQ: `topics`, `user`, `device`)"
             return Nack(.badField, sequence: publish.sequence, detail: detail, field: "user")
         }
-        let (access, app) = (settings.access, settings.apps[Int(app)])
+        let access = settings.access
+        let app = settings.apps[Int(app)]
         for user in publish.recipients.map(\.user)
         where !access.allows(user: session.user, role: session.role, app: app, startsFor: user) {
             let name = String(decoding: user, as: UTF8.self)
@@ -49,7 +50,8 @@ extension Gateway {
     /// forwarded. False if the start is for a channel or names no audience.
     func allowsStart(_ publish: Publish, _ user: String) -> Bool {
         guard publish.target.name.kind == .activity, publish.hasAudience else { return false }
-        let (access, app) = (settings.access, publish.target.name.app)
+        let access = settings.access
+        let app = publish.target.name.app
         let topics: [String] = publish.audience?.topics ?? []
         return publish.recipients.allSatisfy { access.allowsForwarded(user: user, app: app, startsFor: $0.user) }
             && topics.allSatisfy { access.allowsForwarded(user: user, app: app, startsTopic: Array($0.utf8)) }

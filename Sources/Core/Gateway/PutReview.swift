@@ -20,13 +20,19 @@ struct PutReview {
     private let start: EventReview?
 
     init(_ publish: Publish, call: PutCall, app: UInt16, linters: AppLinters, nowMilliseconds: WallTime) {
-        (self.publish, self.call) = (publish, call)
+        self.publish = publish
+        self.call = call
         var plain: Publish = publish
-        (plain.put, plain.audience, plain.fallback) = (nil, nil, false)
+        plain.put = nil
+        plain.audience = nil
+        plain.fallback = false
         // The timeline's entries inherit the call's `stale_after_s`, but must not lose the app's to a fixed date.
         if publish.isPutWithStaleDate { plain.lifecycle.staleAfterSeconds = nil }
         event = EventReview(plain, app: app, linters: linters, nowMilliseconds: nowMilliseconds)
-        (plain.event, plain.payload, plain.audience, plain.timeline) = (.start, call.start, publish.audience, nil)
+        plain.event = .start
+        plain.payload = call.start
+        plain.audience = publish.audience
+        plain.timeline = nil
         start =
             call.start.isEmpty ? nil : EventReview(plain, app: app, linters: linters, nowMilliseconds: nowMilliseconds)
     }
@@ -47,7 +53,8 @@ struct PutReview {
         // The owner stores the hashes of what the call shows, not those of its spelling.
         digest.switchSpelling()
         var routed: Publish = event.routed
-        (routed.audience, routed.fallback) = (publish.audience, publish.fallback)
+        routed.audience = publish.audience
+        routed.fallback = publish.fallback
         routed.lifecycle = publish.lifecycle
         routed.put = PutCall(
             digest: digest, start: start?.routed.payload ?? [], attributesType: call.attributesType)

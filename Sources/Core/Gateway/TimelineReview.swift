@@ -16,7 +16,9 @@ final class TimelineReview {
     /// Lints the entries of the event's timeline; nil if the event has no timeline.
     init?(_ publish: Publish, app: UInt16, linters: AppLinters, nowMilliseconds: WallTime) {
         guard let entries = publish.timeline else { return nil }
-        (self.publish, self.entries, now) = (publish, entries, nowMilliseconds)
+        self.publish = publish
+        self.entries = entries
+        now = nowMilliseconds
         let orderFault: Fault? = TimelineEntry.orderFault(
             in: entries, notBefore: publish.notBeforeMilliseconds, now: nowMilliseconds.milliseconds)
         self.orderFault = orderFault
@@ -47,7 +49,8 @@ final class TimelineReview {
                 }
             }
         }
-        let (size, most): (Int, Int) = (entries.reduce(0) { $0 + $1.payload.count }, TimelineEntry.totalBytesMax)
+        let size: Int = entries.reduce(0) { $0 + $1.payload.count }
+        let most: Int = TimelineEntry.totalBytesMax
         guard size > most else { return nil }
         let detail: String =
             "The timeline's payloads have \(size) bytes, and the limit is \(most). Publish fewer entries at once"

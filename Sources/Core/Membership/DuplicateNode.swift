@@ -22,6 +22,8 @@ package struct DuplicateNode: Hashable, Sendable {
     init(_ member: Member, beside control: String, now: BootTime) {
         self.member = member
         self.control = control
-        (since, heardAt, due) = (now, now, now)
+        since = now
+        heardAt = now
+        due = now
     }
 }

@@ -36,8 +36,11 @@ package final class Pipeline {
 
     /// `gatherMilliseconds` is about the delay that spaced turns may add to a request.
     package init(core: NodeCore, gateway: Gateway, gatherMilliseconds: Int64, limits: TurnLimits = TurnLimits()) {
-        (self.core, self.gateway, self.limits) = (core, gateway, limits)
-        (offers, reports) = (OfferFeed(limits), ReportBacklog(perTurnMin: limits.reportsMin))
+        self.core = core
+        self.gateway = gateway
+        self.limits = limits
+        offers = OfferFeed(limits)
+        reports = ReportBacklog(perTurnMin: limits.reportsMin)
         pacer = TurnPacer(TurnSpacing(gatherMilliseconds: gatherMilliseconds, turnsMin: limits.spacedTurnsMin))
     }
 
@@ -171,7 +174,8 @@ package final class Pipeline {
         effects.drain { perform($0, &io, now: now) }
         coreEffects = effects
         offers.dispatch(to: &io, inShortTurns: core.owner.needsShortTurns)  // Dispatch
-        (core.lanesAreFull, core.owner.lanesAreBehind) = (offers.isFull, offers.isBehind)
+        core.lanesAreFull = offers.isFull
+        core.owner.lanesAreBehind = offers.isBehind
         gateway.adjustCredit(waiting: core.owner.backlog)
         performGatewayEffects(&io, now: now)  // Settle: responses and receipts
         let unsent: [UInt64] = io.flush()

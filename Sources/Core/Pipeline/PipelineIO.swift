@@ -16,7 +16,10 @@ package struct ReadStep: Sendable {
     /// Whether more may be waiting.
     package let hasMore: Bool
 
-    package init(cost: Int, hasMore: Bool) { (self.cost, self.hasMore) = (cost, hasMore) }
+    package init(cost: Int, hasMore: Bool) {
+        self.cost = cost
+        self.hasMore = hasMore
+    }
 }
 
 /// Everything outside the core thread, as a `Pipeline` sees it: clocks, sockets, the store and the sending threads.

@@ -15,8 +15,11 @@ package struct CeilingShare: Hashable, Sendable {
     package init(
         app: UInt16, clusterPerSecond: Double, fraction: Double, provider: PushProvider = .apns, members: Int = 1
     ) {
-        (self.provider, self.members) = (provider, members)
-        (self.app, self.clusterPerSecond, self.fraction) = (app, clusterPerSecond, fraction)
+        self.provider = provider
+        self.members = members
+        self.app = app
+        self.clusterPerSecond = clusterPerSecond
+        self.fraction = fraction
     }
 
     /// The requests per second that this node may send.

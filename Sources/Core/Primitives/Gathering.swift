@@ -45,7 +45,8 @@ package struct Gathering: Sendable {
     private var nextTrial = BootTime.distantPast
 
     package init(milliseconds: Int64, measureMilliseconds: Int64 = 100) {
-        (self.milliseconds, self.measureMilliseconds) = (milliseconds, measureMilliseconds)
+        self.milliseconds = milliseconds
+        self.measureMilliseconds = measureMilliseconds
     }
 
     /// Records that a turn has read `count` messages, and may delay the next read by setting `until`. `isAll` says that
@@ -90,6 +91,11 @@ package struct Gathering: Sendable {
     }
 
     private mutating func begin(_ next: Phase, now: BootTime) {
-        (phase, since, messages, earlyMessages, turns, singles) = (next, now, 0, 0, 0, 0)
+        phase = next
+        since = now
+        messages = 0
+        earlyMessages = 0
+        turns = 0
+        singles = 0
     }
 }

@@ -23,7 +23,10 @@
     @usableFromInline var apns: Value
     @usableFromInline var fcm: Value
 
-    @inlinable package init(_ make: (PushProvider) -> Value) { (apns, fcm) = (make(.apns), make(.fcm)) }
+    @inlinable package init(_ make: (PushProvider) -> Value) {
+        apns = make(.apns)
+        fcm = make(.fcm)
+    }
 
     @inlinable package subscript(provider: PushProvider) -> Value {
         get { provider == .apns ? apns : fcm }

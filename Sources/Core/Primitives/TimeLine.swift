@@ -12,7 +12,8 @@ public struct TimeLine<Time: Comparable, Item> {
 
         /// Creates an entry.
         @inlinable public init(item: Item, time: Time) {
-            (self.item, self.time) = (item, time)
+            self.item = item
+            self.time = time
         }
     }
 

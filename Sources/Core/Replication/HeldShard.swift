@@ -36,7 +36,8 @@ final class HeldShard {
     var entry = ShardEntry() {
         didSet {
             sizes?.add(-servedBytes, to: owner)
-            (replicasNeeded, owner) = (entry.replicasNeeded, entry.owner)
+            replicasNeeded = entry.replicasNeeded
+            owner = entry.owner
             sizes?.add(servedBytes, to: owner)
         }
     }

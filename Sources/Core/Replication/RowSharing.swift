@@ -36,7 +36,10 @@ struct SharingSweep {
             left -= max(0, end - position)
             (shard, position) = end < count ? (shard, end) : (shard + 1, 0)
         }
-        if shard == shards.count { (shard, lastStepAt) = (0, now + Self.pauseMilliseconds) }
+        if shard == shards.count {
+            shard = 0
+            lastStepAt = now + Self.pauseMilliseconds
+        }
     }
 }
 

@@ -111,7 +111,10 @@ final class ShardPeer {
     }
 
     func takeSections() -> [ReplicationSection] {
-        defer { (sections, sectionsDue) = ([], .distantFuture) }
+        defer {
+            sections = []
+            sectionsDue = .distantFuture
+        }
         return sections
     }
 
@@ -149,11 +152,23 @@ final class ShardPeer {
     func restart(generation: UInt64) {
         self.generation = generation
         beginStream()
-        (sentSections, messages, bytesUnderWay, probedAt) = (FIFO(), FIFO(), 0, .zero)
+        sentSections = FIFO()
+        messages = FIFO()
+        bytesUnderWay = 0
+        probedAt = .zero
         _ = takeSections()
-        (received, isAcknowledgementDue, lostStream, refused) = (0, false, nil, [:])
-        (toAsk, mayBeUnknown, askAt, askDelay, wanted) = ([], false, .zero, 0, [])
-        (jobs, transfers, rowBytesUnderWay) = (FIFO(), [], 0)
+        received = 0
+        isAcknowledgementDue = false
+        lostStream = nil
+        refused = [:]
+        toAsk = []
+        mayBeUnknown = false
+        askAt = .zero
+        askDelay = 0
+        wanted = []
+        jobs = FIFO()
+        transfers = []
+        rowBytesUnderWay = 0
     }
 }
 

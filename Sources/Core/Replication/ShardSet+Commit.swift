@@ -37,7 +37,8 @@ extension ShardSet {
             shard.stage = .active
             counters.activations += 1
             if shard.mayBeConfirmed { openProgress.active.append(shard.placed) }
-            let (number, epoch) = (shard.number, shard.epoch)
+            let number = shard.number
+            let epoch = shard.epoch
             effects.append(shard.renewal == nil ? .activated(shard: number, epoch: epoch) : .renewed(shard: number))
         } else if let batch {
             effects.append(.committed(shard: shard.number, upTo: batch))

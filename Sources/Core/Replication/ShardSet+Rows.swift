@@ -75,7 +75,10 @@ extension ShardSet {
         finishMerge(of: job.shard)
         var job = job
         // Tombstones that the peer needs may have been dropped since the job was queued.
-        if !job.isWhole, !extends(shard.table, job.from) { (job.isWhole, job.from) = (true, .zero) }
+        if !job.isWhole, !extends(shard.table, job.from) {
+            job.isWhole = true
+            job.from = .zero
+        }
         if job.isWhole { counters.wholeTransfers += 1 }
         let transfer = RowsTransfer(job, of: shard, settings: settings, now: now)
         peer.transfers.append(transfer)
@@ -84,7 +87,8 @@ extension ShardSet {
         guard !job.isForOwner, let member = shard.member(peer) else { return }
         transfer.hasLookalike = member.chunkedTo == transfer.to
         guard transfer.isSent, transfer.chunkCount == 1 else {
-            (member.chunkedTo, member.backlog) = (transfer.to, ChangeBacklog())
+            member.chunkedTo = transfer.to
+            member.backlog = ChangeBacklog()
             return
         }
         // The transfer fits in one chunk, which precedes any later changes, so streaming can begin now.

@@ -118,12 +118,14 @@ extension ShardSet {
     func flushSections(_ peer: ShardPeer, now: BootTime) {
         guard !peer.sections.isEmpty else { return }
         let sections = peer.takeSections()
-        var (first, byteCount) = (0, 0)
+        var first = 0
+        var byteCount = 0
         for index in sections.indices {
             let size = sections[index].messageBytes
             if byteCount + size > settings.messageBytes, index > first {
                 sendSections(Array(sections[first..<index]), byteCount: byteCount, peer: peer, now: now)
-                (first, byteCount) = (index, 0)
+                first = index
+                byteCount = 0
             }
             byteCount += size
         }

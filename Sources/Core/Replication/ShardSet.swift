@@ -79,7 +79,9 @@ package final class ShardSet {
     /// Creates a node's shards from its stored rows. `generation` is the node's own, and distinguishes responses to
     /// this run from those to earlier ones.
     package init(settings: ShardSettings, me: NodeID, generation: UInt64, loaded: LoadedShards = LoadedShards()) {
-        (shards, sizes, spoilt) = (loaded.shards, loaded.sizes, loaded.spoilt)
+        shards = loaded.shards
+        sizes = loaded.sizes
+        spoilt = loaded.spoilt
         self.settings = settings
         self.me = me
         firstStream = (generation & 0x7fff_ffff) << 32
@@ -154,7 +156,9 @@ package final class ShardSet {
     func forgetProgress(of peer: ShardPeer) {
         for shard in led where shard.stage != nil {
             guard let member = shard.member(peer) else { continue }
-            (member.state, member.matched, member.isReported) = (.unknown, 0, false)
+            member.state = .unknown
+            member.matched = 0
+            member.isReported = false
         }
         for merge in merges where merge.peer === peer { finishMerge(of: merge.last.shard) }
         for (number, arrival) in arrivals where arrival.peer === peer { dropArrival(number) }

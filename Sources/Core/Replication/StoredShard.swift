@@ -22,7 +22,8 @@ package enum StoredShard {
 
     /// The write that stores a row or a tombstone.
     static func write(_ row: RowContent, as kind: StoredKind, version: ShardVersion, shard: UInt16) -> StoreWrite {
-        var (version, hasValue) = (version, row.hasValue)
+        var version = version
+        var hasValue = row.hasValue
         let key = key(shard: shard, row)
         let value: [UInt8] = row.storage.withUnsafeBytes { bytes in
             Coder.encode(sealedWith: key, capacity: headerBytes + bytes.count - row.keyCount) { coder in
@@ -55,7 +56,9 @@ package enum StoredShard {
 
     /// Decodes a stored row whose key names a shard; nil if it is malformed or corrupt.
     static func row(kind: StoredKind, key: [UInt8], value: [UInt8]) -> ShardRow? {
-        var (version, hasValue, end) = (ShardVersion.zero, false, 0)
+        var version = ShardVersion.zero
+        var hasValue = false
+        var end = 0
         let isValid = Coder.decode(value, sealedWith: key) { coder in
             codeHeader(&version, &hasValue, &coder)
             if hasValue { coder.skipRest() }

@@ -69,10 +69,12 @@ package enum Base64 {
     static func unpack(_ text: ArraySlice<UInt8>, value: (UInt8) -> UInt8?) -> [UInt8]? {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(text.count * 3 / 4)
-        var (bits, count): (UInt32, UInt32) = (0, 0)
+        var bits: UInt32 = 0
+        var count: UInt32 = 0
         for digit in text {
             guard let value = value(digit) else { return nil }
-            (bits, count) = (bits << 6 | UInt32(value), count + 6)
+            bits = bits << 6 | UInt32(value)
+            count = count + 6
             guard count >= 8 else { continue }
             count -= 8
             bytes.append(UInt8(truncatingIfNeeded: bits >> count))
@@ -83,9 +85,11 @@ package enum Base64 {
     private static func digits(_ bytes: ArraySlice<UInt8>, _ alphabet: Alphabet) -> [UInt8] {
         var text: [UInt8] = []
         text.reserveCapacity((bytes.count + 2) / 3 * 4)
-        var (bits, count): (UInt32, UInt32) = (0, 0)
+        var bits: UInt32 = 0
+        var count: UInt32 = 0
         for byte in bytes {
-            (bits, count) = (bits << 8 | UInt32(byte), count + 8)
+            bits = bits << 8 | UInt32(byte)
+            count = count + 8
             while count >= 6 {
                 count -= 6
                 text.append(alphabet.digit(for: UInt8(truncatingIfNeeded: bits >> count) & 63))

@@ -57,7 +57,8 @@ public struct SavedText: Sendable {
 
     /// The first lookalike on the given line, or in the whole text.
     public func lookalike(onLine wanted: Int? = nil) -> Lookalike? {
-        var (line, column): (Int, Int) = (1, 0)
+        var line: Int = 1
+        var column: Int = 0
         for scalar in string.unicodeScalars {
             (line, column) = scalar == "\n" ? (line + 1, 0) : (line, column + 1)
             guard line == wanted ?? line, let (name, ascii) = Self.substitute(for: scalar) else { continue }

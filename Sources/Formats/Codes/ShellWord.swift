@@ -10,7 +10,8 @@ public enum ShellWord {
         if text.unicodeScalars.contains(where: isLostInPrint) { return spelledOut(text) }
         // Work on bytes, as a shell does: to Swift, a quote followed by a combining mark is a different character. A
         // backslash also goes outside the quotes, because fish treats it as an escape inside them.
-        let (quote, backslash) = (UInt8(ascii: "'"), UInt8(ascii: "\\"))
+        let quote = UInt8(ascii: "'")
+        let backslash = UInt8(ascii: "\\")
         let bytes: [UInt8] = text.utf8.flatMap {
             $0 == quote || $0 == backslash ? [quote, backslash, $0, quote] : [$0]
         }

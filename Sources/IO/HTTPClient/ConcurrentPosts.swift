@@ -12,7 +12,9 @@ package struct PostTarget: Sendable {
     /// `caFile` is the path of a PEM file of trusted authorities, or empty to use the system's.
     package init(url: String, caFile: String, timeoutMilliseconds: Int) {
         HTTPEndpoint.library
-        (self.url, self.caFile, self.timeoutMilliseconds) = (url, caFile, timeoutMilliseconds)
+        self.url = url
+        self.caFile = caFile
+        self.timeoutMilliseconds = timeoutMilliseconds
     }
 
     /// Sends requests through an HTTP proxy. `credentials` are `USER:PASSWORD`, not percent-encoded.
@@ -100,7 +102,8 @@ package final class ConcurrentPosts<Tag> {
     }
 
     private func result(of handle: UnsafeMutableRawPointer, _ code: CURLcode) -> PostResult {
-        let (status, proxyStatus): (Int, Int) = (crl_curl_status(handle), crl_curl_proxy_status(handle))
+        let status: Int = crl_curl_status(handle)
+        let proxyStatus: Int = crl_curl_proxy_status(handle)
         // A final HTTP status counts as the result, even if the transfer failed later, while reading the body.
         guard status < 200 else {
             return PostResult(

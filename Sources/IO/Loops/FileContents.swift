@@ -32,7 +32,9 @@ package struct FileContents {
         }
         isTruncated = bytes.count > bytesMax
         self.bytes = Array(bytes.prefix(bytesMax))
-        (mode, owner, group) = (status.st_mode, status.st_uid, status.st_gid)
+        mode = status.st_mode
+        owner = status.st_uid
+        group = status.st_gid
     }
 
     /// Whether the permissions are strict enough for a secret key.

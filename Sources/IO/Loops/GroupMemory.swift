@@ -4,7 +4,10 @@ package struct GroupMemory: Hashable, Sendable {
     package let used: Int
     package let limit: Int
 
-    package init(used: Int, limit: Int) { (self.used, self.limit) = (used, limit) }
+    package init(used: Int, limit: Int) {
+        self.used = used
+        self.limit = limit
+    }
 
     /// The cgroup with the least free memory, among the process's own and its ancestors. Nil if none has a limit.
     package static var current: GroupMemory? { tightest(read: ProcessMemory.read) }

@@ -6,7 +6,9 @@ package struct HostMemory: Hashable, Sendable {
     package let throttledAbove: Int?
 
     package init(available: Int, total: Int, throttledAbove: Int? = nil) {
-        (self.available, self.total, self.throttledAbove) = (available, total, throttledAbove)
+        self.available = available
+        self.total = total
+        self.throttledAbove = throttledAbove
     }
 
     init?(read: @escaping (String) -> String?) {

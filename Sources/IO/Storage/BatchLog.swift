@@ -68,7 +68,9 @@ final class BatchLog {
             throw Fault(.storageCorrupt, "a batch number is out of range", at: database.path)
         }
         sweptBytes = min(max(0, Int(try database.integer("SELECT bytes FROM swept"))), size)
-        (sweptUpTo, newest, bytes) = (swept, last, size)
+        sweptUpTo = swept
+        newest = last
+        bytes = size
         try checkCount()
     }
 
@@ -145,7 +147,8 @@ final class BatchLog {
     /// Counts what `load` would return, from the keys of about `sampleBytes` of the log.
     func census(sampleBytes: Int = 8 << 20) throws(Fault) -> StoreCensus {
         let rate: Int = 1 + bytes / sampleBytes
-        var (census, seen) = (StoreCensus(), SeenNames())
+        var census = StoreCensus()
+        var seen = SeenNames()
         try backwards.bind(1, newest)
         defer { backwards.reset() }
         while try backwards.step() {
@@ -205,12 +208,14 @@ final class BatchLog {
     /// batch copied, or `number` if there was none.
     func copy(after number: Int64, to other: BatchLog) throws(Fault) -> Int64 {
         let forwards = try database.prepare("SELECT entries FROM batches WHERE number > \(number) ORDER BY number")
-        var (last, size): (Int64, Int) = (number, 0)
+        var last: Int64 = number
+        var size: Int = 0
         while size < sliceBytes, last < newest {
             guard try forwards.step(), let entries = forwards.bytes(0) else {
                 throw Fault(.storageCorrupt, "a batch after \(number) is missing", at: database.path)
             }
-            (last, size) = (last + 1, size + entries.count)
+            last = last + 1
+            size = size + entries.count
             try other.put(entries, as: last)
         }
         return last
@@ -218,7 +223,8 @@ final class BatchLog {
 
     private func finish(_ walk: Sweep) throws(Fault) {
         try database.execute("UPDATE swept SET up_to = \(walk.newest), bytes = \(walk.keptBytes)")
-        (sweptUpTo, sweptBytes) = (walk.newest, walk.keptBytes)
+        sweptUpTo = walk.newest
+        sweptBytes = walk.keptBytes
     }
 
     private func nextSlice(_ walk: inout Sweep) throws(Fault) -> Slice {
@@ -226,7 +232,8 @@ final class BatchLog {
         try backwards.bind(1, walk.next)
         defer { backwards.reset() }
         while slice.bytes < sliceBytes, try backwards.step() {
-            let (number, size) = (backwards.integer(0), backwards.view(1).count)
+            let number = backwards.integer(0)
+            let size = backwards.view(1).count
             guard number > 0, number <= slice.numbers?.lowerBound ?? walk.next else {
                 throw Fault(.storageCorrupt, "batch \(number) is out of order", at: database.path)
             }

@@ -40,7 +40,9 @@ struct FilePathCheck {
     /// and later give the file's next write a finer timestamp, and flushing the changed inode makes a commit take 50 %
     /// longer.
     private static func look(_ path: String) -> (identity: Identity, size: UInt64)? {
-        var (device, number, size): (UInt64, UInt64, UInt64) = (0, 0, 0)
+        var device: UInt64 = 0
+        var number: UInt64 = 0
+        var size: UInt64 = 0
         guard crl_file_identity(path, &device, &number, &size) == 0 else { return nil }
         return (Identity(device: device, number: number), size)
     }

@@ -30,7 +30,9 @@ final class FreshCopy {
         try database.execute("PRAGMA synchronous = FULL")
         try DatabaseSchema.prepare(database, settings)
         target = try BatchLog(database, sliceBytes: settings.sliceBytes)
-        (self.database, self.source, copiedUpTo) = (database, source, source.newest)
+        self.database = database
+        self.source = source
+        copiedUpTo = source.newest
         sweep = BatchLog.Sweep(newest: source.newest, next: source.newest, dropsRemovals: true)
     }
 

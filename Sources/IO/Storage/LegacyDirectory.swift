@@ -39,7 +39,8 @@ package final class LegacyDirectory {
 
     /// Opens and locks each of `paths` that holds a 0.1 database. Paths that lead to the same directory count once.
     package static func all(at paths: [String]) throws(Fault) -> [LegacyDirectory] {
-        var (seen, status): (Set<[UInt]>, stat) = ([], stat())
+        var seen: Set<[UInt]> = []
+        var status = stat()
         let distinct = paths.filter { stat($0, &status) == 0 && seen.insert([status.st_dev, status.st_ino]).inserted }
         return try distinct.filter(exists).map(LegacyDirectory.init)
     }

@@ -6,7 +6,10 @@ package struct StoreCensus: Hashable, Sendable {
         /// Their size on disk.
         package var bytes: Int
 
-        package init(rows: Int = 0, bytes: Int = 0) { (self.rows, self.bytes) = (rows, bytes) }
+        package init(rows: Int = 0, bytes: Int = 0) {
+            self.rows = rows
+            self.bytes = bytes
+        }
     }
 
     package private(set) var kinds: [UInt8: Tally]

@@ -28,7 +28,8 @@ final class StoreFile {
         try DirectoryLock.makeDirectory(directory)
         lock = try DirectoryLock(directory: directory)
         if let name { try DirectoryName.claim(directory, for: name) }
-        (self.directory, self.settings) = (directory, settings)
+        self.directory = directory
+        self.settings = settings
         unlink(FreshCopy.path(in: directory))
         let loss = LossCheck(directory: directory, settings: settings)
         try loss.checkFiles()
@@ -87,7 +88,8 @@ final class StoreFile {
         try syncDirectory()
         let reopened = try Database(path: path)
         try Self.configure(reopened, settings)
-        (batches, database) = (try BatchLog(reopened, sliceBytes: settings.sliceBytes), reopened)
+        batches = try BatchLog(reopened, sliceBytes: settings.sliceBytes)
+        database = reopened
         pathChecks = (try FilePathCheck(path), try FilePathCheck(path + "-wal"))
         if let failure { throw failure }
     }

@@ -92,18 +92,24 @@ actor WebLoop {
             apiServers = try Self.serve(
                 listener, try Self.identity(settings), poller, .api, handler: ReadySite(probes, beside: site))
             counts = listener.counts
-            (api, apiPort) = (site as? APISite, listener.port)
+            api = site as? APISite
+            apiPort = listener.port
         } else {
-            (api, apiServers, apiPort, counts) = (nil, [], nil, nil)
+            api = nil
+            apiServers = []
+            apiPort = nil
+            counts = nil
         }
         if let place = settings.probes {
             var limits = HTTPServer.Limits()
-            (limits.connections, limits.connectionsPerAddress) = (64, 16)
+            limits.connections = 64
+            limits.connectionsPerAddress = 16
             let listener = HTTPListener(try place.listen(), limits)
             probeServers = try Self.serve(listener, nil, poller, .probes, handler: probes)
             probePort = listener.port
         } else {
-            (probeServers, probePort) = ([], nil)
+            probeServers = []
+            probePort = nil
         }
     }
 

@@ -18,12 +18,14 @@ public final class WebService: Sendable {
 
     /// Opens the ports. No request is served before `start`.
     public init(_ settings: WebSettings, _ node: ListenerNode) throws(Fault) {
-        (asked, credentials) = (node.asked, node.credentials)
+        asked = node.asked
+        credentials = node.credentials
         var listener: HTTPListener?
         if let place = settings.api { listener = HTTPListener(try place.listen(), settings.limits) }
         loop = try WebLoop(settings, node, listener: listener)
         guard let phones = settings.phones, let own = settings.ofPhoneListener else {
-            (phoneLoops, phoneIntake) = ([], nil)
+            phoneLoops = []
+            phoneIntake = nil
             return
         }
         let shared = HTTPListener(try phones.place.listen(), own.limits)
@@ -68,7 +70,8 @@ public final class WebService: Sendable {
             guard trial.api != nil, let files = trial.identityFiles else { continue }
             // Only starting a server validates the TLS files. Use a free port, since a node may hold the real one.
             trial.phones = nil
-            (trial.api, trial.probes) = (WebSettings.Place(host: "127.0.0.1", port: 0), nil)
+            trial.api = WebSettings.Place(host: "127.0.0.1", port: 0)
+            trial.probes = nil
             do throws(Fault) { _ = try WebService(trial, nobody) } catch {
                 let namesFile = error.place == files.certificate || error.place == files.key
                 throw namesFile ? error : Fault(error.code, error.detail, at: files.certificate)

@@ -11,7 +11,10 @@ public struct WebSettings: Sendable {
         public let port: UInt16
 
         /// Creates an address to listen on.
-        public init(host: String, port: UInt16) { (self.host, self.port) = (host, port) }
+        public init(host: String, port: UInt16) {
+            self.host = host
+            self.port = port
+        }
     }
 
     /// The listener for phones, with the limits of each device.
@@ -29,7 +32,9 @@ public struct WebSettings: Sendable {
         package var identityFiles: (certificate: String, key: String)?
 
         package init(_ place: Place, requestsPerMinute: Int, tokensPerDay: Int) {
-            (self.place, self.requestsPerMinute, self.tokensPerDay) = (place, requestsPerMinute, tokensPerDay)
+            self.place = place
+            self.requestsPerMinute = requestsPerMinute
+            self.tokensPerDay = tokensPerDay
         }
     }
 
@@ -52,7 +57,10 @@ public struct WebSettings: Sendable {
     package var ofPhoneListener: WebSettings? {
         guard let phones else { return nil }
         var own = WebSettings()
-        (own.api, own.identityFiles, own.limits, own.tokens) = (phones.place, phones.identityFiles, limits, [])
+        own.api = phones.place
+        own.identityFiles = phones.identityFiles
+        own.limits = limits
+        own.tokens = []
         // Idle connections get no protection from eviction here, because a phone seldom sends another request.
         own.limits.protectsIdle = false
         return own

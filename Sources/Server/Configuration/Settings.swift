@@ -72,7 +72,8 @@ public struct Settings: Sendable, Hashable {
         }
         return cluster.seedEndpoints.filter { node($0.name) == nil }.map { seed in
             var other: NodeSettings = model
-            (other.name, other.advertiseHost) = (seed.name, seed.control.host)
+            other.name = seed.name
+            other.advertiseHost = seed.control.host
             other.advertiseAs = model.portsShifted(by: seed.control.port - control.port)
             return other
         }

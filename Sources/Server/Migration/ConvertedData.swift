@@ -25,7 +25,8 @@ package struct ConvertedData {
         if old.corruptRows > 0 { losses.append("\(old.corruptRows) rows are corrupt") }
 
         let target = try OfflineImport(settings, node, wallMilliseconds: wallMilliseconds)
-        var (records, audiences): ([TransferRecord], [TransferRecord]) = ([], [])
+        var records: [TransferRecord] = []
+        var audiences: [TransferRecord] = []
         for record in old.channels.values.map(TransferRecord.channel) + old.records {
             let (type, app) = Self.describe(record)
             guard let index = settings.core.apps.firstIndex(of: app) else {

@@ -15,23 +15,29 @@ struct LegacyEvent {
         let layout = row.byte()
         row.require(layout == 3 || layout == 4)
         row.skip(8)
-        (event.version, originalSequence, event.instance, event.timestamp) = (
-            row.read(), row.read(), row.read(), row.read()
-        )
+        event.version = row.read()
+        originalSequence = row.read()
+        event.instance = row.read()
+        event.timestamp = row.read()
         // The kind of event and the payload's layout are skipped, because the import derives them.
         row.skip(1)
-        (event.important, event.mayBeSent, event.priority) = (row.byte() != 0, row.byte() != 0, row.byte())
+        event.important = row.byte() != 0
+        event.mayBeSent = row.byte() != 0
+        event.priority = row.byte()
         row.optional(&event.revision)
         row.optional(&event.notBefore)
         row.optional(&event.expiresAt)
-        (event.acceptedAt, event.id, event.producer) = (row.read(), row.string(), row.string())
+        event.acceptedAt = row.read()
+        event.id = row.string()
+        event.producer = row.string()
         row.skip(9)
         event.payload = row.string()
         readRecent(&row)
         guard layout == 4 else { return }
         isPushToStart = true
         row.skip(2)
-        (event.user, event.device) = (row.string(), row.string())
+        event.user = row.string()
+        event.device = row.string()
         row.skipList(of: 1)
         row.skip(1)
         event.fallback = row.byte() != 0
@@ -41,7 +47,9 @@ struct LegacyEvent {
     mutating func readSettlement(_ row: inout Coder) {
         row.version(1)
         for _ in 0..<row.byte() {
-            let (version, code, reason): (UInt64, UInt8, [UInt8]) = (row.read(), row.byte(), row.string())
+            let version: UInt64 = row.read()
+            let code: UInt8 = row.byte()
+            let reason: [UInt8] = row.string()
             guard let index = recent.firstIndex(where: { $0.version == version }) else { continue }
             recent[index].outcome = Self.outcome(code)
             recent[index].reason = String(decoding: reason, as: UTF8.self)
@@ -53,7 +61,8 @@ struct LegacyEvent {
     func event(among recent: [TransferRecord.RecentEvent], intended: UInt64) -> TransferRecord.Event {
         var event = event
         if let entry = recent.first(where: { $0.version == event.version }) {
-            (event.outcome, event.reason) = (entry.outcome, entry.reason)
+            event.outcome = entry.outcome
+            event.reason = entry.reason
         }
         event.mayBeSent = event.mayBeSent || intended >= originalSequence
         return event
@@ -62,13 +71,16 @@ struct LegacyEvent {
     private mutating func readRecent(_ row: inout Coder) {
         let count = row.byte()
         guard count > 0 else { return }
-        let (version, instance): (UInt64, UInt32) = (row.read(), row.read())
+        let version: UInt64 = row.read()
+        let instance: UInt32 = row.read()
         for _ in 0..<count {
-            var (entry, distance) = (TransferRecord.RecentEvent(), UInt64(0))
+            var entry = TransferRecord.RecentEvent()
+            var distance = UInt64(0)
             entry.idHash = row.read()
             let flags = row.byte()
             row.scaled(&distance)
-            (entry.version, entry.outcome) = (version &- distance, Self.outcome(flags & 0x3F))
+            entry.version = version &- distance
+            entry.outcome = Self.outcome(flags & 0x3F)
             entry.instance = flags & 0x40 == 0 ? instance : row.read()
             if flags & 0x80 != 0 {
                 entry.reason = String(decoding: row.readBytes(limit: 255, prefix: .oneByte), as: UTF8.self)

@@ -26,7 +26,8 @@ struct LegacyLog {
 
     private mutating func readSnapshot(_ row: inout Coder) {
         row.version(1)
-        (last.index, last.term) = (row.read(), row.read())
+        last.index = row.read()
+        last.term = row.read()
         let voterBytes: UInt32 = row.read()
         row.skip(Int(voterBytes) + 3)
         for _ in 0..<row.short() {

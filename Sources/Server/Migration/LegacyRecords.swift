@@ -61,7 +61,8 @@ struct LegacyRecords {
     }
 
     private mutating func addChannel(_ name: [UInt8], _ row: [UInt8]) {
-        var (channel, state) = (TransferRecord.Channel(), ChannelState.live)
+        var channel = TransferRecord.Channel()
+        var state = ChannelState.live
         let key: Key? = read(row) { row in
             row.skip(1)
             row.choice(&channel.storage)
@@ -86,14 +87,16 @@ struct LegacyRecords {
             return row.read() as UInt64
         }
         var state = TransferRecord.State()
-        (state.key, state.recent) = (key, newest.recent)
+        state.key = key
+        state.recent = newest.recent
         state.newest = newest.event(among: newest.recent, intended: intent ?? 0)
         state.previous = previous?.event(among: newest.recent, intended: intent ?? 0)
         let earlierStart = previous?.isPushToStart == true ? state.previous.take() : nil
         records.append(.state(state))
         if let start = newest.isPushToStart ? state.newest : earlierStart, start.instance == state.newest.instance {
             var audience = TransferRecord.Audience()
-            (audience.key, audience.event) = (key, start)
+            audience.key = key
+            audience.event = start
             records.append(.audience(audience))
         }
         return state
@@ -108,30 +111,46 @@ struct LegacyRecords {
         token.digits = row.string()
         let layout = row.byte()
         guard let key = Key(nameBytes: row.string()) else { return nil }
-        (token.key, token.instance, token.registeredAt, token.user) = (key, row.read(), row.read(), row.string())
-        if layout == 2 { (token.device, token.quarantine) = (row.string(), quarantine(row.byte())) }
+        token.key = key
+        token.instance = row.read()
+        token.registeredAt = row.read()
+        token.user = row.string()
+        if layout == 2 {
+            token.device = row.string()
+            token.quarantine = quarantine(row.byte())
+        }
         return token
     }
 
     private static func start(_ row: inout Coder) -> TransferRecord.Start? {
-        var (start, state) = (TransferRecord.Start(), StartState.unknown)
+        var start = TransferRecord.Start()
+        var state = StartState.unknown
         guard let key = Key(nameBytes: row.string()) else { return nil }
-        (start.key, start.user, start.device) = (key, row.string(), row.string())
+        start.key = key
+        start.user = row.string()
+        start.device = row.string()
         row.version(1)
         start.instance = row.read()
         row.choice(&state)
-        (start.since, start.reason) = (row.read(), String(decoding: row.string(), as: UTF8.self))
-        (start.state, start.marks) = ((state == .sending ? .unknown : state).name, state.impliedMarks)
+        start.since = row.read()
+        start.reason = String(decoding: row.string(), as: UTF8.self)
+        start.state = (state == .sending ? .unknown : state).name
+        start.marks = state.impliedMarks
         return start
     }
 
     private static func deviceToken(_ row: inout Coder) -> (TransferRecord.Device, TransferRecord.DeviceToken)? {
-        var (device, token) = (TransferRecord.Device(), TransferRecord.DeviceToken())
+        var device = TransferRecord.Device()
+        var token = TransferRecord.DeviceToken()
         device.app = String(decoding: row.string(), as: UTF8.self)
-        (device.user, device.device) = (row.string(), row.string())
-        (token.isStart, token.attributesType) = (row.byte() == 3, row.string())
+        device.user = row.string()
+        device.device = row.string()
+        token.isStart = row.byte() == 3
+        token.attributesType = row.string()
         row.version(1)
-        (token.digits, token.registeredAt, token.quarantine) = (row.string(), row.read(), quarantine(row.byte()))
+        token.digits = row.string()
+        token.registeredAt = row.read()
+        token.quarantine = quarantine(row.byte())
         return (device, token)
     }
 

@@ -23,7 +23,8 @@ final class OfflineImport {
 
     init(_ settings: NodeCoreSettings, _ node: NodeDescription, wallMilliseconds: Int64) throws(Fault) {
         var settings = settings
-        (settings.voters, settings.seeds) = ([node.name], [])
+        settings.voters = [node.name]
+        settings.seeds = []
         now = Moment(wallMilliseconds: wallMilliseconds, bootMilliseconds: 1_000)
         core = NodeCore(settings: settings, description: node, random: .random(in: 0...UInt64.max))
         let random: [UInt8] = (0..<64).map { _ in .random(in: 0...255) }

@@ -206,7 +206,8 @@ actor CoreLoop {
     {
         io.documents.clearCache()
         return reloader.finishReading(number, reading, report) { keys in
-            let (settings, rules) = (reloader.settings, reloader.gatewaySettings)
+            let settings = reloader.settings
+            let rules = reloader.gatewaySettings
             handle.didReload(settings)
             pipeline.gateway.use(rules)
             pipeline.useMailboxes(capacity: settings.limits.dispatchQueue)

@@ -144,7 +144,8 @@ public struct ClusterHealth: Sendable {
             return
         }
         for found in Self.conditions(toldBy: status) {
-            let (code, about) = (found.code, found.about)
+            let code = found.code
+            let about = found.about
             if code == .nodeSilent, !responses.contains(where: { $0.name == about }) {
                 add(
                     HealthCondition(
@@ -203,7 +204,9 @@ public struct ClusterHealth: Sendable {
     /// The health conditions listed in one node's status document.
     package static func conditions(toldBy status: StatusReport) -> [HealthCondition] {
         (status.cluster?.conditions ?? []).map { found in
-            let (id, about, text): (String, String, String) = (found.codeID, found.about, found.text)
+            let id: String = found.codeID
+            let about: String = found.about
+            let text: String = found.text
             if let code = Code.named(id) {
                 var condition = HealthCondition(code, about: about, text)
                 condition.remedy = found.action
@@ -337,7 +340,10 @@ public struct ClusterHealth: Sendable {
     /// Checks that every shard is served and has all its replicas. Gaps that an unreachable node explains are not
     /// reported again.
     private mutating func checkShards(_ responses: [NodeResponse], _ silent: [String]) {
-        var (owned, total, short, wanted): (Int64, Int64, Int64, Int64) = (0, 0, 0, 0)
+        var owned: Int64 = 0
+        var total: Int64 = 0
+        var short: Int64 = 0
+        var wanted: Int64 = 0
         var explained: Int64 = 0
         let links = conditions.filter { Self.betweenTwo.contains($0.code) }.map { Set(Self.ends(of: $0)) }
         let stranded = conditions.filter { $0.code == .nodeStranded }.map(\.about)

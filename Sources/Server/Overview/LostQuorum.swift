@@ -28,7 +28,9 @@ enum LostQuorum {
 
         init?(_ response: NodeResponse) {
             guard let status = response.status, let cluster = status.cluster else { return nil }
-            (name, self.cluster, members) = (response.name, cluster, status.members)
+            name = response.name
+            self.cluster = cluster
+            members = status.members
         }
 
         var progress: (term: Int64, index: Int64) {

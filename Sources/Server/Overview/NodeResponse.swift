@@ -15,7 +15,8 @@ public struct NodeResponse: Sendable {
 
     /// Creates a response from a node's name and result.
     public init(name: String, result: Result<JSONValue, Fault>) {
-        (self.name, self.result) = (name, result)
+        self.name = name
+        self.result = result
         status = (try? result.get()).map { StatusReport(json: $0) }
     }
 

@@ -23,7 +23,10 @@ public struct TraceStep: Equatable, Sendable {
 
     /// Makes a step.
     public init(stage: String, node: String, atMilliseconds: Int64, text: String) {
-        (self.stage, self.node, self.atMilliseconds, self.text) = (stage, node, atMilliseconds, text)
+        self.stage = stage
+        self.node = node
+        self.atMilliseconds = atMilliseconds
+        self.text = text
     }
 
     /// The steps of all nodes, sorted by time and then by stage. Each time is from that node's own clock.
@@ -33,7 +36,9 @@ public struct TraceStep: Equatable, Sendable {
             return report.steps.map { step in
                 var found = TraceStep(
                     stage: step.stage, node: report.node ?? response.name, atMilliseconds: step.time, text: step.text)
-                (found.key, found.keyHash, found.headers) = (step.key, step.keyHash, step.identifiers)
+                found.key = step.key
+                found.keyHash = step.keyHash
+                found.headers = step.identifiers
                 return found
             }
         }

@@ -37,7 +37,8 @@ public final class LocalCluster {
         directory = try TemporaryDirectory.make()
         let count = min(max(options.nodes, 1), Settings.defaultNodesMax)
         let ports = try FreePorts.choose(5 * count + 2)
-        (sendPort, managePort) = (ports[5 * count], ports[5 * count + 1])
+        sendPort = ports[5 * count]
+        managePort = ports[5 * count + 1]
         nodes = []
         for number in 1...count {
             let place = options.places["n\(number)"] ?? Place()

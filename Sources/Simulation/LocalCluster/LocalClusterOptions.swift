@@ -11,7 +11,9 @@ extension LocalCluster {
 
         /// A place; by default the loopback address and nothing before the program.
         public init(host: String = "127.0.0.1", prefix: [String] = [], variables: [String: String] = [:]) {
-            (self.host, self.prefix, self.variables) = (host, prefix, variables)
+            self.host = host
+            self.prefix = prefix
+            self.variables = variables
         }
     }
 

@@ -42,7 +42,8 @@ package final class ChunkReader {
         guard let highByte else { return bytes }
         partial += bytes
         var units: [UInt16] = stride(from: 0, to: partial.count - 1, by: 2).map { (index: Int) -> UInt16 in
-            let (high, low): (UInt8, UInt8) = (partial[index + highByte], partial[index + 1 - highByte])
+            let high: UInt8 = partial[index + highByte]
+            let low: UInt8 = partial[index + 1 - highByte]
             return UInt16(high) << 8 | UInt16(low)
         }
         if !bytes.isEmpty, units.last.map(UTF16.isLeadSurrogate) == true { units.removeLast() }

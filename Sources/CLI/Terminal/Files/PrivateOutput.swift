@@ -11,9 +11,11 @@ package final class PrivateOutput {
     package init(_ given: String) throws(Fault) {
         var status = stat()
         if given == "-" || given == "/dev/stdout" {
-            (path, descriptor) = ("standard output", dup(1))
+            path = "standard output"
+            descriptor = dup(1)
         } else if stat(given, &status) == 0, status.st_mode & mode_t(S_IFMT) != mode_t(S_IFREG) {
-            (path, descriptor) = (given, crl_open(given, O_WRONLY | O_CLOEXEC, 0))
+            path = given
+            descriptor = crl_open(given, O_WRONLY | O_CLOEXEC, 0)
         } else {
             let target = realpath(given, nil)
             defer { free(target) }

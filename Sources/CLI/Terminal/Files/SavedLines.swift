@@ -23,7 +23,8 @@ package struct SavedLines {
 
     /// `read` returns the next piece of the text in UTF-8, and an empty one at the end.
     package init(bytesMax: Int, read: @escaping () throws(Fault) -> [UInt8]) {
-        (self.bytesMax, self.read) = (bytesMax, read)
+        self.bytesMax = bytesMax
+        self.read = read
     }
 
     /// Nil at the end.

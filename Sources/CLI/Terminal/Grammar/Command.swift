@@ -18,8 +18,12 @@ public struct CommandArgument: Sendable, Hashable {
         _ name: String, _ help: String, optional: Bool = false, repeated: Bool = false, path: Bool = false,
         words: [String] = []
     ) {
-        (self.name, self.help, self.words) = (name, help, words)
-        (isOptional, isRepeated, isPath) = (optional, repeated, path)
+        self.name = name
+        self.help = help
+        self.words = words
+        isOptional = optional
+        isRepeated = repeated
+        isPath = path
     }
 }
 
@@ -32,7 +36,8 @@ public struct CommandExample: Sendable, Hashable {
 
     /// Makes an example.
     public init(_ line: String, _ does: String) {
-        (self.line, self.does) = (line, does)
+        self.line = line
+        self.does = does
     }
 }
 
@@ -56,8 +61,12 @@ public struct Command: Sendable, Hashable {
         _ name: String, _ summary: String, details: String = "", arguments: [CommandArgument] = [],
         options: [CommandOption] = [], examples: [CommandExample]
     ) {
-        (self.name, self.summary, self.details) = (name, summary, details)
-        (self.arguments, self.options, self.examples) = (arguments, options, examples)
+        self.name = name
+        self.summary = summary
+        self.details = details
+        self.arguments = arguments
+        self.options = options
+        self.examples = examples
     }
 
     /// The words of the name: one or two.

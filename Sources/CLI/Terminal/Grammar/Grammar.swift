@@ -26,8 +26,12 @@ public struct Grammar: Sendable {
         program: String, summary: String, examples: [CommandExample], globals: [CommandOption],
         groups: [(title: String, commands: [Command])]
     ) {
-        (self.program, self.summary, self.examples) = (program, summary, examples)
-        (self.globals, self.groups, commands) = (globals, groups, groups.flatMap(\.commands))
+        self.program = program
+        self.summary = summary
+        self.examples = examples
+        self.globals = globals
+        self.groups = groups
+        commands = groups.flatMap(\.commands)
     }
 
     /// The first words of all commands, without repetition.

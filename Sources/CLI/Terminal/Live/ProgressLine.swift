@@ -10,7 +10,9 @@ public struct ProgressLine: Sendable {
 
     /// Begins at `milliseconds` of a clock that never steps.
     public init(_ label: String, isTerminal: Bool, at milliseconds: Int64) {
-        (self.label, self.isTerminal, start) = (label, isTerminal, milliseconds)
+        self.label = label
+        self.isTerminal = isTerminal
+        start = milliseconds
     }
 
     /// The text to write now, or nil. `total` may be unknown.

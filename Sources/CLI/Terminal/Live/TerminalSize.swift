@@ -9,12 +9,14 @@ public struct TerminalSize: Sendable, Hashable {
 
     /// Makes a size.
     public init(rows: Int, columns: Int) {
-        (self.rows, self.columns) = (rows, columns)
+        self.rows = rows
+        self.columns = columns
     }
 
     /// What the terminal says; 24 × 80 when it does not.
     public static func current(_ descriptor: Int32) -> TerminalSize {
-        var (rows, columns): (UInt16, UInt16) = (0, 0)
+        var rows: UInt16 = 0
+        var columns: UInt16 = 0
         guard crl_terminal_size(descriptor, &rows, &columns) == 0, rows > 0, columns > 0 else {
             return TerminalSize(rows: 24, columns: 80)
         }

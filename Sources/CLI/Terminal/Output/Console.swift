@@ -30,7 +30,8 @@ public struct Console: Sendable {
         }
         self.format = format
         self.whenLost = whenLost
-        (self.output, self.diagnostics) = (output, diagnostics)
+        self.output = output
+        self.diagnostics = diagnostics
         isTerminal = ColourPolicy.isTerminal(output)
         diagnosticsAreTerminal = ColourPolicy.isTerminal(diagnostics)
         self.painter = painter(isTerminal)

@@ -35,7 +35,8 @@ private struct CommandLineReader {
     private var rest: ArraySlice<String> = []
 
     init(grammar: Grammar, environment: [String: String]) {
-        (self.grammar, self.environment) = (grammar, environment)
+        self.grammar = grammar
+        self.environment = environment
     }
 
     mutating func read(_ arguments: [String]) throws(Fault) -> CommandLineRequest {

@@ -71,13 +71,15 @@ enum LogCommand {
     )
         -> ExitStatus
     {
-        var (query, report): (LogQuery, LogReport) = (first, start)
+        var query: LogQuery = first
+        var report: LogReport = start
         while console.write(report.entries.map { LogTable.line($0, isJSON: console.format == .json) }.joined()) {
             Clock.sleep(milliseconds: pollMilliseconds)
             let known: [LogReport.Gap] = report.missing
             // The status renews the list of members, so that a node is asked again when it returns.
             if !known.isEmpty { _ = connections.ask(.status) }
-            (query.cursor, query.limit) = (report.cursor, LogQuery.limitMax)
+            query.cursor = report.cursor
+            query.limit = LogQuery.limitMax
             report = LogReport(query, merging: connections.ask(log: query).map { ($0.name, $0.result) })
             for gap in report.missing where !known.contains(gap) { console.say(gap.sentence) }
             if !known.isEmpty, report.missing.isEmpty { console.say("All nodes respond again.") }
@@ -95,10 +97,15 @@ enum LogCommand {
             return text
         }
         var query = LogQuery()
-        (query.since, query.until) = (try time("since", invocation, now: now), try time("until", invocation, now: now))
-        (query.app, query.prefix, query.user) = (try text("app"), try text("prefix"), try text("user"))
-        (query.producer, query.reason) = (try text("producer"), try text("reason"))
-        (query.kind, query.wantsFailures) = (LogQuery.Kind(rawValue: try text("kind")), invocation.flag("failed"))
+        query.since = try time("since", invocation, now: now)
+        query.until = try time("until", invocation, now: now)
+        query.app = try text("app")
+        query.prefix = try text("prefix")
+        query.user = try text("user")
+        query.producer = try text("producer")
+        query.reason = try text("reason")
+        query.kind = LogQuery.Kind(rawValue: try text("kind"))
+        query.wantsFailures = invocation.flag("failed")
         if query.reason.hasPrefix("CRL-"), let code = Code.named(query.reason) { query.reason = code.slug }
         guard query.since ?? .min <= query.until ?? .max else {
             throw Fault(.badOptionValue, "must not be before --since", at: "--until")

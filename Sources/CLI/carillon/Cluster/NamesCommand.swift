@@ -40,7 +40,8 @@ enum NamesCommand {
             while rows.count < limit, let next = page(response).next, next > place,
                 let more = connections.ask(.names(holding: text, after: next), except: others).first
             {
-                (response, place) = (more, next)
+                response = more
+                place = next
                 rows += page(more).keys
             }
             var isWhole = rows.count <= limit && page(response).next == nil

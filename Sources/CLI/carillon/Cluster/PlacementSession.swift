@@ -66,7 +66,8 @@ struct PlacementSession {
         let start = Clock.bootMilliseconds()
         var bar = ProgressLine("Moving shards", isTerminal: console.diagnosticsAreTerminal, at: start)
         defer { Descriptor.writeAll(2, bar.finish() ?? "") }
-        var (total, loggedAt) = (0, start)
+        var total = 0
+        var loggedAt = start
         while try !isReached(goal, view) {
             let now = Clock.bootMilliseconds()
             guard !view.isPaused else { throw Fault(.movesUnfinished, "rebalancing is paused") }

@@ -9,7 +9,10 @@ struct PlacementView {
     let json: JSONValue
     private let report: PlacementReport
 
-    init(json: JSONValue) { (self.json, report) = (json, PlacementReport(json: json)) }
+    init(json: JSONValue) {
+        self.json = json
+        report = PlacementReport(json: json)
+    }
 
     var nodes: [PlacementReport.Node] { report.nodes }
     var remaining: Int { report.shardsRemaining }
@@ -17,7 +20,8 @@ struct PlacementView {
     var obstacles: [String] { report.obstacles }
 
     var summary: [String] {
-        let (replicaMoves, owners) = (report.replicaMoves, report.ownerMoves)
+        let replicaMoves = report.replicaMoves
+        let owners = report.ownerMoves
         var lines: [String] = []
         if report.isDryRun { lines.append("Dry run: nothing was changed.") }
         if isPaused { lines.append("Rebalancing is paused. Continue with carillon rebalance resume.") }

@@ -60,7 +60,8 @@ enum ReloadText {
                 continue
             }
             let reload = ReloadResponse(json: document)
-            let (isGood, isTrial): (Bool, Bool) = (reload.isTaken, reload.isTrial)
+            let isGood: Bool = reload.isTaken
+            let isTrial: Bool = reload.isTrial
             let state = !isGood ? "rejected" : !isTrial ? "applied" : isRefused ? "valid, not applied" : "valid"
             table.append([
                 .init(response.name), .init(state, isGood ? .green : .red),

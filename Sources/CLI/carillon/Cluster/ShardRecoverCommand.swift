@@ -39,7 +39,8 @@ enum ShardRecoverCommand {
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let shard = try shard(invocation)
-        let (start, within) = (Clock.bootMilliseconds(), invocation.milliseconds("within") ?? 60_000)
+        let start = Clock.bootMilliseconds()
+        let within = invocation.milliseconds("within") ?? 60_000
         let deadline = start + within
         let (unserved, view) = try waitForVerdicts(shard, until: start + within / 2, program, invocation)
         guard invocation.flag("accept-loss"), !invocation.flag("dry-run") else {

@@ -29,7 +29,8 @@ enum ActivityCommand {
         let (report, past) = try program.ask(invocation) { client throws(Refusal) in
             (try await client.activity(target), await HistoryOutput.read(target, with: client))
         }
-        let (console, history): (Console, HistoryOutput?) = (program.console, try? past?.get())
+        let console: Console = program.console
+        let history: HistoryOutput? = try? past?.get()
         let fields: [JSONValue.Member] = (json(report).object ?? []) + (history?.fields ?? HistoryOutput.absentFields)
         console.show(table(report), json: .object(fields))
         if console.format != .json {

@@ -38,7 +38,8 @@ enum ActivityListCommand {
             app: try program.app(invocation), prefix: invocation.text("prefix") ?? "",
             topic: invocation.text("topic") ?? "",
             status: invocation.text("status").flatMap(ActivityListing.Status.init))
-        let (limit, cursor): (Int, String?) = (invocation.integer("limit") ?? 100, invocation.text("cursor"))
+        let limit: Int = invocation.integer("limit") ?? 100
+        let cursor: String? = invocation.text("cursor")
         let order: Order? = invocation.text("sort").flatMap(Order.init)
         if order != nil {
             try invocation.refuse(["cursor"], because: "a sorted list has no pages; raise --limit instead")

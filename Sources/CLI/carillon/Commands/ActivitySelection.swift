@@ -15,7 +15,8 @@ struct ActivitySelection: Sendable {
     func read(with client: CarillonProducer, cursor: String? = nil, limit: Int = .max) async throws(Refusal)
         -> ActivityList
     {
-        var (entries, cursor): ([ActivityList.Entry], String?) = ([], cursor)
+        var entries: [ActivityList.Entry] = []
+        var cursor: String? = cursor
         repeat {
             let page: ActivityList = try await client.listActivities(
                 app: app, prefix: prefix, topic: topic, status: status, cursor: cursor,

@@ -65,7 +65,8 @@ enum AppPauseCommands {
             try await selection.read(with: client).activities
         }
         let updates = ActivityTally(held.filter { $0.isHeld && $0.cardCount > 0 })
-        let (channels, starts): (Int, Int) = (held.count(where: \.isChannel), held.reduce(0) { $0 + $1.heldStartCount })
+        let channels: Int = held.count(where: \.isChannel)
+        let starts: Int = held.reduce(0) { $0 + $1.heldStartCount }
         let text: String = """
             Would update or end \(updates.text), start about \(starts) more, \
             and broadcast on \(channels) of your channels. \

@@ -24,9 +24,9 @@ struct BulkOperation: Sendable {
         await withTaskGroup(of: Result<Int, Refusal>.self) { group in
             var bar = ProgressLine(title, isTerminal: isTerminal, at: Clock.bootMilliseconds())
             defer { Descriptor.writeAll(2, bar.finish() ?? "") }
-            var (summary, rest, done): (Summary, ArraySlice<Target>, Int) = (
-                Summary(), targets.dropFirst(Self.window), 0
-            )
+            var summary = Summary()
+            var rest: ArraySlice<Target> = targets.dropFirst(Self.window)
+            var done: Int = 0
             for target in targets.prefix(Self.window) { group.addTask { await send(for: target, with: client) } }
             while let result = await group.next() {
                 add(result, to: &summary)

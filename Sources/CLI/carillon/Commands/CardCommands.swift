@@ -30,7 +30,8 @@ enum CardCommands {
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let (user, device): (String, String?) = (invocation.text("user") ?? "", invocation.text("device"))
+        let user: String = invocation.text("user") ?? ""
+        let device: String? = invocation.text("device")
         guard !user.isEmpty || device != nil else { throw Fault(.argumentMissing, "specify --user, --device or both") }
         let target: Target = try program.target(.activity, instance: invocation.integer("instance"), invocation)
         let count: Int = try program.ask(invocation) { client throws(Refusal) in

@@ -79,7 +79,8 @@ enum ChannelCommands {
     }
 
     static func delete(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let (name, isDryRun): (String, Bool) = (invocation.argument("NAME") ?? "", invocation.flag("dry-run"))
+        let name: String = invocation.argument("NAME") ?? ""
+        let isDryRun: Bool = invocation.flag("dry-run")
         var warnings: [String] = []
         do throws(Fault) {
             let app: String = try program.app(invocation)
@@ -120,7 +121,8 @@ enum ChannelCommands {
     }
 
     static func restore(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let (name, id) = (invocation.argument("NAME") ?? "", invocation.text("id") ?? "")
+        let name = invocation.argument("NAME") ?? ""
+        let id = invocation.text("id") ?? ""
         if let status = Confirmation.withhold("give \(name) the channel \(id)", program, invocation) { return status }
         print(try request(.restore, storage: nil, id: id, program, invocation), program)
         return .success

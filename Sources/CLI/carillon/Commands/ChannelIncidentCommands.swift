@@ -86,7 +86,8 @@ enum ChannelIncidentCommands {
             targets: names.compactMap { Target(app: app, kind: .channel, name: $0) }, operation: change.operation,
             title: "\(change.doing) channels", isTerminal: program.console.diagnosticsAreTerminal)
         let result: BulkOperation.Summary = try program.ask(invocation) { client in await requests.send(with: client) }
-        let (done, changed): (String, Int) = (change.done.lowercased(), result.changed.activities)
+        let done: String = change.done.lowercased()
+        let changed: Int = result.changed.activities
         let advice: String = result.failure == nil ? change.advice : "The others were not \(done)."
         program.console.report(
             names.isEmpty ? "No running channel matches." : "\(change.done) \(count(changed)). \(advice)",
@@ -98,7 +99,8 @@ enum ChannelIncidentCommands {
     private static func select(in app: String, for change: Change, _ program: Program, _ invocation: Invocation)
         throws(Fault) -> [String]
     {
-        let (names, prefix): (Set<String>, String?) = (Set(invocation.arguments("NAME")), invocation.text("prefix"))
+        let names: Set<String> = Set(invocation.arguments("NAME"))
+        let prefix: String? = invocation.text("prefix")
         guard names.isEmpty == (prefix != nil || change.isForNotApplied) else {
             let selector: String = change.isForNotApplied ? "--not-applied" : "--prefix"
             throw Fault(.argumentMissing, "specify either channel names or \(selector)")
@@ -123,7 +125,8 @@ enum ChannelIncidentCommands {
     private static func requireOwnChannel(
         _ name: String, in app: String, for change: Change, _ program: Program, _ invocation: Invocation
     ) throws(Fault) {
-        let (shown, result): (String, String) = (Printable.text(name), "so nothing was \(change.done.lowercased())")
+        let shown: String = Printable.text(name)
+        let result: String = "so nothing was \(change.done.lowercased())"
         guard try ChannelCommands.find(name, in: app, program, invocation) != nil else {
             throw Fault(.unknownKey, "\(app) has no channel \(shown), \(result)").naming(StrayText(inArgument: name))
         }

@@ -40,7 +40,8 @@ enum Naming {
     }
 
     static func target(_ program: Program, _ invocation: Invocation, hasInstance: Bool = true) throws(Fault) -> Target {
-        let (channel, activity): (String?, String?) = (invocation.text("channel"), invocation.text("activity"))
+        let channel: String? = invocation.text("channel")
+        let activity: String? = invocation.text("activity")
         guard let name = channel ?? activity, channel == nil || activity == nil else {
             throw Fault(.argumentMissing, "specify either --channel or --activity")
         }

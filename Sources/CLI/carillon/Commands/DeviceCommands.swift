@@ -79,7 +79,8 @@ enum DeviceCommands {
             return try FileUpload(path: path, app: program.app(invocation)) { .update($0) }.run(program, invocation)
         }
         guard let name = invocation.text("device") else { throw Fault(.argumentMissing, "specify --device or --file") }
-        let (topics, replaces) = (invocation.all("topic"), invocation.flag("replace-topics"))
+        let topics = invocation.all("topic")
+        let replaces = invocation.flag("replace-topics")
         var device = DeviceRegistration(
             user: invocation.text("user") ?? "", device: name, topics: replaces ? topics : nil,
             addTopics: replaces ? [] : topics,
@@ -87,8 +88,10 @@ enum DeviceCommands {
             attributesType: invocation.text("attributes-type") ?? "",
             ordinaryToken: try token("ordinary-token", invocation),
             environment: invocation.text("environment").flatMap(TokenEnvironment.init(word:)))
-        (device.muteTopics, device.unmuteTopics) = (invocation.all("mute-topic"), invocation.all("unmute-topic"))
-        (device.endTopics, device.fcmToken) = (invocation.all("end-topic"), try fcmToken(invocation))
+        device.muteTopics = invocation.all("mute-topic")
+        device.unmuteTopics = invocation.all("unmute-topic")
+        device.endTopics = invocation.all("end-topic")
+        device.fcmToken = try fcmToken(invocation)
         for field in DeviceTraits.fields { device.traits[field] = field.value(in: invocation) }
         let app: String = try program.app(invocation)
         let result = try program.ask(invocation) { [device] client throws(Refusal) in
@@ -127,13 +130,16 @@ enum DeviceCommands {
     ) throws(Fault) -> [DeviceList] {
         let app: String = try program.app(invocation)
         return try program.ask(invocation) { client throws(Refusal) in
-            var (pages, left, cursor): ([DeviceList], Int, String?) = ([], limit, start)
+            var pages: [DeviceList] = []
+            var left: Int = limit
+            var cursor: String? = start
             repeat {
                 let page = try await client.devices(
                     app: app, user: user, device: device, topic: topic, cursor: cursor,
                     limit: min(left, DeviceRequest.pageMax))
                 pages.append(page)
-                (left, cursor) = (left - page.devices.count, page.next)
+                left = left - page.devices.count
+                cursor = page.next
             } while left > 0 && cursor != nil
             return pages
         }
@@ -143,7 +149,8 @@ enum DeviceCommands {
         let pages: [DeviceList] = try pages(
             invocation.text("user") ?? "", invocation.text("device") ?? "", topic: invocation.text("topic") ?? "",
             after: invocation.text("cursor"), limit: invocation.integer("limit") ?? 100, program, invocation)
-        let (total, next) = (pages.last?.total ?? 0, pages.last?.next)
+        let total = pages.last?.total ?? 0
+        let next = pages.last?.next
         let entries: [JSONValue] = pages.flatMap { $0.json["devices"]?.array ?? [] }
         program.console.show(
             table(pages.flatMap(\.devices)),
@@ -182,7 +189,8 @@ enum DeviceCommands {
     }
 
     static func remove(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let (user, device) = (invocation.text("user") ?? "", invocation.text("device"))
+        let user = invocation.text("user") ?? ""
+        let device = invocation.text("device")
         guard !user.isEmpty || device != nil else { throw Fault(.argumentMissing, "specify --user, --device or both") }
         if invocation.flag("dry-run") { return try preview(user: user, device: device, program, invocation) }
         let app: String = try program.app(invocation)
@@ -216,7 +224,8 @@ enum DeviceCommands {
     }
 
     static func topic(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let (topic, app): (String, String) = (invocation.argument("TOPIC") ?? "", try program.app(invocation))
+        let topic: String = invocation.argument("TOPIC") ?? ""
+        let app: String = try program.app(invocation)
         let size = try program.ask(invocation) { client throws(Refusal) in
             try await client.topicSize(topic, app: app)
         }

@@ -49,7 +49,8 @@ enum DoctorCommand {
         let nodes = try program.nodes(settings, invocation)
         let apps = try apps(settings, invocation)
         let update = try testUpdate(apps, settings, invocation)
-        let (skipped, reach) = (invocation.all("skip"), NodeReach(invocation))
+        let skipped = invocation.all("skip")
+        let reach = NodeReach(invocation)
         report.add(findings + apps.compactMap(cardIdentity) + nodeKeys(nodes, settings))
         for app in apps {
             report.add(

@@ -44,7 +44,9 @@ struct FileUpload: Sendable {
     private func send(_ client: CarillonProducer, _ console: Console) async throws(Refusal) -> (BulkResult, Fault?) {
         let reader: ChunkReader
         do { reader = try ChunkReader(path) } catch { throw Refusal(error) }
-        var (splitter, total, isLast) = (RecordSplitter(), BulkResult(), false)
+        var splitter = RecordSplitter()
+        var total = BulkResult()
+        var isLast = false
         var shortage: Fault?
         var progress = ProgressLine(
             "Registered", isTerminal: console.diagnosticsAreTerminal, at: Clock.bootMilliseconds())

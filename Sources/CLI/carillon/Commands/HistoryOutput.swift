@@ -29,7 +29,10 @@ struct HistoryOutput {
         } catch { return .failure(error.fault) }
     }
 
-    init(_ document: KeyPageReport) { (report, history) = (document.history, ActivityHistory(document)) }
+    init(_ document: KeyPageReport) {
+        report = document.history
+        history = ActivityHistory(document)
+    }
 
     var omission: String? { history.omission }
 

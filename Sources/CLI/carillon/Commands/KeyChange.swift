@@ -45,7 +45,10 @@ struct KeyChange {
             var known = Sight.Known(own: report.ownKey)
             for key in report.keys where key.role == role {
                 if key.publicKey == former { known.former = key.connections }
-                if key.publicKey == next { (known.letsIn, known.next) = (true, key.connections) }
+                if key.publicKey == next {
+                    known.letsIn = true
+                    known.next = key.connections
+                }
             }
             return Sight(node: response.name, known: known)
         }

@@ -40,7 +40,8 @@ enum KeysRotateCommand {
                 """
             throw Fault(.badOptionValue, steps, at: "--http")
         }
-        let (ends, takesBack) = (invocation.flag("finish"), invocation.flag("take-back"))
+        let ends = invocation.flag("finish")
+        let takesBack = invocation.flag("take-back")
         guard !ends || !takesBack else {
             throw Fault(.badOptionValue, "use either --finish or --take-back", at: "--finish")
         }

@@ -14,7 +14,9 @@ struct LintReport {
         var column: Int?
 
         init(_ finding: Finding, line: Int? = nil, column: Int? = nil) {
-            (self.finding, self.line, self.column) = (finding, line, column)
+            self.finding = finding
+            self.line = line
+            self.column = column
         }
     }
 

@@ -24,8 +24,10 @@ enum MigrateCommand {
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         var migration = DataMigration(try program.settings())
-        (migration.isDryRun, migration.acceptsLoss) = (invocation.flag("dry-run"), invocation.flag("accept-loss"))
-        let (report, console) = (try migration.run(others: invocation.all("from")), program.console)
+        migration.isDryRun = invocation.flag("dry-run")
+        migration.acceptsLoss = invocation.flag("accept-loss")
+        let report = try migration.run(others: invocation.all("from"))
+        let console = program.console
         for warning in report.warnings { console.say("Not migrated: \(Printable.text(warning)).") }
         if report.counts == nil { console.say("The data of \(report.node) was migrated earlier.") }
         let counts: [Int] = types.map { report.counts?[$0] ?? 0 }

@@ -63,7 +63,9 @@ struct MutantTrial {
 
     /// Tries seeds until one breaks an invariant that this mutant is expected to break.
     private func pursue(_ hunt: MutantHunt, _ own: String) -> Fate {
-        var (tried, traps, others) = (0, 0, 0)
+        var tried = 0
+        var traps = 0
+        var others = 0
         let fitting = hunt.fitting.map(\.rawValue)
         for seed in hunt.seeds(of: seeds) {
             tried += 1

@@ -138,7 +138,8 @@ enum PublishCommand {
         guard audience.topics.isEmpty, invocation.all("user").count <= 1, invocation.all("device").count <= 1 else {
             return event.audience = audience
         }
-        (event.user, event.device) = (invocation.text("user") ?? "", invocation.text("device") ?? "")
+        event.user = invocation.text("user") ?? ""
+        event.device = invocation.text("device") ?? ""
     }
 
     /// Prints the ack's warnings and notes, and returns the fields that hold them in JSON output.

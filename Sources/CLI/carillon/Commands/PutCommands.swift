@@ -73,13 +73,15 @@ enum PutCommands {
     static func put(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         try invocation.checkAudience()
         try checkStandardInput(invocation, options: ["alert", "attributes", "timeline"])
-        let (state, alert): ([UInt8]?, JSONValue?) = (try state(program, invocation), try alert(invocation))
+        let state: [UInt8]? = try state(program, invocation)
+        let alert: JSONValue? = try alert(invocation)
         var request = try PutRequest(
             activity: program.activity(invocation), state: state ?? [], alert: alert,
             alertID: invocation.text("alert-id"), run: invocation.text("run"), audience: invocation.audience(),
             attributesType: invocation.text("attributes-type"),
             attributes: object(invocation.text("attributes"), at: "--attributes"))
-        (request.id, request.revision) = (try invocation.eventID(), try invocation.revision())
+        request.id = try invocation.eventID()
+        request.revision = try invocation.revision()
         request.options = try options(invocation, lifecycle: invocation.lifecycle())
         request.ignoreChanges = invocation.all("ignore-changes")
         request.staleAtMilliseconds = try invocation.seconds("stale-at").map { $0 * 1_000 }
@@ -92,11 +94,13 @@ enum PutCommands {
 
     static func end(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         try checkStandardInput(invocation, options: ["alert"])
-        let (state, alert): ([UInt8]?, JSONValue?) = (try state(program, invocation), try alert(invocation))
+        let state: [UInt8]? = try state(program, invocation)
+        let alert: JSONValue? = try alert(invocation)
         var request = EndRequest(
             activity: try program.activity(invocation), state: state, alert: alert, run: invocation.text("run"),
             missingOK: true)
-        (request.id, request.revision) = (try invocation.eventID(), try invocation.revision())
+        request.id = try invocation.eventID()
+        request.revision = try invocation.revision()
         let lifecycle = LifecycleOptions(dismissAfterSeconds: try invocation.dismissAfterSeconds())
         request.options = try options(invocation, lifecycle: lifecycle)
         request.alertID = invocation.text("alert-id")

@@ -94,7 +94,8 @@ enum RegisterCommands {
     }
 
     private static func unregisterByOwner(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let (kind, user) = (try kind(invocation), invocation.text("user") ?? "")
+        let kind = try kind(invocation)
+        let user = invocation.text("user") ?? ""
         let device = invocation.origin("device") == .fallback ? nil : invocation.text("device")
         guard !user.isEmpty || device != nil else { throw Fault(.argumentMissing, "specify TOKEN, --user or --device") }
         if kind == .update {
@@ -105,7 +106,8 @@ enum RegisterCommands {
             }
             show(result, program)
         } else {
-            let (app, type) = (try program.app(invocation), invocation.text("attributes-type") ?? "")
+            let app = try program.app(invocation)
+            let type = invocation.text("attributes-type") ?? ""
             let result = try program.ask(invocation) { client throws(Refusal) in
                 try await client.removeTokens(kind, app: app, user: user, device: device, attributesType: type)
             }

@@ -33,7 +33,8 @@ enum ScheduleCommands {
 
     static func move(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let seconds: Int64 = try invocation.seconds("to") ?? 0
-        let (id, target): (EventID?, Target) = (try id(invocation), try program.activity(invocation))
+        let id: EventID? = try id(invocation)
+        let target: Target = try program.activity(invocation)
         let withTimeline: Bool = invocation.flag("with-timeline")
         let move: (starts: Int, timelineStayed: Bool) = try program.ask(invocation) { client throws(Refusal) in
             try await client.moveSchedule(
@@ -43,7 +44,8 @@ enum ScheduleCommands {
     }
 
     static func cancel(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let (id, target): (EventID?, Target) = (try id(invocation), try program.activity(invocation))
+        let id: EventID? = try id(invocation)
+        let target: Target = try program.activity(invocation)
         let count: Int = try program.ask(invocation) { client throws(Refusal) in
             try await client.cancelSchedule(activity: target, id: id)
         }

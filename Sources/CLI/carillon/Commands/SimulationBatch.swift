@@ -23,7 +23,9 @@ struct SimulationBatch {
     private var milliseconds: Int64 = 0
 
     init(seeds: ClosedRange<UInt64>, options: SimulationOptions, threads: Int) {
-        (self.seeds, self.options, self.threads) = (seeds, options, threads)
+        self.seeds = seeds
+        self.options = options
+        self.threads = threads
     }
 
     /// In the order of seeds.
@@ -34,7 +36,9 @@ struct SimulationBatch {
         let progress = Lock(Progress(next: seeds.lowerBound))
         let line = Lock(ProgressLine("simulate", isTerminal: console.diagnosticsAreTerminal, at: start))
         let workers = (0..<threads).map { LoopThread(name: "simulate-\($0)") }
-        let (options, seeds, violationsMax) = (options, seeds, violationsMax)
+        let options = options
+        let seeds = seeds
+        let violationsMax = violationsMax
         for worker in workers {
             worker.start {
                 while let seed = Self.claimSeed(progress, seeds) {

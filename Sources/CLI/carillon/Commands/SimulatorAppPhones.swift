@@ -63,7 +63,8 @@ enum SimulatorAppPhones {
             let list: JSONValue = try control.send("phones", [.init("phone", .integer(added.number))])
             phone = SimulatedPhoneList(json: list).phones.first ?? phone
         }
-        let (name, error): (String, String?) = (phone.deviceID, phone.error)
+        let name: String = phone.deviceID
+        let error: String? = phone.error
         guard phone.pendingCount == 0 else {
             throw Fault(.simulatorWait, "not registered yet, and still trying. \(error ?? "")", at: name)
         }

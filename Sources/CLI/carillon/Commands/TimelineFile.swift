@@ -20,7 +20,8 @@ struct TimelineFile {
         let text: [UInt8] = SavedText(saved).bytes
         let limits = JSONLimits(bytesMax: text.count)
         let elements: [ArraySlice<UInt8>] = try Self.elements(in: text, name: name, contentField: "payload")
-        (self.name, self.text) = (name, text)
+        self.name = name
+        self.text = text
         payloadOffsets = elements.map { element in
             let entry: [UInt8] = Array(element)
             var offset: Int = element.startIndex
@@ -46,7 +47,8 @@ struct TimelineFile {
 
     /// The entries of a file for `carillon put`, which have `state` and `alert` instead of a payload, as a JSON array.
     static func putEntries(path: String, nowMilliseconds: Int64) throws(Fault) -> [UInt8] {
-        let (text, name): ([UInt8], String) = (SavedText(try read(path)).bytes, name(of: path))
+        let text: [UInt8] = SavedText(try read(path)).bytes
+        let name: String = name(of: path)
         var array = JSONWriter()
         array.beginArray()
         for (index, element) in try elements(in: text, name: name, contentField: "state").enumerated() {

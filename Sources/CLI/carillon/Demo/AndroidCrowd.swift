@@ -14,7 +14,8 @@ final class AndroidCrowd {
     private var tokens: [String] = []
 
     init(_ control: SimulatorControl, _ commentary: Commentary) throws(Fault) {
-        (self.control, self.commentary) = (control, commentary)
+        self.control = control
+        self.commentary = commentary
         earlierUnreadable = try control.fcmCounters().unreadable
     }
 

@@ -44,7 +44,8 @@ final class Commentary: Sendable {
             throw Fault(.internalTrouble)
         }
         self.activity = activity
-        (app, bundleID) = (cluster.app, cluster.bundleID)
+        app = cluster.app
+        bundleID = cluster.bundleID
         let ledger = Lock(Ledger())
         self.ledger = ledger
         var settings = try cluster.producer()

@@ -23,7 +23,9 @@ final class Crowd {
     private var done: Set<String> = []
 
     init(_ plan: DemoPlan, _ control: SimulatorControl, _ commentary: Commentary, hasAndroid: Bool) throws(Fault) {
-        (self.plan, self.control, self.commentary) = (plan, control, commentary)
+        self.plan = plan
+        self.control = control
+        self.commentary = commentary
         android = hasAndroid ? try AndroidCrowd(control, commentary) : nil
         earlierStarts = try control.state().counter("started")
         earlierTokens = try control.issuedTokens(app: commentary.bundleID).count
@@ -64,7 +66,8 @@ final class Crowd {
 
     /// Nil if the simulator has counted a start for each phone and an update token for each one on iOS 17.
     func startProblem() throws(Fault) -> String? {
-        let (starts, tokens) = (try starts(), try issuedTokens().count)
+        let starts = try starts()
+        let tokens = try issuedTokens().count
         guard starts != phones || tokens != tokenPhones else { return nil }
         return "\(starts) starts for \(phones) phones, \(tokens) update tokens for \(tokenPhones) on iOS 17"
     }

@@ -18,7 +18,9 @@ final class Demo {
     private var opening: DemoScene
 
     init(_ plan: DemoPlan, _ cluster: DemoCluster, _ output: DemoOutput) {
-        (self.plan, self.cluster, self.output) = (plan, cluster, output)
+        self.plan = plan
+        self.cluster = cluster
+        self.output = output
         let balls: [Ball] = Ball.final()
         let killShare = Double(DemoPlan.turn(of: balls) - 1) / Double(balls.count)
         opening = DemoScene(
@@ -45,7 +47,8 @@ final class Demo {
             let login: String = console.password.map { " (any name, password \($0))" } ?? ""
             output.log("Watch it in a browser: \(console.url)\(login)")
         }
-        (opening.console, opening.responding) = (console, Set(cluster.nodes))
+        opening.console = console
+        opening.responding = Set(cluster.nodes)
         show(preparation: "Registering the fans' phones and the teams that they follow …")
         let crowd = try Crowd(plan, control, commentary, hasAndroid: cluster.sendsToAndroid)
         show(preparation: "One request is starting the card on every follower's phone …")

@@ -45,7 +45,9 @@ final class DemoCluster {
         let cluster = try LocalCluster(options)
         home = .own(cluster)
         nodes = cluster.nodes.map(\.name)
-        (app, bundleID, sendsToAndroid) = (LocalCluster.app, LocalCluster.bundleID, true)
+        app = LocalCluster.app
+        bundleID = LocalCluster.bundleID
+        sendsToAndroid = true
     }
 
     /// The running cluster of the configuration, whose simulator must know `MatchPayload.schemas`.
@@ -56,7 +58,9 @@ final class DemoCluster {
         }
         home = .existing(program, settings, orders: orders)
         nodes = settings.nodes.map(\.name)
-        (self.app, bundleID, sendsToAndroid) = (app.name, app.bundleID, app.sendsToAndroid)
+        self.app = app.name
+        bundleID = app.bundleID
+        sendsToAndroid = app.sendsToAndroid
     }
 
     /// What is said when the demo begins.

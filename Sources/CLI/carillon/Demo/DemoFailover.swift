@@ -24,8 +24,11 @@ final class DemoFailover {
         _ cluster: DemoCluster, _ control: SimulatorControl, channelID: String, _ commentary: Commentary,
         _ output: DemoOutput
     ) throws(Fault) {
-        (self.cluster, self.control, self.channelID) = (cluster, control, channelID)
-        (self.commentary, self.output) = (commentary, output)
+        self.cluster = cluster
+        self.control = control
+        self.channelID = channelID
+        self.commentary = commentary
+        self.output = output
         connections = try cluster.connections()
         owners = try OwnerWatch(cluster, commentary)
         owners.start()

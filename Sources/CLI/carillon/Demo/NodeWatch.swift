@@ -43,7 +43,8 @@ final class NodeWatch: Sendable {
     }
 
     func start() {
-        let (shared, connections) = (shared, connections)
+        let shared = shared
+        let connections = connections
         thread.start {
             while !shared.withLock({ $0.mustStop }) {
                 let responses = connections.ask(.status)

@@ -19,7 +19,9 @@ struct Outage {
     private(set) var isRestarted: Bool = false
 
     init(victim: String, epoch: Int64, killedAt: Int64) {
-        (self.victim, self.epoch, self.killedAt) = (victim, epoch, killedAt)
+        self.victim = victim
+        self.epoch = epoch
+        self.killedAt = killedAt
     }
 
     /// Whether another node serves the match, and APNs has had an update.

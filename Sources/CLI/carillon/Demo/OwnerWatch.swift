@@ -23,7 +23,8 @@ final class OwnerWatch: Sendable {
     private let commentary: Commentary
 
     init(_ cluster: DemoCluster, _ commentary: Commentary) throws(Fault) {
-        (nodes, self.commentary) = (cluster.nodes, commentary)
+        nodes = cluster.nodes
+        self.commentary = commentary
         connections = try cluster.connections(timeoutMilliseconds: 5000)
     }
 

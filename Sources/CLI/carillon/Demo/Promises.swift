@@ -15,8 +15,11 @@ struct Promises {
     private let wickets: Int
 
     init(_ control: SimulatorControl, _ crowd: Crowd, _ commentary: Commentary, _ board: Scoreboard, wickets: Int) {
-        (self.control, self.crowd, self.commentary) = (control, crowd, commentary)
-        (self.board, self.wickets) = (board, wickets)
+        self.control = control
+        self.crowd = crowd
+        self.commentary = commentary
+        self.board = board
+        self.wickets = wickets
     }
 
     /// Judges every promise and says so, a line each.
@@ -96,7 +99,8 @@ struct Promises {
 
     /// Describes the loss if the last event was not acknowledged or did not reach APNs.
     private func lostEvent(_ ledger: Commentary.Ledger) throws(Fault) -> String? {
-        let (commentary, last) = (commentary, ledger.lastAcknowledged)
+        let commentary = commentary
+        let last = ledger.lastAcknowledged
         let outcome = try Waiting.value { () async throws(Refusal) in try await commentary.finalOutcome(ball: last) }
         guard last != board.ball || outcome != .apnsAccepted else { return nil }
         return "ball \(last) of \(board.ball), \(outcome.rawValue)"

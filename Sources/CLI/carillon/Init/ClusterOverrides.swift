@@ -16,9 +16,12 @@ struct ClusterOverrides {
         var given: [String: String] = environment
         for (name, value) in environment where name.hasPrefix(Self.anyNode) {
             let own: String = node + name.dropFirst(Self.anyNode.count)
-            (given[name], given[own]) = (nil, environment[own] ?? value)
+            given[name] = nil
+            given[own] = environment[own] ?? value
         }
-        (self.peers, self.given, self.node) = (peers, given, node)
+        self.peers = peers
+        self.given = given
+        self.node = node
     }
 
     /// All variables. Those that the user has set win.
@@ -57,7 +60,9 @@ struct ClusterOverrides {
 
     private var mesh: [String: String] {
         var bound = NodeSettings()
-        (bound.producers, bound.control, bound.data) = ("tcp://*:7701", "tcp://*:7711", "tcp://*:7721")
+        bound.producers = "tcp://*:7701"
+        bound.control = "tcp://*:7711"
+        bound.data = "tcp://*:7721"
         let offset: Int = peers.own.control.port - ContainerPeers.controlPort
         return [
             "CARILLON_CLUSTER_VOTERS": peers.voters.map(\.name).joined(separator: ","),

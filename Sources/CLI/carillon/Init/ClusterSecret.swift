@@ -25,9 +25,11 @@ struct ClusterSecret {
 
     init(_ variables: ContainerVariables, variable: String = Self.variable) throws(Fault) {
         let fileVariable: String = variable + "_FILE"
-        var (given, origin): (String?, String) = (variables[variable], variable)
+        var given: String? = variables[variable]
+        var origin: String = variable
         if given == nil, let text = try variables.secret(inFileOf: fileVariable) {
-            (given, origin) = (text, fileVariable)
+            given = text
+            origin = fileVariable
         }
         text = (given ?? "").split(whereSeparator: \.isWhitespace).joined(separator: " ")
         try ContainerVariables.check(secret: text, lengthMin: 32, of: origin)
@@ -40,7 +42,8 @@ struct ClusterSecret {
     func bytes(for label: String, count: Int) throws(Fault) -> [UInt8] {
         let context: OpaquePointer? = EVP_PKEY_CTX_new_from_name(nil, "HKDF", nil)
         defer { EVP_PKEY_CTX_free(context) }
-        var (derived, length): ([UInt8], Int) = ([UInt8](repeating: 0, count: count), count)
+        var derived = [UInt8](repeating: 0, count: count)
+        var length: Int = count
         guard EVP_PKEY_derive_init(context) == 1, EVP_PKEY_CTX_set_hkdf_md(context, EVP_sha256()) == 1,
             EVP_PKEY_CTX_set1_hkdf_salt(context, Self.salt, Int32(Self.salt.count)) == 1,
             EVP_PKEY_CTX_set1_hkdf_key(context, text, Int32(text.utf8.count)) == 1,

@@ -31,7 +31,8 @@ struct ContainerPlan {
             throw Fault(variable: prefix + "ENVIRONMENT", rule)
         }
         if hasKey("KEY") {
-            (cluster.bundleID, cluster.teamID) = (try need("BUNDLE_ID"), try need("TEAM_ID"))
+            cluster.bundleID = try need("BUNDLE_ID")
+            cluster.teamID = try need("TEAM_ID")
             cluster.keyID = try need("KEY_ID")
             return cluster
         }

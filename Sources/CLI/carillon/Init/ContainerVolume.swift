@@ -18,7 +18,8 @@ struct ContainerVolume {
 
     init(_ program: Program) throws(Fault) {
         self.program = program
-        (place, variables) = (InitPlace(configuration: program.configPath), ContainerVariables(program.environment))
+        place = InitPlace(configuration: program.configPath)
+        variables = ContainerVariables(program.environment)
         peers = try ContainerPeers(program.environment)
     }
 
@@ -102,7 +103,8 @@ struct ContainerVolume {
             throw Fault(variable: "CARILLON_NAME", detail)
         }
         guard var cluster = try ContainerPlan(variables).cluster(replacing: stored?.apps ?? []) else { return nil }
-        (cluster.node, cluster.producers) = (node, kept?.producers ?? "tcp://*:7701")
+        cluster.node = node
+        cluster.producers = kept?.producers ?? "tcp://*:7701"
         return cluster
     }
 
@@ -137,7 +139,9 @@ struct ContainerVolume {
     }
 
     private func checkAccess() throws(Fault) {
-        var (status, root, user): (stat, stat, uid_t) = (stat(), stat(), geteuid())
+        var status = stat()
+        var root = stat()
+        let user: uid_t = geteuid()
         for path in [place.directory] + ["data", "data/\(node)", "data/\(node)/node.sqlite"].map(place.path)
         where stat(path, &status) == 0 && access(path, R_OK | W_OK) != 0 {
             guard crl_errno() != EROFS, status.st_uid != user else {

@@ -116,7 +116,10 @@ struct Wishes {
         let answers: String = [bundleID, keyFile, keyID, teamID].compactMap { $0 }.joined(separator: "\n")
         if let kind = SecretKind(in: answers) { throw kind.misplaced(at: "carillon init") }
         var cluster = NewCluster(listensToPhones: phones)
-        if let bundleID { (cluster.bundleID, cluster.app) = (bundleID, NewCluster.appName(ofBundle: bundleID)) }
+        if let bundleID {
+            cluster.bundleID = bundleID
+            cluster.app = NewCluster.appName(ofBundle: bundleID)
+        }
         cluster.app = app ?? cluster.app
         let isReal = keyFile != nil || keyID != nil || teamID != nil || environment ?? .simulator != .simulator
         guard isReal else { return cluster }

@@ -20,7 +20,8 @@ struct NextCredentials {
     private let volume: VolumeCredentials
 
     init(_ settings: Settings, _ variables: ContainerVariables) throws(Fault) {
-        (keys, volume) = (settings.keys, VolumeCredentials(InitPlace(configuration: settings.file), settings.keys))
+        keys = settings.keys
+        volume = VolumeCredentials(InitPlace(configuration: settings.file), settings.keys)
         secret = keys.sharedNodeKey.isEmpty ? nil : try ClusterSecret.next(variables)
         given = try GivenCredentials(settings, variables)
         self.variables = variables
@@ -62,7 +63,8 @@ struct NextCredentials {
         guard let node, !changes.variables.isEmpty || !unsettled.isEmpty else { return changes }
         let changed: Set<ContainerCredential> = unsettled.union(
             [given, current].flatMap(\.first.keys).filter { given.first[$0] != current.first[$0] })
-        let (former, formerSeconds): (GivenCredentials, NodeCredentials.Seconds) = (given, try seconds(values()))
+        let former: GivenCredentials = given
+        let formerSeconds: NodeCredentials.Seconds = try seconds(values())
         let snapshot: VolumeSnapshot = try volume.snapshot(of: changed)
         do throws(Fault) {
             try apply(current, storing: changed, to: node)

@@ -16,7 +16,10 @@ struct SetupMistakes {
     }
 
     /// Enough for `fileWarnings`.
-    init(_ variables: ContainerVariables) { (environment, self.variables) = ([:], variables) }
+    init(_ variables: ContainerVariables) {
+        environment = [:]
+        self.variables = variables
+    }
 
     var warnings: [Fault] {
         variables.names(withPrefix: "CARILLON_").compactMap(warning(about:)) + portWarnings + overriddenFiles

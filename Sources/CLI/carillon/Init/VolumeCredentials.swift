@@ -24,7 +24,10 @@ struct VolumeCredentials {
     private let place: InitPlace
     private let keys: KeySettings
 
-    init(_ place: InitPlace, _ keys: KeySettings) { (self.place, self.keys) = (place, keys) }
+    init(_ place: InitPlace, _ keys: KeySettings) {
+        self.place = place
+        self.keys = keys
+    }
 
     /// The value that the node accepts, as far as the volume has it.
     func value(of credential: ContainerCredential) throws(Fault) -> String? {
@@ -187,9 +190,8 @@ struct VolumeCredentials {
         try store(secret.nodeKey(keys), .node)
         var notes: [String] = []
         for credential in credentials {
-            let (former, text): (String?, String) = (
-                try storedText(of: credential), try credential.derived(from: secret)
-            )
+            let former: String? = try storedText(of: credential)
+            let text: String = try credential.derived(from: secret)
             // An unchanged one is left alone, so that a restart does not undo its revocation or rotation.
             guard former != text || hasNewKeys else { continue }
             if former == nil, hasNewKeys { try marker(.unconfirmed, of: credential).store("", mode: 0o644) }

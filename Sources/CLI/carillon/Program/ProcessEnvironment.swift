@@ -19,7 +19,8 @@ enum ProcessEnvironment {
     /// Removes the quotes around the variables of options, except around secrets and paths that hold data. Those that
     /// are no paths also lose the carriage return of an env file.
     static func unquoted(_ environment: [String: String]) -> ([String: String], warnings: [Fault]) {
-        var (variables, warnings): ([String: String], [Fault]) = (environment, [])
+        var variables: [String: String] = environment
+        var warnings: [Fault] = []
         var seen: Set<String> = [RequestHeaderList.variable]
         for option in Grammar.carillon.globals + Grammar.carillon.commands.flatMap(\.options) {
             guard let name = option.variable, seen.insert(name).inserted, let text = environment[name] else { continue }

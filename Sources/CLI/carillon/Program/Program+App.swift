@@ -25,7 +25,8 @@ extension Program {
     func target(
         _ kind: Key.Kind, named name: String? = nil, instance: Int? = nil, _ invocation: Invocation
     ) throws(Fault) -> Target {
-        let (name, number) = (name ?? invocation.argument("NAME") ?? "", instance.map { UInt32(clamping: $0) })
+        let name = name ?? invocation.argument("NAME") ?? ""
+        let number = instance.map { UInt32(clamping: $0) }
         guard let target = Target(app: try app(invocation), kind: kind, name: name, instance: number) else {
             throw Fault(
                 .badOptionValue, "the app name must be 1 to 128 bytes, and the \(kind.name) name 1 to 200 bytes")

@@ -44,7 +44,8 @@ struct Program {
 
     /// Where to look for the configuration. In the image's working directory, the volume's comes first.
     private static func defaultPlaces(after local: String) -> [String] {
-        var (below, volume): (stat, stat) = (stat(), stat())
+        var below = stat()
+        var volume = stat()
         let isAboveVolume: Bool =
             stat("single/cluster.toml", &below) == 0 && stat(ContainerVolume.configPath, &volume) == 0
             && (below.st_dev, below.st_ino) == (volume.st_dev, volume.st_ino)

@@ -60,7 +60,8 @@ struct RemoteCluster: Sendable {
         nodes = try Self.urls(invocation.all("url")).map { url in
             let host: String = url.lowercased().split(separator: "/")[1] + ":"
             let isLoopback: Bool = ["localhost:", "127.0.0.1:", "[::1]:"].contains { host.hasPrefix($0) }
-            let (address, caFile): (String, String?) = (url + FrameEnvelope.path, invocation.text("ca-file"))
+            let address: String = url + FrameEnvelope.path
+            let caFile: String? = invocation.text("ca-file")
             return (url, HTTPEndpoint(url: address, headers: headers, caFile: caFile, usesProxy: !isLoopback))
         }
     }
@@ -92,10 +93,13 @@ struct RemoteCluster: Sendable {
     /// accepts.
     private static func token(_ program: Program, _ invocation: Invocation) throws(Fault) -> (String, file: String?) {
         var file: String?
-        var (text, source) = (program.environment[tokenVariable] ?? "", tokenVariable)
+        var text = program.environment[tokenVariable] ?? ""
+        var source = tokenVariable
         if let path = invocation.text("token-file"), text.isEmpty || invocation.origin("token-file") == .commandLine {
             let bytes = SavedText(try CommandFiles.read(path, bytesMax: 4096).get()).bytes
-            (text, source, file) = (String(decoding: bytes, as: UTF8.self), "--token-file", path)
+            text = String(decoding: bytes, as: UTF8.self)
+            source = "--token-file"
+            file = path
         }
         let words = text.split(whereSeparator: \.isWhitespace)
         let token = String(words.first ?? "")

@@ -28,7 +28,8 @@ enum ExportCommand {
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let (path, console) = (invocation.argument("FILE") ?? "-", program.console)
+        let path = invocation.argument("FILE") ?? "-"
+        let console = program.console
         guard invocation.argument("FILE") != nil || !console.isTerminal else {
             throw Fault(.argumentMissing, "an export contains push tokens; specify a FILE or redirect the output")
         }

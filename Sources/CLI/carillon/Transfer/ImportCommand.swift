@@ -35,13 +35,15 @@ enum ImportCommand {
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         if try CSVImportCommand.handles(invocation) { return try CSVImportCommand.run(program, invocation) }
         try invocation.refuse(CSVImportCommand.ownOptions, because: "applies only to CSV files")
-        let (path, console) = (invocation.argument("FILE") ?? "-", program.console)
+        let path = invocation.argument("FILE") ?? "-"
+        let console = program.console
         let total: Int? = try countRecords(in: path)
         let (result, plans): (BulkResult, PlanList) = try program.ask(invocation) { client throws(Refusal) in
             var reader: ExportReader
             do throws(Fault) { reader = try open(path) } catch { throw Refusal(error) }
             var options = ImportOptions()
-            (options.isDryRun, options.resumes) = (invocation.flag("dry-run"), invocation.flag("resume"))
+            options.isDryRun = invocation.flag("dry-run")
+            options.resumes = invocation.flag("resume")
             options.exportedAt = reader.header.exportedAt
             let importer = Importer(client, options, console, total: total)
             return (try await importer.addAll(from: &reader), importer.plans)

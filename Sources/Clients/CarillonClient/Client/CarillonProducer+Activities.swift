@@ -67,7 +67,8 @@ extension CarillonProducer {
         limit: Int, scope: ActivityListing.Scope = .activities
     ) async throws(Refusal) -> ActivityList {
         var listing = ActivityListing(prefix: prefix, status: status, limit: limit)
-        (listing.topic, listing.scope) = (topic, scope)
+        listing.topic = topic
+        listing.scope = scope
         if let cursor {
             guard let place = ActivityListing.Cursor(cursor) else {
                 throw Refusal(Fault(.badField, "must be the `next` of the previous page", at: "cursor"))

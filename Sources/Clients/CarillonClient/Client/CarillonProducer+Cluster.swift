@@ -26,10 +26,12 @@ extension CarillonProducer {
             try await ask { sequence in
                 switch message {
                 case .nodeStatus(var query):
-                    (query.sequence, query.node) = (sequence, query.node ?? node)
+                    query.sequence = sequence
+                    query.node = query.node ?? node
                     return .nodeStatus(query)
                 case .reload(var reload):
-                    (reload.sequence, reload.node) = (sequence, node)
+                    reload.sequence = sequence
+                    reload.node = node
                     return .reload(reload)
                 default: preconditionFailure("only documents and reloads can be relayed to a member")
                 }

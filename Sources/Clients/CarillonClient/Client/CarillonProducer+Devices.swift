@@ -86,7 +86,9 @@ extension CarillonProducer {
     private func upload(
         _ items: some Sequence<[UInt8]>, app: String, _ action: (JSONLines) -> DeviceRequest.Action
     ) async throws(Refusal) -> BulkResult {
-        var (total, first, items) = (BulkResult(), 1, items.makeIterator())
+        var total = BulkResult()
+        var first = 1
+        var items = items.makeIterator()
         while true {
             var lines = JSONLines()
             while !lines.isFull, let line = items.next() { lines.append(line) }

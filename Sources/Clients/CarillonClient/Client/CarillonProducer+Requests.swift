@@ -48,7 +48,8 @@ extension CarillonProducer {
     public func unregister(_ registration: Registration) async throws(Refusal) -> Registered {
         let response = try await ask { sequence in
             var registration = registration
-            (registration.sequence, registration.run) = (sequence, "")
+            registration.sequence = sequence
+            registration.run = ""
             return .unregister(registration)
         }
         guard case .registered(let registered) = response else { throw unexpected(response) }

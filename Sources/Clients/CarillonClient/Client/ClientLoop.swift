@@ -225,7 +225,8 @@ final class ClientLoop {
                 attempt = .turnedAway
             case .handshakeFailed(.brokenOff) where session.limitWait != nil && settings.nodes[node].serverKey != nil:
                 hangUp(now)
-                (attempt, openAt) = (.checkingKey, now)
+                attempt = .checkingKey
+                openAt = now
             case .handshakeSucceeded:
                 named[node]?.connected()
                 session.connected(now: now)

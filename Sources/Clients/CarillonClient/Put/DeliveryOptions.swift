@@ -16,7 +16,9 @@ public struct DeliveryOptions: Sendable {
         priority: UInt8? = nil, relevanceScore: Double? = nil, fallback: Bool = false,
         lifecycle: LifecycleOptions = LifecycleOptions()
     ) {
-        (self.priority, self.relevanceScore) = (priority, relevanceScore)
-        (self.fallback, self.lifecycle) = (fallback, lifecycle)
+        self.priority = priority
+        self.relevanceScore = relevanceScore
+        self.fallback = fallback
+        self.lifecycle = lifecycle
     }
 }

@@ -30,7 +30,11 @@ public struct EndRequest: Sendable {
     public init(
         activity: Target, state: [UInt8]? = nil, alert: JSONValue? = nil, run: String? = nil, missingOK: Bool = false
     ) {
-        (self.activity, self.state, self.alert, self.run, self.missingOK) = (activity, state, alert, run, missingOK)
+        self.activity = activity
+        self.state = state
+        self.alert = alert
+        self.run = run
+        self.missingOK = missingOK
     }
 
     /// Checks the request, and returns it as an event for `submit`. Do not change the event's fields.

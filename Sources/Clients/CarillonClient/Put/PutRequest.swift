@@ -25,8 +25,11 @@ public struct PutRequest: Sendable {
             atMilliseconds: Int64, state: [UInt8]? = nil, alert: JSONValue? = nil, alertID: String? = nil,
             isEnd: Bool = false
         ) {
-            (self.atMilliseconds, self.state, self.isEnd) = (atMilliseconds, state, isEnd)
-            (self.alert, self.alertID) = (alert, alertID)
+            self.atMilliseconds = atMilliseconds
+            self.state = state
+            self.isEnd = isEnd
+            self.alert = alert
+            self.alertID = alertID
         }
     }
 
@@ -70,8 +73,14 @@ public struct PutRequest: Sendable {
         activity: Target, state: [UInt8], alert: JSONValue? = nil, alertID: String? = nil, run: String? = nil,
         audience: Audience? = nil, attributesType: String? = nil, attributes: [UInt8]? = nil
     ) {
-        (self.activity, self.state, self.alert, self.alertID, self.run) = (activity, state, alert, alertID, run)
-        (self.audience, self.attributesType, self.attributes) = (audience, attributesType, attributes)
+        self.activity = activity
+        self.state = state
+        self.alert = alert
+        self.alertID = alertID
+        self.run = run
+        self.audience = audience
+        self.attributesType = attributesType
+        self.attributes = attributes
     }
 
     /// Checks the request, and returns it as an event for `submit`. Changing the event's fields has no effect.

@@ -43,7 +43,8 @@ extension ClientSession {
     private static func headerFault(of publish: Publish) -> Fault? {
         var longest: Publish = publish
         longest.sequence = ProducerProtocol.sequenceMax
-        let (size, limit) = (ProducerMessage.publish(longest).frames()[1].count, ProducerProtocol.publishHeaderBytesMax)
+        let size = ProducerMessage.publish(longest).frames()[1].count
+        let limit = ProducerProtocol.publishHeaderBytesMax
         let detail: String =
             "the header has \(size) bytes; the limit is \(limit). Split the audience over several starts"
         return size > limit ? Fault(.badField, detail, at: "audience") : nil

@@ -248,7 +248,8 @@ final class ClientSession {
     /// A message of the node.
     func receive(_ message: GatewayMessage, now: Int64) {
         let asked = pinged
-        (heardAt, pinged) = (now, nil)
+        heardAt = now
+        pinged = nil
         switch message {
         case .ack(let ack):
             progressAt = now
@@ -280,11 +281,13 @@ final class ClientSession {
         }
         phase = .open
         // A look-up may have failed after the handshake, and none is made while the session is open.
-        (absentSince, lookUpProblem) = (nil, nil)
+        absentSince = nil
+        lookUpProblem = nil
         failuresInARow = 0
         statistics.sessions += 1
         credit.begin(credit: ready.credit)
-        (nodeCapabilities, frameBytesMax) = (ready.capabilities, ready.frameBytesMax)
+        nodeCapabilities = ready.capabilities
+        frameBytesMax = ready.frameBytesMax
         effects.append(.opened(ready))
     }
 
@@ -349,13 +352,17 @@ final class ClientSession {
     private func watchSilence(_ now: Int64) {
         let isWaiting = !pending.isEmpty || requests.values.contains(where: \.isSent)
         guard phase == .open, nodes > 1, isWaiting else {
-            (heardAt, progressAt, pinged) = (now, now, nil)
+            heardAt = now
+            progressAt = now
+            pinged = nil
             return
         }
         if pending.isEmpty { progressAt = now }
         let isStuck = now - progressAt >= 2 * patience.silenceMilliseconds
         if isStuck || now - heardAt >= patience.silenceMilliseconds {
-            (heardAt, progressAt, pinged) = (now, now, nil)
+            heardAt = now
+            progressAt = now
+            pinged = nil
             statistics.silences += 1
             effects.append(.changeNode)
         } else if pinged == nil, 2 * (now - heardAt) >= patience.silenceMilliseconds {

@@ -38,7 +38,8 @@ struct ForgetGate {
         defer { if !isActive { passed = [:] } }
         guard firstMarks[name] != nil else { return [] }
         let waited = deferred
-        (deferred, firstMarks) = ([], [:])
+        deferred = []
+        firstMarks = [:]
         return waited.filter { letThrough($0.submission, mark: $0.mark) }.map(\.submission)
     }
 

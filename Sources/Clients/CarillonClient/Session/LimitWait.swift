@@ -14,7 +14,8 @@ package struct LimitWait: Sendable {
         let retryMilliseconds: Int64
 
         package init(patienceMilliseconds: Int64, retryMilliseconds: Int64) {
-            (self.patienceMilliseconds, self.retryMilliseconds) = (patienceMilliseconds, retryMilliseconds)
+            self.patienceMilliseconds = patienceMilliseconds
+            self.retryMilliseconds = retryMilliseconds
         }
     }
 
@@ -40,7 +41,8 @@ package struct LimitWait: Sendable {
     private var held: (first: Int64, last: Int64)?
 
     init(_ policy: Policy, answerMilliseconds: Int64) {
-        (self.policy, self.answerMilliseconds) = (policy, answerMilliseconds)
+        self.policy = policy
+        self.answerMilliseconds = answerMilliseconds
     }
 
     /// For how long handshakes have been held back.

@@ -58,11 +58,18 @@ struct NamedNode {
     }
 
     /// Records that the dialled address has let us in.
-    mutating func connected() { (isConnected, hasWorked, failures) = (true, true, 0) }
+    mutating func connected() {
+        isConnected = true
+        hasWorked = true
+        failures = 0
+    }
 
     /// Records that `dialled` has refused or was given up. An address that was left while it worked stays first.
     mutating func leave(_ dialled: TCPEndpoint) {
-        defer { (isConnected, hasWorked) = (false, false) }
+        defer {
+            isConnected = false
+            hasWorked = false
+        }
         guard !hasWorked, dialled == address else { return }
         addresses.append(addresses.removeFirst())
         failures += 1

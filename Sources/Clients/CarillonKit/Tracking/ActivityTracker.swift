@@ -16,7 +16,9 @@ import Foundation
         sources: [any ActivitySource], phone: any Phone, store: Store, onChange: @escaping @MainActor () -> Void,
         onError: @escaping @MainActor (any Error) -> Void
     ) {
-        (self.sources, self.phone, self.store) = (sources, phone, store)
+        self.sources = sources
+        self.phone = phone
+        self.store = store
         self.onChange = onChange
         self.onError = onError
         store.state.startTokens = store.state.startTokens.filter { tracks($0.key) }

@@ -132,7 +132,9 @@ struct CardLedger: Codable, Equatable {
             let wasMissed: Bool =
                 [.vanished, .removed].contains(entries[index].status) && entries[index].isMissing == true
             guard wasMissed, !entries[index].mustRemove, activity.state == .running else { return }
-            (entries[index].status, entries[index].stoppedAt, entries[index].reportedAt) = (.running, nil, nil)
+            entries[index].status = .running
+            entries[index].stoppedAt = nil
+            entries[index].reportedAt = nil
             return
         }
         for (index, old) in entries.enumerated() where old.card.activity == card.activity {
@@ -224,7 +226,8 @@ struct CardLedger: Codable, Equatable {
         for pushed in current where pushed.isUnreachable {
             // The wait also lets the end arrive, if the app's card is of a run that this start has replaced.
             guard now >= pushed.firstSeen + Store.State.tokenWait, var own = ownCard(beside: pushed) else { continue }
-            (own.card, own.hadSuccessor) = (pushed.card, nil)
+            own.card = pushed.card
+            own.hadSuccessor = nil
             entries = entries.filter { $0.id != own.id }.flatMap { $0.id == pushed.id ? [$0, own] : [$0] }
             remove(as: .replaced, now: now) { $0.id == pushed.id }
         }

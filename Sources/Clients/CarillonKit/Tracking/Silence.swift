@@ -36,7 +36,8 @@ struct Silence {
     mutating func noteSettled() { if stage == .launching { stage = .settled } }
 
     mutating func noteListed(_ state: Store.State) {
-        (stage, oldCards) = (.settled, Set(state.cards.entries.map(\.id)))
+        stage = .settled
+        oldCards = Set(state.cards.entries.map(\.id))
     }
 
     /// Whether nothing is to be queued now, apart from the update token of a prompt card.

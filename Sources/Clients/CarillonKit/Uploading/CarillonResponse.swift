@@ -27,7 +27,9 @@ public struct CarillonResponse: Sendable {
 
     /// Takes the HTTP status, the body and the seconds of a `Retry-After` header.
     public init(status: Int, body: Data, retryAfter: TimeInterval? = nil) {
-        (self.status, self.body, self.retryAfter) = (status, body, retryAfter)
+        self.status = status
+        self.body = body
+        self.retryAfter = retryAfter
     }
 
     var outcome: Outcome {

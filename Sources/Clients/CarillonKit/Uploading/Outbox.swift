@@ -62,7 +62,8 @@ struct Outbox: Codable, Equatable {
         let failures: Int = min(Self.failuresInOrder, (entries[index].failures ?? 0) + 1)
         let mayBeItsOwnFault: Bool = outcome == .intercepted || outcome != nil && report.mayWait
         let isPassed: Bool = failures == Self.failuresInOrder || mayBeItsOwnFault && !report.decidesOwner
-        (entries[index].failures, entries[index].isPassed) = (failures, isPassed)
+        entries[index].failures = failures
+        entries[index].isPassed = isPassed
         if outcome == .intercepted, report.isRestart, entries[index].expiresAt == nil {
             entries[index].expiresAt = now + Self.interceptedRestartTime
         }
@@ -83,10 +84,12 @@ struct Outbox: Codable, Equatable {
     /// token are sent again, because it may have undone them.
     mutating func settle(_ id: UUID, isAccepted: Bool, now: Date) {
         guard let index = entries.firstIndex(where: { $0.id == id }) else { return }
-        (entries[index].settledAt, entries[index].isAccepted) = (now, isAccepted)
+        entries[index].settledAt = now
+        entries[index].isAccepted = isAccepted
         guard entries[index].report.decidesOwner else { return }
         for later in entries.indices.dropFirst(index + 1) where entries[later].report.isRepeatable {
-            (entries[later].settledAt, entries[later].isAccepted) = (nil, false)
+            entries[later].settledAt = nil
+            entries[later].isAccepted = false
         }
         // A preparation that has been passed would register the former user again.
         let passed: [UUID] = entries[..<index].filter(\.report.preparesSignOut).map(\.id)

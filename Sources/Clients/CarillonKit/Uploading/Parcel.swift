@@ -9,7 +9,10 @@ struct Parcel {
     let first: Outbox.Entry
     let followers: [Outbox.Entry]
 
-    init(single entry: Outbox.Entry) { (first, followers) = (entry, []) }
+    init(single entry: Outbox.Entry) {
+        first = entry
+        followers = []
+    }
 
     /// Takes as many of `entries` as may share a request, with update tokens first. Nil if there are none.
     init?(combining entries: [Outbox.Entry]) {
@@ -19,7 +22,8 @@ struct Parcel {
         let shared: ArraySlice<Outbox.Entry> = ordered.prefix(Self.reportsMax).prefix {
             $0.report.formerUser == nil && $0.failures ?? 0 < Self.sharedFailuresMax
         }
-        (self.first, followers) = (first, Array(shared.dropFirst()))
+        self.first = first
+        followers = Array(shared.dropFirst())
     }
 
     /// The update tokens, apart from those behind a sign-out or a choice, on which they may depend.

@@ -115,7 +115,8 @@ struct Report: Codable, Equatable {
     /// sign-out finds it. Live Activities count as off, so that no card is started in between.
     func preparingSignOut(of user: String) -> Report {
         var body: Body = body
-        (body.user, body.activitiesEnabled) = (user, false)
+        body.user = user
+        body.activitiesEnabled = false
         return Report(subject: "before-sign-out/\(user)", body: body)
     }
 
@@ -129,7 +130,8 @@ struct Report: Codable, Equatable {
         var body = Body(instance: card.instance, generation: card.generation)
         if entry.status == .running {
             guard !card.channel, let token = entry.token else { return nil }
-            (body.token, body.environment) = (token, environment)
+            body.token = token
+            body.environment = environment
         } else {
             path += "/remove"
             body.reason = entry.status == .dismissed ? "dismissed" : "ended"
@@ -139,7 +141,8 @@ struct Report: Codable, Equatable {
 
     func request(user: String, device: String, then followers: [Report] = []) throws -> CarillonRequest {
         var body = body
-        (body.user, body.device) = (user.isEmpty ? nil : user, device)
+        body.user = user.isEmpty ? nil : user
+        body.device = device
         if !followers.isEmpty { body.then = followers.map { Follower(path: $0.path, body: $0.body) } }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]

@@ -75,9 +75,8 @@ extension Store.State {
         }
         let all: [Report] = (choices ?? []) + outbox.pending.map(\.report).filter(\.isChoice)
         outbox.removeAllButSignOuts()
-        (user, guestChoices) = (
-            name, (guestChoices ?? []).filter { old in !all.contains { $0.subject == old.subject } } + all
-        )
+        user = name
+        guestChoices = (guestChoices ?? []).filter { old in !all.contains { $0.subject == old.subject } } + all
         queueChanges(settings, now: now)
         for choice in all { outbox.put(choice) }
     }
@@ -88,7 +87,10 @@ extension Store.State {
         guard response.outcome == .accepted else { return }
         // A guest's sign-out names no user, and could now hit this one.
         if user != "" { outbox.remove(subject: Report.signOut("").subject) }
-        if isSignedOut { (isSignedOut, signOutAcceptedAt) = (false, now) }
+        if isSignedOut {
+            isSignedOut = false
+            signOutAcceptedAt = now
+        }
         if report.body.startToken != nil { guestChoices = nil }
         if report == cardList(now: now) { cards.noteListAccepted(now: now) }
     }
@@ -105,7 +107,9 @@ extension Store.State {
             }
             outbox.put(.signOut(user))
         }
-        (user, isSignedOut, choices) = (nil, true, nil)
+        user = nil
+        isSignedOut = true
+        choices = nil
         guard let guestChoices else { return }
         // The app may have no credentials for the guest any more, whose record then moves to the next user.
         outbox.put(.signOut(""))

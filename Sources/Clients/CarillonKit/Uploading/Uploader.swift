@@ -34,7 +34,9 @@ import Foundation
         onResponse: @escaping @MainActor (Report, CarillonResponse) async -> Void,
         onError: @escaping @MainActor (any Error) -> Void
     ) {
-        (self.isDirect, self.phone, self.store) = (isDirect, phone, store)
+        self.isDirect = isDirect
+        self.phone = phone
+        self.store = store
         self.transport = transport
         self.refresh = refresh
         self.onResponse = onResponse
@@ -95,7 +97,8 @@ import Foundation
         }
         for (entry, result) in answered where result.outcome == .accepted {
             store.state.outbox.settle(entry.id, isAccepted: true, now: phone.now)
-            (backoff, interceptedRounds) = (1, 0)
+            backoff = 1
+            interceptedRounds = 0
             await pass(result, to: entry.report, of: user)
         }
         guard let (entry, result) = answered.first(where: { $0.result.outcome != .accepted }) else { return true }

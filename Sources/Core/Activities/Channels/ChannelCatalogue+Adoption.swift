@@ -35,7 +35,9 @@ extension ChannelCatalogue {
             forget(request.key)
             reviewScope(app: app)
             var entry = ChannelEntry(app: app, policy: policy, state: .live)
-            (entry.channelID, entry.createdAt, entry.marks) = (request.channelID, createdAt, request.marks)
+            entry.channelID = request.channelID
+            entry.createdAt = createdAt
+            entry.marks = request.marks
             entry.keptUntil = settings.endedChannelMilliseconds[app].map { wallMilliseconds + $0 } ?? .zero
             restore(request.key, entry)
             lines[app]?.comparison = nil
@@ -53,7 +55,9 @@ extension ChannelCatalogue {
     /// Responds at once if the name or the channel ID is already in use, and returns true. Returns false if both are
     /// free, so that APNs must be asked.
     private func respondsWithoutAPNs(_ request: AdoptionRequest, app: UInt16) -> Bool {
-        let (origin, key, id) = (request.origin, request.key, request.channelID)
+        let origin = request.origin
+        let key = request.key
+        let id = request.channelID
         if let entry = entries[key], entry.state != .failed {
             if !entry.takesEvents {
                 refuse(origin, .channelFailed, "\(key.name) is being created or deleted", retry: true)

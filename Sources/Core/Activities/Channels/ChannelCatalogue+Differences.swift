@@ -24,7 +24,10 @@ extension ChannelCatalogue {
     /// off the channel's subscribers, so the management host is asked before it is replaced.
     func suspect(_ key: Key, now: BootTime) {
         guard var entry = entries[key], entry.state == .live, lines[entry.app]?.suspected[key] == nil else { return }
-        if entry.lookedAt < now - Self.trustMilliseconds { (entry.suspicions, entry.vainReplacements) = (0, 0) }
+        if entry.lookedAt < now - Self.trustMilliseconds {
+            entry.suspicions = 0
+            entry.vainReplacements = 0
+        }
         entries[key] = entry
         let due = entry.suspicions == 0 ? now : now + pause(after: entry.suspicions - 1)
         lines[entry.app, default: Line()].suspected[key] = due

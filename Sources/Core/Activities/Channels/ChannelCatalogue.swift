@@ -304,7 +304,8 @@ package final class ChannelCatalogue {
         }
         reviewScope(app: app)
         var entry = ChannelEntry(app: app, policy: policy, state: .intended)
-        (entry.producer, entry.marks) = (producer.name, marks)
+        entry.producer = producer.name
+        entry.marks = marks
         entry.revision = known?.revision ?? 0
         entry.createdAt = known?.createdAt ?? wallMilliseconds
         entry.keptUntil = settings.endedChannelMilliseconds[app].map { wallMilliseconds + $0 } ?? .zero

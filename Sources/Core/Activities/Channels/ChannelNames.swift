@@ -24,7 +24,8 @@ struct ChannelNames {
 
     /// The index of the first name that comes after `name`.
     private func index(after name: [UInt8]) -> Int {
-        var (low, high) = (0, sorted.count)
+        var low = 0
+        var high = sorted.count
         while low < high {
             let middle = (low + high) / 2
             if name.lexicographicallyPrecedes(sorted[middle].name) { high = middle } else { low = middle + 1 }

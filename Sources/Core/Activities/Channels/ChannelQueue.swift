@@ -35,7 +35,8 @@ struct ChannelQueue: Hashable {
     }
 
     private mutating func insert(_ key: Key, of producer: [UInt8], rank: UInt32) {
-        var (low, high): (Int, Int) = (0, waiting[producer]?.count ?? 0)
+        var low: Int = 0
+        var high: Int = waiting[producer]?.count ?? 0
         while low < high, let middle = waiting[producer]?[(low + high) / 2] {
             if ranks[middle] ?? .max < rank { high = (low + high) / 2 } else { low = (low + high) / 2 + 1 }
         }
@@ -48,7 +49,8 @@ struct ChannelQueue: Hashable {
         guard let turn = turns.firstIndex(where: mayHave) else { return nil }
         let producer = turns.remove(at: turn)
         guard let key = waiting[producer]?.removeFirst() else { return nil }
-        (count, ranks[key]) = (count - 1, nil)
+        count = count - 1
+        ranks[key] = nil
         if waiting[producer]?.isEmpty == true { waiting[producer] = nil } else { turns.append(producer) }
         return key
     }

@@ -57,7 +57,10 @@ final class DeviceEditor {
             profile.formerNames = [StartTargets.Recipient(user: [], device: guest.device)]
         }
         profile.apply(update, topicScope: caller.topicScope, now: context.now.wall)
-        if let cards = update.cards { (profile.cards, profile.cardsReportedAt) = (cards, context.now.wall) }
+        if let cards = update.cards {
+            profile.cards = cards
+            profile.cardsReportedAt = context.now.wall
+        }
 
         try checkSize(of: profile, tokens: wanted.count)
         let evicted: DeviceName? = own.isNew ? try deviceToEvict(for: own.name, leaving: holders) : nil
@@ -264,7 +267,8 @@ final class DeviceEditor {
     /// The device to remove to make room for the new device `name`; nil if its user is below `devicesPerUserMax`. It is
     /// the oldest one without tokens, as reinstalls leave behind. Throws if all have tokens.
     private func deviceToEvict(for name: DeviceName, leaving: [DeviceRecord]) throws(Fault) -> DeviceName? {
-        let (slots, most): ([Int], Int) = (table.slots(ofUser: name.user, app: name.app), DeviceTable.devicesPerUserMax)
+        let slots: [Int] = table.slots(ofUser: name.user, app: name.app)
+        let most: Int = DeviceTable.devicesPerUserMax
         guard slots.count >= most, !leaving.contains(where: { $0.name.user == name.user }) else {
             return nil
         }
@@ -286,7 +290,8 @@ final class DeviceEditor {
     }
 
     private func checkSize(of profile: DeviceProfile, tokens: Int) throws(Fault) {
-        let (tokensMax, topicsMax) = (DeviceTable.tokensPerDeviceMax, DeviceUpdate.topicsMax)
+        let tokensMax = DeviceTable.tokensPerDeviceMax
+        let topicsMax = DeviceUpdate.topicsMax
         guard tokens <= tokensMax else {
             throw Fault(.badField, "the device has the maximum of \(tokensMax) tokens; unregister one", at: "device")
         }

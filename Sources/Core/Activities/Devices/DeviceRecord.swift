@@ -13,8 +13,10 @@ struct DeviceRecord {
 
     init(of name: DeviceName, in table: DeviceTable) {
         let slot: Int? = table.slot(of: name)
-        (self.name, isNew) = (name, slot == nil)
-        (profile, tokens) = (slot.flatMap { table.profile(at: $0) }, slot.map { table.tokens(at: $0) } ?? [])
+        self.name = name
+        isNew = slot == nil
+        profile = slot.flatMap { table.profile(at: $0) }
+        tokens = slot.map { table.tokens(at: $0) } ?? []
     }
 
     /// How much the device adds to `DeviceTable.load`: its number of tokens, but at least 1. 0 for a new device.
@@ -39,7 +41,8 @@ struct DeviceRecord {
         for token in all where tokens.count < DeviceTable.tokensPerDeviceMax {
             if !tokens.contains(where: { Self.replaces($0, token) }) { tokens.append(token) }
         }
-        let (own, old): (DeviceProfile, DeviceProfile) = (profile ?? DeviceProfile(), former.profile ?? DeviceProfile())
+        let own: DeviceProfile = profile ?? DeviceProfile()
+        let old: DeviceProfile = former.profile ?? DeviceProfile()
         var merged: DeviceProfile =
             own.updatedAtMilliseconds >= old.updatedAtMilliseconds
             ? Self.merged(own, over: old) : Self.merged(old, over: own)
@@ -47,7 +50,8 @@ struct DeviceRecord {
         // cards.
         let lister: DeviceProfile =
             former.name.device == name.device && old.cardsReportedAt > own.cardsReportedAt ? old : own
-        (merged.cards, merged.cardsReportedAt) = (lister.cards, lister.cardsReportedAt)
+        merged.cards = lister.cards
+        merged.cardsReportedAt = lister.cardsReportedAt
         let names: [StartTargets.Recipient] =
             own.formerNames + old.formerNames + [
                 StartTargets.Recipient(user: former.name.user, device: former.name.device)

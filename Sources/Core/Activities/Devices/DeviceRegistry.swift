@@ -227,7 +227,10 @@ package final class DeviceRegistry {
         if mayWait, token.fault == nil { return renewals.add(destination) }
         noteResponse(for: token, isTaken: true)
         startTrials[destination.app]?.trust(destination)
-        table.change(destination) { ($0.fault, $0.refusal) = (nil, nil) }
+        table.change(destination) {
+            $0.fault = nil
+            $0.refusal = nil
+        }
         guard !context.shards.owns(Shard.registry) else { return renew(destination) }
         if token.fault != nil, let row = table.row(of: destination) { unconfirmed.insert(row) }
         context.outbox.emit(.deviceTokenUsed(destination))
@@ -364,7 +367,9 @@ package final class DeviceRegistry {
     func removeAll() {
         if table.slotCount > Self.freedPerTurn { formerRegistries.append(table) }
         table = DeviceTable(tableVersion: tableVersion + 1)
-        (signOuts, unconfirmed, isReplaced) = (SignOuts(), UnconfirmedRows(), true)
+        signOuts = SignOuts()
+        unconfirmed = UnconfirmedRows()
+        isReplaced = true
         erasures.removeAll()
         context.unread.dropDevices()
     }
@@ -465,7 +470,8 @@ package final class DeviceRegistry {
         guard former != token.destination else {
             // The row's fault usually echoes a refusal that this node reported, so keep the token's local `refusal`.
             return table.change(token.destination, row: row) { known in
-                (known.refusal, known.isDisputed) = (known.fault == nil ? nil : known.refusal, false)
+                known.refusal = known.fault == nil ? nil : known.refusal
+                known.isDisputed = false
             }
         }
         // The token may have belonged to another device, whose row is deleted in the same change.
@@ -490,7 +496,8 @@ package final class DeviceRegistry {
     }
 
     package func endTurn() {
-        (bytesInTurn, turnEffort) = (0, Effort(in: table))
+        bytesInTurn = 0
+        turnEffort = Effort(in: table)
         if context.shards.owns(Shard.registry) {
             unconfirmed.noteCommit(upTo: context.shards[Shard.registry].committed)
         }

@@ -22,7 +22,8 @@ extension DeviceUpdate {
             traits.osVersion = traits.osVersion ?? []
             return nil
         }
-        (tokens, environment) = ([], nil)
+        tokens = []
+        environment = nil
         let detail: String =
             "`fcm_token` was not stored, because the device has APNs tokens; if it is an Android device now, "
             + "set `os_version` to Android as well"

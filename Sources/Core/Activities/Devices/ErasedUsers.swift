@@ -9,7 +9,8 @@ package struct ErasedUsers: Sendable {
     private let apps: [String: UInt16]
 
     init(times: LargeMap<DeviceName, SignOut>, seed: (UInt64, UInt64), apps: [String]) {
-        (self.times, self.seed) = (times, seed)
+        self.times = times
+        self.seed = seed
         self.apps = Dictionary(apps.enumerated().map { ($1, UInt16($0)) }) { first, _ in first }
     }
 

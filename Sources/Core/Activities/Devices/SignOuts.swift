@@ -45,7 +45,8 @@ package struct SignOuts {
     /// The combined sign-outs of a device and of its user.
     package func covering(_ name: DeviceName) -> SignOut? {
         guard !all.isEmpty else { return nil }
-        let (own, user) = (all[name], all[DeviceName(app: name.app, user: name.user, device: [])])
+        let own = all[name]
+        let user = all[DeviceName(app: name.app, user: name.user, device: [])]
         guard let own, let user else { return own ?? user }
         return SignOut(stopsUpTo: max(own.stopsUpTo, user.stopsUpTo), endsUpTo: max(own.endsUpTo, user.endsUpTo))
     }
@@ -73,7 +74,8 @@ package struct SignOuts {
     /// over all of them begins every ten minutes.
     mutating func findExpired(after milliseconds: Int64, atMost count: Int, now: Moment) -> [DeviceName] {
         if unchecked == 0, searchAt <= now.boot {
-            (unchecked, searchAt) = (all.count, now.boot + 600_000)
+            unchecked = all.count
+            searchAt = now.boot + 600_000
         }
         let end = min(unchecked, all.count)
         unchecked = max(0, end - count)

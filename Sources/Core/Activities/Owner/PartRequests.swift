@@ -26,8 +26,11 @@ final class PartRequests {
     private let activities: SplitActivities
 
     init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer, activities: SplitActivities) {
-        (self.context, self.registry, self.activities) = (context, registry, activities)
-        (keys, tokens) = (events.keys, events.tokens)
+        self.context = context
+        self.registry = registry
+        self.activities = activities
+        keys = events.keys
+        tokens = events.tokens
     }
 
     /// When the oldest waiting request times out; `.distantFuture` if none is waiting.
@@ -83,8 +86,11 @@ final class PartRequests {
     func token(_ token: Destination, of activity: Key) -> HeldToken? {
         guard let (keyState, row) = find(token), keyState.key.whole == activity.base else { return nil }
         var held = HeldToken()
-        (held.digits, held.part, held.name) = (token.address, keyState.share?.part, row.deviceName(app: token.app))
-        (held.instance, held.environment) = (row.instance, TokenEnvironment(row.environment))
+        held.digits = token.address
+        held.part = keyState.share?.part
+        held.name = row.deviceName(app: token.app)
+        held.instance = row.instance
+        held.environment = TokenEnvironment(row.environment)
         return held
     }
 

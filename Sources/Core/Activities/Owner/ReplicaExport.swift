@@ -36,7 +36,9 @@ struct ReplicaExport {
     /// Builds the export page that begins at `cursor`. Shards that this node serves, the channels and the device
     /// registry are read from memory, and other shards are loaded from `replicas`.
     mutating func page(at cursor: ExportCursor, of replicas: some UnservedReplicas) -> ExportPage {
-        var (page, visits, loads) = (ExportPage(next: cursor), 0, 0)
+        var page = ExportPage(next: cursor)
+        var visits = 0
+        var loads = 0
         while page.next.phase != .finished, loads < Self.loadsPerPage {
             let shard: UInt16 = page.next.shard
             let isLoaded: Bool = context.shards.serves(shard)

@@ -69,7 +69,10 @@ package final class ShardHandoff {
             func receipt() -> Receipt {
                 var receipt: Receipt = keyState.receipt(for: event, .accepted)
                 // Report no counts for a split activity: the next owner adds up those of all its parts.
-                if isSplit { (receipt.tally, receipt.mayHaveArrived) = (Tally(), true) }
+                if isSplit {
+                    receipt.tally = Tally()
+                    receipt.mayHaveArrived = true
+                }
                 return receipt
             }
             receipts.add(receipt(), isFollowed: isSplit || event.isStart || !keyState.audience(of: event).isEmpty)

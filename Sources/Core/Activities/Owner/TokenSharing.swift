@@ -16,7 +16,9 @@ package final class TokenSharing {
     private let tokens: UpdateTokens
 
     init(context: OwnerContext, registry: DeviceRegistry, tokens: UpdateTokens) {
-        (self.context, self.registry, self.tokens) = (context, registry, tokens)
+        self.context = context
+        self.registry = registry
+        self.tokens = tokens
     }
 
     package var hasLenders: Bool { registry.table.hasAndroid }

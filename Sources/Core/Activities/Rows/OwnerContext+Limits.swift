@@ -9,7 +9,8 @@ extension OwnerContext {
     }
 
     package func usage(_ capacity: Capacity, of producer: [UInt8], count: Int, own: Int, most: Int) -> CapacityUsage {
-        let (name, most): (String, Int) = (String(decoding: producer, as: UTF8.self), shards.scaled(most))
+        let name = String(decoding: producer, as: UTF8.self)
+        let most: Int = shards.scaled(most)
         guard settings.followsMemory(capacity, of: producer) else {
             return CapacityUsage(capacity, of: name, count: count, most: most)
         }

@@ -103,7 +103,10 @@ package final class OwnerContext {
         if new != pauses.all { pauses = PauseRules(new, appIndex: appIndex) }
     }
 
-    package func setRights(_ new: any CallerRights) { (rights, rightsSince) = (new, now.boot) }
+    package func setRights(_ new: any CallerRights) {
+        rights = new
+        rightsSince = now.boot
+    }
 
     /// Times a small push that leaves once the shard's rows up to `batch` are committed, if that is the open batch.
     /// A later push would see only the end of its commit, and make every whole commit look late.

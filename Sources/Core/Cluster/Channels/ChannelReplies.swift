@@ -18,7 +18,11 @@ final class ChannelReplies {
     private var names: [UInt64: Key] = [:]
     private var unconfirmed = UnconfirmedReplies()
 
-    init(_ me: NodeID, _ log: ClusterLog, _ outbox: Outbox) { (self.me, self.log, self.outbox) = (me, log, outbox) }
+    init(_ me: NodeID, _ log: ClusterLog, _ outbox: Outbox) {
+        self.me = me
+        self.log = log
+        self.outbox = outbox
+    }
 
     var nextDeadline: BootTime? { unconfirmed.nextDeadline }
 
@@ -26,7 +30,8 @@ final class ChannelReplies {
 
     /// Tells the callers that wait to retry with the next coordinator.
     func stepDown() {
-        (coordinator, names) = (nil, [:])
+        coordinator = nil
+        names = [:]
         for reply in unconfirmed.takeAll() { outbox.emit(ChannelController.moved(reply.origin)) }
     }
 

@@ -22,7 +22,10 @@ struct FrozenShards: UnservedReplicas {
     private let hasLease: Bool
 
     init(_ me: NodeID, _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog, hasLease: Bool) {
-        (self.me, self.membership, self.shards, self.log) = (me, membership, shards, log)
+        self.me = me
+        self.membership = membership
+        self.shards = shards
+        self.log = log
         self.hasLease = hasLease
     }
 
@@ -46,7 +49,8 @@ struct FrozenShards: UnservedReplicas {
     }
 
     func claim(_ cursor: inout ExportCursor, isLoaded: Bool) -> UInt64? {
-        let (shard, entry) = (cursor.shard, log.state.placement[cursor.shard])
+        let shard = cursor.shard
+        let entry = log.state.placement[cursor.shard]
         let holders: [NodeID] = holders(of: entry)
         guard let addressee = exporter(at: cursor), let own = holders.firstIndex(of: me) else { return nil }
         // Beginning a shard's poll where the last one ended saves a request for each shard.

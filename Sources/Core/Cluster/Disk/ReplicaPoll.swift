@@ -21,7 +21,8 @@ struct ReplicaPoll {
         asked = 1 << holder
         guard Self.holder(named: position) == holder, position.epoch & Self.pollingFlag != 0 else { return }
         asked |= UInt32(truncatingIfNeeded: position.epoch >> 8)
-        (responses, best) = (Int(position.epoch & 0xFF), Int(position.instance))
+        responses = Int(position.epoch & 0xFF)
+        best = Int(position.instance)
         watermark = ShardVersion(epoch: position.section, count: UInt64(position.size) << 32 | UInt64(position.done))
     }
 
@@ -44,14 +45,19 @@ struct ReplicaPoll {
     /// Records a holder's watermark. The last of equal watermarks wins, since the cursor is already on that node.
     mutating func add(_ other: ShardVersion, of holder: Int) {
         responses += 1
-        if other >= watermark { (watermark, best) = (other, holder) }
+        if other >= watermark {
+            watermark = other
+            best = holder
+        }
     }
 
     func position(asking holder: Int) -> ExportCursor.Position {
         var position = ExportCursor.Position()
         position.epoch = Self.epoch(of: holder, revision: UInt64(asked) << 8 | UInt64(responses)) | Self.pollingFlag
-        (position.instance, position.section) = (UInt32(clamping: best), watermark.epoch)
-        (position.size, position.done) = (UInt32(watermark.count >> 32), UInt32(truncatingIfNeeded: watermark.count))
+        position.instance = UInt32(clamping: best)
+        position.section = watermark.epoch
+        position.size = UInt32(watermark.count >> 32)
+        position.done = UInt32(truncatingIfNeeded: watermark.count)
         return position
     }
 

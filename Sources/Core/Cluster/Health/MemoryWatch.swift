@@ -10,7 +10,9 @@ package struct MemoryLoad: Hashable, Sendable {
     package let limit: Int
 
     package init(used: Int, failoverReserve: Int, limit: Int) {
-        (self.used, self.failoverReserve, self.limit) = (used, failoverReserve, limit)
+        self.used = used
+        self.failoverReserve = failoverReserve
+        self.limit = limit
     }
 
     /// Whether `room` is at most a tenth of `limit`. That happens at 80% use, including the failover reserve, or

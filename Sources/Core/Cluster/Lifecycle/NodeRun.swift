@@ -33,7 +33,8 @@ final class NodeRun {
         settings: NodeCoreSettings, description: NodeDescription, identity: NodeIdentity, store: StoreLoader,
         owner: OwnerCore, log: ClusterLog, outbox: Outbox, seed: UInt64, randomBytes: [UInt8], now: Moment
     ) {
-        let (me, generation) = (identity.id, identity.generation)
+        let me = identity.id
+        let generation = identity.generation
         var random = SplitMix64(seed: seed)
         shards = ShardSet(settings: settings.shards, me: me, generation: generation, loaded: store.takeShards())
         outbox.write([identity.write] + shards.finishRestore())
@@ -41,7 +42,8 @@ final class NodeRun {
             settings: settings.membership, clusterName: settings.clusterName, me: description.member(identity),
             seeds: settings.seeds, random: random.next())
         let peers = PeerSender(me, membership, log, outbox)
-        (trust, removal) = (PeerTrust(membership, log), Removal(outbox))
+        trust = PeerTrust(membership, log)
+        removal = Removal(outbox)
         let backup = BackupRestore(owner, isRestored: settings.isRestored, now: now.boot)
         lease = LeaseKeeper(
             settings, me, membership, log, outbox, peers, removal, backup, random: random.next(), now: now)

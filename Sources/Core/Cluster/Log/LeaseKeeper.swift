@@ -140,7 +140,8 @@ final class LeaseKeeper {
     private var sendingLease: SendingLease {
         let until = settings.mutant == .sendWithoutLease ? BootTime.distantFuture : leaseUntil
         var lease = SendingLease(untilBootMilliseconds: until, clockMilliseconds: clock.right)
-        (lease.shares, lease.pausedApps) = (client.shares.current, pausedApps)
+        lease.shares = client.shares.current
+        lease.pausedApps = pausedApps
         return lease
     }
 

@@ -24,7 +24,10 @@ final class CleanReleases {
     private var announced: [UInt16: UInt64] = [:]
 
     init(_ owner: OwnerCore, _ log: ClusterLog, _ peers: PeerSender, doubtMilliseconds: Int64) {
-        (self.owner, self.log, self.peers, self.doubtMilliseconds) = (owner, log, peers, doubtMilliseconds)
+        self.owner = owner
+        self.log = log
+        self.peers = peers
+        self.doubtMilliseconds = doubtMilliseconds
     }
 
     func record(_ reports: [LaneReport], now: BootTime) {

@@ -68,7 +68,8 @@ final class ShardLoadQueue {
     func takeRows(of shard: UInt16, now: Moment) -> [RowContent]? {
         guard shard != Shard.registry else { return registryCorrections() }
         if let read = audienceRows.removeValue(forKey: shard) { return read.rest }
-        let (rows, token) = (rows(of: shard), StoredKind.token.rawValue)
+        let rows = rows(of: shard)
+        let token = StoredKind.token.rawValue
         guard rows.count(where: { $0.kind == token }) > settings.adoptedTokensPerTurn else { return rows }
         audienceRows[shard] = AudienceRows(
             unread: rows.filter { $0.kind == token }, rest: rows.filter { $0.kind != token })

@@ -19,7 +19,10 @@ package struct FormerVolume: Hashable, Sendable {
     package let name: String
     package let obstacle: Obstacle
 
-    package init(name: String, obstacle: Obstacle) { (self.name, self.obstacle) = (name, obstacle) }
+    package init(name: String, obstacle: Obstacle) {
+        self.name = name
+        self.obstacle = obstacle
+    }
 }
 
 /// Responds to removed nodes whose name belongs to a later member, their *successor*, and remembers them for the

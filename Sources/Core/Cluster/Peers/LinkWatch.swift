@@ -89,7 +89,10 @@ struct LinkWatch: Sendable {
         }
         let isLarge = !isSilent && link.large == nil && now >= link.largeAt
         if isLarge { link.large = number }
-        if now >= link.countsAt { (link.unanswered, link.countsAt) = (link.unanswered + 1, now + Self.askMilliseconds) }
+        if now >= link.countsAt {
+            link.unanswered = link.unanswered + 1
+            link.countsAt = now + Self.askMilliseconds
+        }
         links[node] = link
         return Question(node: node, number: number, isLarge: isLarge)
     }

@@ -26,7 +26,11 @@ struct OutlineTable {
     private(set) var ownDigest: UInt32
     private var peers: [NodeID: Peer] = [:]
 
-    init(me: NodeID, own: SettingsOutline) { (self.me, self.own, ownDigest) = (me, own, own.digest) }
+    init(me: NodeID, own: SettingsOutline) {
+        self.me = me
+        self.own = own
+        ownDigest = own.digest
+    }
 
     /// Whether the table has the outline that the header's sender has now.
     func isCurrent(_ header: MeshHeader) -> Bool {
@@ -43,7 +47,8 @@ struct OutlineTable {
                 itsGaps: outline.gapsSinceStart(to: own), ownGaps: own.gapsSinceStart(to: outline))
             return
         }
-        (peer.outline, peer.digest) = (outline, outline.digest)
+        peer.outline = outline
+        peer.digest = outline.digest
         peer.dropClosedGaps(to: own)
         peers[node] = peer
     }

@@ -17,7 +17,11 @@ final class PartitionTransport {
     private var listed: (index: UInt64, owners: OwnerDirectory)?
 
     init(_ me: NodeID, _ owner: OwnerCore, _ membership: Membership, _ log: ClusterLog, _ peers: PeerSender) {
-        (self.me, self.owner, self.membership, self.log, self.peers) = (me, owner, membership, log, peers)
+        self.me = me
+        self.owner = owner
+        self.membership = membership
+        self.log = log
+        self.peers = peers
         owner.shardsByOwner = { [unowned log] in
             let placed: [UInt16] = (0..<Shard.count).filter { log.state.placement.owner(of: $0) != nil }
             return Dictionary(grouping: placed) { log.state.placement.owner(of: $0) ?? .none }

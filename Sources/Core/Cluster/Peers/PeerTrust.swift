@@ -31,7 +31,8 @@ final class PeerTrust {
     /// Whether to accept a consensus message from this sender.
     func hears(_ message: ConsensusMessage, from node: NodeID, now: BootTime) -> Bool {
         guard let consensus = log.consensus else { return false }
-        let (raftPeer, isRecovered) = (raftPeer(node), isRecovered)
+        let raftPeer = raftPeer(node)
+        let isRecovered = isRecovered
         return peerFilter.hears(message, from: raftPeer, consensus: consensus, isRecovered: isRecovered, now: now)
     }
 

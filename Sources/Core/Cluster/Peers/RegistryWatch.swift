@@ -31,7 +31,10 @@ struct RegistryWatch: Sendable {
     }
 
     /// Notes that this node serves the registry, so that its copy is the original.
-    mutating func noteServed(now: BootTime) { (completeUntil, awaited) = (now, []) }
+    mutating func noteServed(now: BootTime) {
+        completeUntil = now
+        awaited = []
+    }
 
     /// Notes that too few of the registry's replicas are alive to change it. A complete copy then stays complete.
     mutating func noteNoQuorum(now: BootTime) {

@@ -46,7 +46,8 @@ package struct Placement: Hashable, Sendable {
         guard Int(shard) < entries.count, entry.epoch > entries[Int(shard)].epoch,
             entry.epoch - entries[Int(shard)].epoch <= Self.epochLeapMax
         else { return false }
-        (entries[Int(shard)], owners[Int(shard)]) = (entry, entry.owner)
+        entries[Int(shard)] = entry
+        owners[Int(shard)] = entry.owner
         version += 1
         return true
     }
@@ -107,6 +108,9 @@ package struct Placement: Hashable, Sendable {
         PlacedShard.code(&placed, &coder)
         // The shards ascend strictly, so a list of this length has each at its index.
         coder.require(placed.count == Self.entryCount)
-        if coder.isReading { (entries, owners) = (placed.map { $0.entry }, placed.map { $0.entry.owner }) }
+        if coder.isReading {
+            entries = placed.map { $0.entry }
+            owners = placed.map { $0.entry.owner }
+        }
     }
 }

@@ -121,7 +121,8 @@ struct Planner {
             if isNear(member, sets[shard]) { rank += Self.step }
             if rank > bestRank { continue }
             if let chosen = best, rank == bestRank, score(member, shard) < score(chosen, shard) { continue }
-            (best, bestRank) = (member, rank)
+            best = member
+            bestRank = rank
         }
         return best
     }

@@ -11,7 +11,10 @@ package struct Ceiling: Hashable, Sendable {
 
     /// Creates a ceiling. `perSecond` must be above 0.
     package init(app: UInt16, name: String, perSecond: Double, provider: PushProvider = .apns) {
-        (self.app, self.name, self.perSecond, self.provider) = (app, name, perSecond, provider)
+        self.app = app
+        self.name = name
+        self.perSecond = perSecond
+        self.provider = provider
     }
 }
 

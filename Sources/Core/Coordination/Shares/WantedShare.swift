@@ -12,7 +12,8 @@ struct WantedShare {
     let starts: Int
 
     init(all: Int, urgent: Int, starts: Int) {
-        (self.all, self.urgent) = (all, min(urgent, all))
+        self.all = all
+        self.urgent = min(urgent, all)
         self.starts = min(starts, all - min(urgent, all))
     }
 

@@ -68,12 +68,16 @@ extension Admission {
             if let releasedAt { time = max(time, releasedAt + interval) }
             bucket?.refill(bootMilliseconds: clock)
             if let available = bucket?.availableAt(charge.threshold, urgent: urgent), available > time {
-                (time, cause) = (available, .channel)
+                time = available
+                cause = .channel
             }
             if let notBefore, notBefore > now.wall {
                 // Wait at most a minute and then check again, because the wall clock may be changed meanwhile.
                 let wait = notBefore - max(now.wall, notBefore - 60_000)
-                if clock + wait > time { (time, cause) = (clock + wait, .notBefore) }
+                if clock + wait > time {
+                    time = clock + wait
+                    cause = .notBefore
+                }
             }
             return (time, cause)
         }

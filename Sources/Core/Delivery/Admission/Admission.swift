@@ -152,7 +152,8 @@ public struct Admission: Sendable {
     ) {
         advance(now)
         takeDue(now)
-        var (left, destinationsLeft): (Int, Int) = (atMost, destinations)
+        var left: Int = atMost
+        var destinationsLeft: Int = destinations
         let first = firstApp
         firstApp = 0
         for offset in apps.indices {
@@ -321,9 +322,12 @@ public struct Admission: Sendable {
 
     /// Replaces the empty table and heaps, which would otherwise keep the size of their peak for ever.
     private mutating func giveBackMemory() {
-        (entries, free, index, positions, due, resting) = (
-            [], [], NumberMap(), [], SlotHeap<BootTime>(), SlotHeap<BootTime>()
-        )
+        entries = []
+        free = []
+        index = NumberMap()
+        positions = []
+        due = SlotHeap<BootTime>()
+        resting = SlotHeap<BootTime>()
         cooling = FIFO()
         for app in apps.indices { apps[app].queue = Queue() }
     }

@@ -99,7 +99,8 @@ struct AppBudget: Sendable {
         usage.sharePerSecond = cluster.map { now < leaseEnd ? $0.perSecond : 0 }
         usage.throttledPerSecond = throttle.perSecond
         usage.limitPerSecond = min(localPerSecond, usage.sharePerSecond ?? .infinity)
-        (usage.usedPerSecond, usage.waiting) = (throttle.sentLastSecond, claims.waiting)
+        usage.usedPerSecond = throttle.sentLastSecond
+        usage.waiting = claims.waiting
         usage.slowdowns = throttle.slowdowns
         return usage
     }

@@ -37,7 +37,8 @@ struct BudgetClaims: Sendable {
     mutating func serve(_ claim: Claim, available: Int, now: BootTime) -> Int {
         if entries.isEmpty, available >= claim.wanted { return claim.wanted }
         if let known = position(of: claim.claimant) {
-            (entries[known].claim, entries[known].askedAt) = (claim, now)
+            entries[known].claim = claim
+            entries[known].askedAt = now
         } else {
             entries.append(Entry(claim: claim, askedAt: now))
         }

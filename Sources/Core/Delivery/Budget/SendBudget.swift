@@ -14,7 +14,8 @@ package struct SendBudget: Sendable {
 
     /// Creates full budgets. No `cluster_per_second` applies until `use` passes in a lease.
     package init(_ settings: AdmissionSettings, provider: PushProvider = .apns) {
-        (self.settings, self.provider) = (settings, provider)
+        self.settings = settings
+        self.provider = provider
     }
 
     /// Applies this node's shares of `cluster_per_second`, which come with its lease. An app without a share has no

@@ -53,6 +53,9 @@ struct Throttle: Sendable {
             let raised = rate * (1 + Double(calmSeconds * calmSeconds) / 8)
             perSecond = calmSeconds < Self.recoverySeconds && raised < limit ? raised : nil
         }
-        (sentLastSecond, sent, rejected, destinations) = (sent, 0, 0, [])
+        sentLastSecond = sent
+        sent = 0
+        rejected = 0
+        destinations = []
     }
 }

@@ -19,7 +19,8 @@ struct SortedIndices {
 
     /// Where `index` is, or would be.
     private func position(of index: Int) -> Int {
-        var (low, high): (Int, Int) = (0, all.count)
+        var low: Int = 0
+        var high: Int = all.count
         while low < high {
             let middle: Int = (low + high) / 2
             if all[middle] < index { low = middle + 1 } else { high = middle }

@@ -17,7 +17,9 @@ package struct CardAddress: Hashable, Sendable {
     package let floor: UInt16
 
     package init(start: UInt64, generation: UInt16, floor: UInt16) {
-        (self.start, self.generation, self.floor) = (start, generation, floor)
+        self.start = start
+        self.generation = generation
+        self.floor = floor
     }
 
     /// Parses the card from a subscriber's address; nil if the destination is not an Android card.

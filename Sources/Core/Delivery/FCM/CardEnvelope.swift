@@ -15,7 +15,10 @@ package final class CardEnvelope: Hashable, Sendable {
         package var isFleeting: Bool = false
 
         package init(activity: [UInt8], instance: UInt32, generation: UInt16, floor: UInt16) {
-            (self.activity, self.instance, self.generation, self.floor) = (activity, instance, generation, floor)
+            self.activity = activity
+            self.instance = instance
+            self.generation = generation
+            self.floor = floor
         }
     }
 

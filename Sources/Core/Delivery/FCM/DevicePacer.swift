@@ -68,9 +68,8 @@ final class DevicePacer {
     func sweep(now: BootTime) {
         guard now >= sweepAt else { return }
         heldUntil = heldUntil.filter { $0.value > now }
-        (refills, sweepAt) = (
-            refills.filter { max($0.value.all, $0.value.fleeting) > now }, now + Self.sweepMilliseconds
-        )
+        refills = refills.filter { max($0.value.all, $0.value.fleeting) > now }
+        sweepAt = now + Self.sweepMilliseconds
     }
 
     static func device(of destination: Destination) -> Int {

@@ -9,8 +9,13 @@ struct FCMBodies {
 
         init(_ offered: PushItem) {
             item = offered
-            (item.keyHandle, item.sequence, item.collapseID, item.traceMark, item.registrant) = (0, 0, 0, 0, 0)
-            (item.offer, item.isBulk) = (Offer(), false)
+            item.keyHandle = 0
+            item.sequence = 0
+            item.collapseID = 0
+            item.traceMark = 0
+            item.registrant = 0
+            item.offer = Offer()
+            item.isBulk = false
             item.offer.subject = offered.offer.subject
         }
 
@@ -50,7 +55,10 @@ struct FCMBodies {
     private mutating func tail(of item: PushItem, _ seconds: Int64) -> [UInt8]? {
         // The starts of a large audience may leave in chunks that are too small to be marked as bulk.
         guard item.isBulk || item.event == .start else { return render(item, seconds) }
-        if seconds != renderedAt { (tails, renderedAt) = ([:], seconds) }
+        if seconds != renderedAt {
+            tails = [:]
+            renderedAt = seconds
+        }
         let message = Message(item)
         if let known = tails[message] { return known }
         if tails.count == Self.keptMax { tails = [:] }

@@ -59,7 +59,8 @@ extension LaneSettings {
         settings.replay = BackOff(baseMilliseconds: 20_000, maxMilliseconds: 60_000)
         settings.throttled = settings.replay
         settings.serverError = BackOff(baseMilliseconds: 20_000, maxMilliseconds: 900_000)
-        (settings.trialMilliseconds, settings.provider) = (10_000, .fcm)
+        settings.trialMilliseconds = 10_000
+        settings.provider = .fcm
         return settings
     }
 }

@@ -69,7 +69,8 @@ package struct FCMMessage {
     package static func fits(_ payload: [UInt8], activity: [UInt8], event: EventKind) -> Bool {
         guard payload.count + activity.count + additionsMax > bytesMax else { return true }
         var card = CardEnvelope.Content(activity: activity, instance: .max, generation: .max, floor: .max)
-        (card.began, card.start) = (WallTime(milliseconds: 9_999_999_999_999), payload)
+        card.began = WallTime(milliseconds: 9_999_999_999_999)
+        card.start = payload
         var item = PushItem(
             keyHandle: 0, sequence: 0, timestampSeconds: 9_999_999_999, event: event, important: false, quiet: false,
             priority: 5, expirationSeconds: 0, expiresAtMilliseconds: nil, payload: payload,

@@ -82,7 +82,8 @@ public struct Destination: Hashable, Sendable {
         tag = kind.rawValue | (isFCM ? 0x80 : 0)
         self.app = app
         self.storage = storage
-        (before, after) = (UInt16(address.lowerBound), UInt16(storage.count - address.upperBound))
+        before = UInt16(address.lowerBound)
+        after = UInt16(storage.count - address.upperBound)
     }
 
     /// Where the address lies in `storage`.

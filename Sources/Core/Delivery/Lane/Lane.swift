@@ -242,7 +242,8 @@ final class Lane {
                 inherits = waitingInheritsPriority || old.item.priority == 10
             }
         }
-        (waiting, waitingInheritsPriority) = (item, inherits)
+        waiting = item
+        waitingInheritsPriority = inherits
     }
 
     /// Takes back the items that `recall` covers: those of its key, up to its offer number. The waiting item is

@@ -7,7 +7,8 @@ struct LaneList {
     var all: [Lane] { first.map { Array(sequence(first: $0) { $0.next }) } ?? [] }
 
     mutating func append(_ lane: Lane) {
-        (lane.previous, lane.next) = (last, nil)
+        lane.previous = last
+        lane.next = nil
         if let last { last.next = lane } else { first = lane }
         last = lane
     }
@@ -17,6 +18,7 @@ struct LaneList {
         guard lane.previous != nil || first === lane else { return }
         if let previous = lane.previous { previous.next = lane.next } else { first = lane.next }
         if let next = lane.next { next.previous = lane.previous } else { last = lane.previous }
-        (lane.previous, lane.next) = (nil, nil)
+        lane.previous = nil
+        lane.next = nil
     }
 }

@@ -138,7 +138,12 @@ struct LaneStore: ~Copyable {
         slots[lane.slot] = nil
         free.append(Int32(lane.slot))
         // Free the memory that a large audience needed, once the table is empty.
-        if count == 0, slots.count > Self.slotsKept { (index, slots, free, positions) = (HashIndex(), [], [], []) }
+        if count == 0, slots.count > Self.slotsKept {
+            index = HashIndex()
+            slots = []
+            free = []
+            positions = []
+        }
     }
 
     // MARK: Assertions

@@ -24,7 +24,10 @@ final class TokenTrust {
 
         /// Adds a hash. A full `latest` replaces `former`, and tokens that are still in use are then inserted again.
         mutating func insert(_ mark: Int) {
-            if latest.insert(mark).inserted, latest.count >= hashesPerSetMax { (former, latest) = (latest, []) }
+            if latest.insert(mark).inserted, latest.count >= hashesPerSetMax {
+                former = latest
+                latest = []
+            }
         }
     }
 

@@ -9,7 +9,10 @@ struct BodyCache {
     /// item's layout does not match its payload.
     mutating func body(of shared: SharedItem) -> [UInt8]? {
         guard shared.item.isBulk else { return Self.render(shared.item) }
-        if shared !== source { (source, body) = (shared, Self.render(shared.item)) }
+        if shared !== source {
+            source = shared
+            body = Self.render(shared.item)
+        }
         return body
     }
 

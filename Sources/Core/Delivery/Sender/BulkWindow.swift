@@ -28,7 +28,10 @@ struct BulkWindow {
     private var round = Round()
     private var shrinks: Int = 0
 
-    init(floor: Int, delay: ResponseDelay) { (self.floor, self.delay) = (floor, delay) }
+    init(floor: Int, delay: ResponseDelay) {
+        self.floor = floor
+        self.delay = delay
+    }
 
     var room: Int { size.map { max(0, $0 - inFlight) } ?? .max }
 
@@ -36,7 +39,12 @@ struct BulkWindow {
     private var isLoaded: Bool { inFlight > floor + floor / 4 }
 
     /// Removes the limit if small pushes no longer need it.
-    mutating func expire(now: BootTime) { if !delay.asksToYield(now: now) { (size, shrinks) = (nil, 0) } }
+    mutating func expire(now: BootTime) {
+        if !delay.asksToYield(now: now) {
+            size = nil
+            shrinks = 0
+        }
+    }
 
     mutating func noteRequest(now: BootTime) {
         inFlight += 1
@@ -63,7 +71,8 @@ struct BulkWindow {
     }
 
     private mutating func resize(latency: Double) {
-        let (usual, target): (Double, Double) = (delay.usualMilliseconds, ResponseDelay.targetMilliseconds)
+        let usual: Double = delay.usualMilliseconds
+        let target: Double = ResponseDelay.targetMilliseconds
         let queueing: Double = max(0, latency - usual)
         shrinks = queueing > Self.shrinkAboveMilliseconds && round.peak > floor ? shrinks + 1 : 0
         if shrinks > Self.shrinksMax {

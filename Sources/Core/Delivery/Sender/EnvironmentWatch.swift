@@ -25,7 +25,8 @@ package struct EnvironmentWatch: Sendable {
         if verdict.blamesEnvironment {
             noteFailure(verdict.response.text, now: now)
         } else if verdict.isServed {
-            (failure, deadline) = (nil, nil)
+            failure = nil
+            deadline = nil
         }
     }
 

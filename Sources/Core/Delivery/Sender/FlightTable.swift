@@ -77,7 +77,8 @@ struct FlightTable {
     mutating func trim() {
         guard count == 0, slots.count > Self.slotsKept else { return }
         serialBase = slots.reduce(0) { max($0, $1.serial) }
-        (slots, free) = ([], [])
+        slots = []
+        free = []
     }
 
     /// Marks the oldest request as cancelled and returns it, if it was sent by `time`. Each is returned once.
@@ -111,7 +112,8 @@ struct FlightTable {
     }
 
     private mutating func unlink(_ index: Int32) {
-        let (previous, next) = (slots[Int(index)].previous, slots[Int(index)].next)
+        let previous = slots[Int(index)].previous
+        let next = slots[Int(index)].next
         if previous >= 0 { slots[Int(previous)].next = next } else { oldest = next }
         if next >= 0 { slots[Int(next)].previous = previous } else { newest = previous }
     }

@@ -9,6 +9,8 @@ public struct PushSubject: Sendable {
 
     /// Describes a request.
     public init(keyHandle: UInt64, sequence: UInt64, to destination: Destination) {
-        (self.keyHandle, self.sequence, self.destination) = (keyHandle, sequence, destination)
+        self.keyHandle = keyHandle
+        self.sequence = sequence
+        self.destination = destination
     }
 }

@@ -39,7 +39,10 @@ final class ResponseDelay {
     }
 
     func noteResponse(departedAt: BootTime, isSmall: Bool, now: BootTime) {
-        if isSmall { (hasBeenLate, smallAt) = (asksToYield(now: now), now) }
+        if isSmall {
+            hasBeenLate = asksToYield(now: now)
+            smallAt = now
+        }
         let excess = Double(now - departedAt) - usualMilliseconds
         if departedAt > loadedAt {
             samples = min(samples + 1, Self.samplesMax)

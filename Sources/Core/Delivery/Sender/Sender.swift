@@ -60,7 +60,10 @@ public final class Sender {
     }
 
     /// Charges every request to `budget`. Each sender that shares it needs a `loop` number of its own.
-    package func charge(to budget: any SendBudgetAccess, loop: Int) { (self.budget, loopNumber) = (budget, loop) }
+    package func charge(to budget: any SendBudgetAccess, loop: Int) {
+        self.budget = budget
+        loopNumber = loop
+    }
 
     /// Adds an app's routes, and returns their indices. One is for channels and proven tokens, and connects at once.
     /// The others are for the lanes whose `Outlet.Trust` is `new`, `doubtful` or `stuck`, and connect on demand. If
@@ -201,7 +204,8 @@ public final class Sender {
 
     private func compareReach(of route: PoolRoute) {
         guard route.trust == .proven, route.pool.reach != route.knownReach else { return }
-        (route.knownReach, mergedReach) = (route.pool.reach, nil)
+        route.knownReach = route.pool.reach
+        mergedReach = nil
     }
 
     /// The failure of a route's pool, if it should be reported for the whole app; otherwise nil. That depends on
@@ -305,7 +309,8 @@ public final class Sender {
     /// Asks the budget for up to `room` requests, lets the lanes of `outlet` choose as many as it grants, and refunds
     /// what they do not use.
     private func chooseRequests(_ outlet: Outlet, of route: PoolRoute, room: Int, _ now: Moment) {
-        let (ready, boot) = (lanes.readyCount(outlet), now.boot)
+        let ready = lanes.readyCount(outlet)
+        let boot = now.boot
         guard room > 0 else { return }
         guard let budget else { return lanes.dispatch(outlet, atMost: room, now: now) }
         let claim = BudgetClaims.Claim(
@@ -327,13 +332,17 @@ public final class Sender {
         let pool: ConnectionPool = routes[route].pool
         var sends: [LaneSend] = lanes.takeSends()
         let runLength: Int = sends.count < Self.runLength ? 1 : Self.runLength
-        var (connection, left, wasBulk): (ConnectionID?, Int, Bool) = (nil, 0, false)
+        var connection: ConnectionID? = nil
+        var left: Int = 0
+        var wasBulk: Bool = false
         effects.reserveCapacity(effects.count + sends.count)
         sends.drain { chosen in
             let isBulk: Bool = chosen.shared.item.isBulk
             if !isBulk { pool.noteSmallPush(now: now) }
             if left == 0 || isBulk != wasBulk || connection.map(pool.hasRoom) != true {
-                (connection, left, wasBulk) = (pool.choose(isBulk: isBulk), runLength, isBulk)
+                connection = pool.choose(isBulk: isBulk)
+                left = runLength
+                wasBulk = isBulk
             }
             left -= 1
             send(chosen, connection.map { LinkID(route: route, connection: $0) }, departure, now)
@@ -341,7 +350,8 @@ public final class Sender {
     }
 
     private func send(_ send: LaneSend, _ link: LinkID?, _ departure: Departure, _ now: Moment) {
-        let (shared, destination): (SharedItem, Destination) = (send.shared, send.destination)
+        let shared: SharedItem = send.shared
+        let destination: Destination = send.destination
         guard let body = dialect.body(of: shared, to: destination, now: now) else {
             return lanes.answered(send.id, dialect.verdictWithoutBody, now: now)
         }

@@ -13,7 +13,8 @@ extension Gateway {
     /// Returns a fault if the caller named `user` may not restart the cards of `request.user`, or may not list the
     /// app's activities; else nil. The right to the activity itself is checked separately.
     func refusal(ofActivities request: DeviceRequest, by user: String, isAdmin: Bool) -> Fault? {
-        let (access, role): (AccessControl, Role) = (settings.access, isAdmin ? .admin : .producer)
+        let access: AccessControl = settings.access
+        let role: Role = isAdmin ? .admin : .producer
         switch request.action {
         // Phones are exempt, because the phone listener has already restricted the request to the device in the JWT.
         case .operate(_, .restartCards) where user != ProducerProtocol.phoneCaller:
@@ -47,7 +48,8 @@ extension Gateway {
             }
             func schedule(_ action: ScheduleInput.Operation, _ id: EventID?) -> NodeInput {
                 var input = ScheduleInput(origin: origin, action, key: target.name, eventID: id?.bytes)
-                (input.producer, input.movesTimeline) = (call.user, operation.movesTimeline)
+                input.producer = call.user
+                input.movesTimeline = operation.movesTimeline
                 return .request(.schedule(input))
             }
             switch operation {
@@ -90,7 +92,8 @@ extension Gateway {
             owners.insert(placement.owner(of: $0)).inserted
         }
         let page = ListingCall(pending(request.sequence, .activity, call), listing, partCount: shards.count)
-        var (part, request) = (listing, request)
+        var part = listing
+        var request = request
         for shard in shards {
             part.partOf = shard
             request.action = .listActivities(part)

@@ -13,7 +13,8 @@ extension Gateway {
             }
             return .activities(part)
         case (.activity(var report), _):
-            let (user, app): (String, String) = (String(decoding: request.user, as: UTF8.self), report.key.app)
+            let user = String(decoding: request.user, as: UTF8.self)
+            let app: String = report.key.app
             hide(in: &report.scheduled, from: request, app: app)
             report.funnel?.topics.removeAll { !settings.access.shows(topic: $0, to: user, app: app) }
             return .activity(report)

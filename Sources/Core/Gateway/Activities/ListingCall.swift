@@ -10,7 +10,9 @@ final class ListingCall: Hashable {
     private var refusal: Nack?
 
     init(_ request: PendingRequest, _ listing: ActivityListing, partCount: Int) {
-        (self.request, self.listing, missing) = (request, listing, partCount)
+        self.request = request
+        self.listing = listing
+        missing = partCount
     }
 
     /// Records one owner's response. Returns the merged page or a refusal once every owner has responded or timed out,

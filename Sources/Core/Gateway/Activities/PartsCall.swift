@@ -11,7 +11,8 @@ final class PartsCall: Hashable {
     private var responses: [GatewayMessage?]
 
     init(_ request: PendingRequest, lineNumbers: [[Int]?]) {
-        (self.request, self.lineNumbers) = (request, lineNumbers)
+        self.request = request
+        self.lineNumbers = lineNumbers
         responses = Array(repeating: nil, count: lineNumbers.count)
     }
 
@@ -54,7 +55,8 @@ final class PartsCall: Hashable {
 extension ActivityReport {
     /// Merges a part's report into this one. If the lists overflow, it keeps quarantined tokens and the latest starts.
     fileprivate mutating func add(_ part: ActivityReport) {
-        let (most, all): (Int, [TokenView]) = (ProducerProtocol.activityEntriesMax, tokens + part.tokens)
+        let most: Int = ProducerProtocol.activityEntriesMax
+        let all: [TokenView] = tokens + part.tokens
         tokenCount &+= part.tokenCount
         tokens = Array((all.filter { !$0.quarantine.isEmpty } + all.filter(\.quarantine.isEmpty)).prefix(most))
         starts = Array((starts + part.starts).sorted { $0.sinceMilliseconds < $1.sinceMilliseconds }.suffix(most))

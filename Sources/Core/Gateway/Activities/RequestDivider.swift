@@ -29,7 +29,9 @@ struct RequestDivider {
     private let held: [[UInt8]: [HeldToken]]
 
     init(_ request: SplitRequest, _ owner: OwnerCore, held: [[UInt8]: [HeldToken]]) {
-        (self.request, self.owner, self.held) = (request, owner, held)
+        self.request = request
+        self.owner = owner
+        self.held = held
     }
 
     private var split: AudienceSplit { request.split }
@@ -77,7 +79,8 @@ struct RequestDivider {
             registration.token.digits, of: device, run: registration.run)
         var complete: Registration = registration
         if isMove {
-            (complete.user, complete.device) = (Self.text(token.name.user), Self.text(token.name.device))
+            complete.user = Self.text(token.name.user)
+            complete.device = Self.text(token.name.device)
             complete.environment = registration.environment ?? token.environment
         }
         if isMove, registration.run.isEmpty {
@@ -92,7 +95,8 @@ struct RequestDivider {
     /// Divides a batch by line. An invalid line goes to the activity itself, which reports the error.
     private func divide(_ lines: JSONLines, for target: Target, in devices: DeviceRequest) -> Division {
         var batches: [UInt16?: (lines: JSONLines, numbers: [Int])] = [:]
-        var (division, earlier): (Division, [[UInt8]: HeldToken]) = (Division(), [:])
+        var division = Division()
+        var earlier: [[UInt8]: HeldToken] = [:]
         for index in 0..<lines.count {
             guard var bytes = lines[index] else { continue }
             var part: UInt16?
@@ -124,7 +128,8 @@ struct RequestDivider {
         // Only the part that has a waiting token knows which run it waits for.
         let staying: HeldToken? = known.first { stays($0, as: given) || $0.awaitsRun && run.isEmpty }
         var token: HeldToken = staying ?? known.first ?? HeldToken()
-        (token.digits, token.name) = (digits, known.isEmpty || isOfPhone ? given : token.name.updated(by: given))
+        token.digits = digits
+        token.name = known.isEmpty || isOfPhone ? given : token.name.updated(by: given)
         if staying == nil { token.part = part(of: token.name, token: digits) }
         return (token, known.contains { $0.part != token.part })
     }

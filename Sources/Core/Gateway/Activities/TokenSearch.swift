@@ -21,7 +21,9 @@ struct TokenSearch {
     var tokens: [[UInt8]]
 
     var frames: [[UInt8]] {
-        var (search, app, name): (TokenSearch, String, String) = (self, activity.name.app, activity.name.name)
+        var search: TokenSearch = self
+        var app: String = activity.name.app
+        var name: String = activity.name.name
         let body: [UInt8] = Coder.encode {
             Self.code(&search.sequence, &app, &name, &search.shards, &search.tokens, &$0)
         }
@@ -52,7 +54,11 @@ extension TokenSearch {
     /// Decodes a search from forwarded frames; nil if they are not a valid `TokenSearch`.
     init?(_ frames: [[UInt8]]) {
         guard frames.count == 2, frames[0] == Self.marker else { return nil }
-        var (sequence, app, name, shards, tokens): (Int64, String, String, [UInt16], [[UInt8]]) = (0, "", "", [], [])
+        var sequence: Int64 = 0
+        var app: String = ""
+        var name: String = ""
+        var shards: [UInt16] = []
+        var tokens: [[UInt8]] = []
         guard Coder.decode(frames[1], { Self.code(&sequence, &app, &name, &shards, &tokens, &$0) }),
             let activity = Target(app: app, kind: .activity, name: name)
         else { return nil }
@@ -111,9 +117,8 @@ extension Gateway {
         case .node(let member): handOn(OutgoingRequest(search), call, to: member, core, now: now)
         case .nowhere(let fault): refuseOrAskAnother(OutgoingRequest(search), call, fault, core, now: now)
         case .here:
-            let (request, key): (PendingRequest, Key) = (
-                pending(search.sequence, .activity, call), search.activity.name
-            )
+            let request: PendingRequest = pending(search.sequence, .activity, call)
+            let key: Key = search.activity.name
             guard let app = appIndex(key.appBytes) else {
                 return refuse(request, Fault(missingApp: key.app, on: settings.node))
             }

@@ -16,7 +16,10 @@ final class DeviceCall {
     private var lineNumbers: [Int] = []
 
     init(_ request: DeviceRequest, app: UInt16, _ rights: DeviceRights, _ limits: CallerLimits) {
-        (self.request, self.app, self.rights, self.limits) = (request, app, rights, limits)
+        self.request = request
+        self.app = app
+        self.rights = rights
+        self.limits = limits
     }
 
     var isReadOnly: Bool { request.isReadOnly }
@@ -40,18 +43,22 @@ final class DeviceCall {
             operation = .removeTokens(
                 name, kind: kind == .start ? .startToken : .ordinaryToken, attributesType: Array(type.utf8))
         case .list(let topic, let cursor, let limit):
-            (query.user, query.device) = (name.user, name.device)
-            (query.topic, query.cursor, query.limit) = (Array(topic.utf8), cursor, limit)
+            query.user = name.user
+            query.device = name.device
+            query.topic = Array(topic.utf8)
+            query.cursor = cursor
+            query.limit = limit
             operation = .list(query)
         case .topic(let topic):
-            (query.topic, query.limit) = (Array(topic.utf8), 0)
+            query.topic = Array(topic.utf8)
+            query.limit = 0
             operation = .list(query)
         }
         var input = DeviceInput(origin: origin, operation)
         input.keepsOwners = request.keepsOwners
-        (input.producer, input.tokensMax, input.topicScope) = (
-            Array(rights.caller.utf8), limits.deviceTokens, rights.topics
-        )
+        input.producer = Array(rights.caller.utf8)
+        input.tokensMax = limits.deviceTokens
+        input.topicScope = rights.topics
         return .devices(input)
     }
 
@@ -59,9 +66,9 @@ final class DeviceCall {
         var input = RegisterInput(
             origin: origin, key: target.name, instance: target.instance,
             destination: Destination(kind: .token, app: app, address: []), user: name.user, device: name.device)
-        (input.producer, input.keysMax, input.tokensMax) = (
-            Array(rights.caller.utf8), limits.names, limits.updateTokens
-        )
+        input.producer = Array(rights.caller.utf8)
+        input.keysMax = limits.names
+        input.tokensMax = limits.updateTokens
         input.generation = request.generation
         input.isOutsideClaim = request.isOutsideClaim && input.producer.isOfPhones
         return input
@@ -75,7 +82,9 @@ final class DeviceCall {
             var input = template
             input.generation = line.generation
             input.setRun(named: line.run)
-            (input.user, input.device, input.instance) = (line.user, line.device, line.instance ?? template.instance)
+            input.user = line.user
+            input.device = line.device
+            input.instance = line.instance ?? template.instance
             input.destination = Destination(kind: .token, app: app, address: line.digits)
             input.destination.environment = Destination.Environment(line.environment)
             inputs.append(input)
@@ -92,11 +101,16 @@ final class DeviceCall {
             if let fault = rights.refusal(of: line) { return result.refuse(line: number, fault) }
             for field in line.ignored { result.ignore(line: number, field.fault) }
             var update = DeviceUpdate(name: DeviceName(app: app, user: line.user, device: line.device))
-            (update.traits, update.topics) = (line.traits, line.topics)
-            (update.cards, update.topicPrefixes) = (line.cards, line.topicPrefixes)
-            (update.addedTopics, update.removedTopics) = (line.addedTopics, line.removedTopics)
-            (update.mutedTopics, update.unmutedTopics) = (line.mutedTopics, line.unmutedTopics)
-            (update.endedTopics, update.namesAndroid) = (line.endedTopics, line.namesAndroid)
+            update.traits = line.traits
+            update.topics = line.topics
+            update.cards = line.cards
+            update.topicPrefixes = line.topicPrefixes
+            update.addedTopics = line.addedTopics
+            update.removedTopics = line.removedTopics
+            update.mutedTopics = line.mutedTopics
+            update.unmutedTopics = line.unmutedTopics
+            update.endedTopics = line.endedTopics
+            update.namesAndroid = line.namesAndroid
             update.environment = Destination.Environment(line.environment)
             update.tokens = line.tokens.map {
                 let destination = Destination(
@@ -123,9 +137,12 @@ final class DeviceCall {
     private func document(of response: DeviceResponse) -> JSONValue {
         switch response {
         case .updated(let accepted, let created, let refusals, let hasEnded):
-            (result.accepted, result.created, result.ended) = (accepted, created, hasEnded)
+            result.accepted = accepted
+            result.created = created
+            result.ended = hasEnded
             for refusal in refusals {
-                let (line, fault) = (lineNumbers[refusal.index], refusal.fault)
+                let line = lineNumbers[refusal.index]
+                let fault = refusal.fault
                 if refusal.isSkip { result.ignore(line: line, fault) } else { result.refuse(line: line, fault) }
             }
             return result.json

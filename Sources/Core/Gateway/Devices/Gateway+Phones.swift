@@ -30,7 +30,8 @@ extension Gateway {
 
     /// Routes the queued requests. Update tokens go first, and those of one split activity share one search.
     private mutating func releasePhones(_ core: NodeCore, now: Moment) {
-        var (tokens, others): ([[SplitRequest]], [PhoneQueue.Entry]) = ([], [])
+        var tokens: [[SplitRequest]] = []
+        var others: [PhoneQueue.Entry] = []
         for entry in phoneQueue.takeAll(now: now.boot) {
             if let nack = refusal(ofWaiting: entry.request, since: entry.since, core, now: now) {
                 finish(pending(entry.request.sequence, .activity, entry.call), .nack(nack))

@@ -33,7 +33,10 @@ struct ListRelay {
     /// may have been stored since.
     mutating func takeDue(now: BootTime) -> [Batch] {
         guard let deadline, deadline <= now else { return [] }
-        defer { (batches, self.deadline) = ([], nil) }
+        defer {
+            batches = []
+            self.deadline = nil
+        }
         return now - deadline < Self.transitMilliseconds - Self.gatherMilliseconds ? batches : []
     }
 }

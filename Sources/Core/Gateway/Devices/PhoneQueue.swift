@@ -43,7 +43,10 @@ struct PhoneQueue {
     mutating func takeAll(now: BootTime) -> [Entry] {
         gathering.took(entries.count, isAll: true, now: now)
         othersDueAt = now + (max(now, gathering.until) - now) * 5 / 2
-        defer { (entries, hasToken) = ([], false) }
+        defer {
+            entries = []
+            hasToken = false
+        }
         return entries
     }
 }

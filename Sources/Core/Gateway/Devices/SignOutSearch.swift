@@ -72,7 +72,8 @@ extension Gateway {
         guard case .remove = request.action, case .session = call.caller, !call.user.isOfPhones else { return false }
         let name = DeviceName(app: app, user: Array(request.user.utf8), device: Array(request.device.utf8))
         guard !core.owner.hasDevices(matching: name) else { return false }
-        let (state, whole): (SignOutCall, PendingRequest) = (SignOutCall(), pending(request.sequence, .activity, call))
+        let state = SignOutCall()
+        let whole: PendingRequest = pending(request.sequence, .activity, call)
         func step(awaiting count: Int, _ onResponses: @escaping ([GatewayMessage]) -> Void) -> Call {
             let step = Step(awaiting: count) { gateway, responses, _, _ in
                 onResponses(responses)

@@ -16,7 +16,9 @@ final class TransferCall {
     private var withheld = ImportResult()
 
     init(_ request: TransferRequest, node: String, missingApps: [String]) {
-        (self.request, self.node, self.missingApps) = (request, node, missingApps)
+        self.request = request
+        self.node = node
+        self.missingApps = missingApps
     }
 
     var isReadOnly: Bool { request.lines == nil }

@@ -52,7 +52,8 @@ extension Gateway {
     }
 
     private func third(besides member: NodeID?, _ core: NodeCore, now: Moment) -> Member? {
-        let (own, coordinatorID) = (core.id, core.coordinatorID)
+        let own = core.id
+        let coordinatorID = core.coordinatorID
         let connected = core.members.filter { row in
             row.state == .alive && row.member.id != own && row.member.id != member
                 && gaps.isConnected(row.member.name)

@@ -31,10 +31,16 @@ struct OutgoingRequest {
     }
 
     init(_ search: TokenSearch) {
-        (content, sequence, kind, shard) = (.frames(search.frames), search.sequence, .activity, search.shards.first)
+        content = .frames(search.frames)
+        sequence = search.sequence
+        kind = .activity
+        shard = search.shards.first
     }
 
     init(_ search: SignOutSearch) {
-        (content, sequence, kind, shard) = (.frames(search.frames), search.sequence, .activity, nil)
+        content = .frames(search.frames)
+        sequence = search.sequence
+        kind = .activity
+        shard = nil
     }
 }

@@ -56,7 +56,9 @@ struct MovedEvents {
             .sorted { ($0.value.dueAt, $0.key) < ($1.value.dueAt, $1.key) }
         return due.prefix(Self.questionsMax).map { number, event in
             var event = event
-            (event.isAsked, event.askedAtMilliseconds, event.dueAt) = (true, wallMilliseconds, now + event.pause)
+            event.isAsked = true
+            event.askedAtMilliseconds = wallMilliseconds
+            event.dueAt = now + event.pause
             event.pause = min(2 * event.pause, Self.pauseMillisecondsMax)
             event.endsAt = min(event.endsAt, now + Self.followMilliseconds)
             events[number] = event

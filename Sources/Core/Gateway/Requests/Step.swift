@@ -11,7 +11,10 @@ final class Step: Hashable {
     private(set) var responses: [GatewayMessage] = []
     private let count: Int
 
-    init(awaiting count: Int, then next: @escaping Next) { (self.count, self.next) = (count, next) }
+    init(awaiting count: Int, then next: @escaping Next) {
+        self.count = count
+        self.next = next
+    }
 
     /// Records a response, and returns whether all awaited responses have now arrived.
     func collect(_ response: GatewayMessage) -> Bool {

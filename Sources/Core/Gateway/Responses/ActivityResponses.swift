@@ -18,9 +18,11 @@ extension ActivityReport {
             tokenCount: UInt32(clamping: response.tokenCount), tokens: response.tokens.map { TokenView($0) },
             starts: response.starts.map { StartView($0) })
         funnel = response.funnel.map { FunnelView($0) }
-        (scheduled, scheduledCount) = (response.scheduled, response.scheduledCount)
+        scheduled = response.scheduled
+        scheduledCount = response.scheduledCount
         timeline = response.timeline
-        (endsAtMilliseconds, isCancelled) = (response.endsAt?.milliseconds, response.isCancelled)
+        endsAtMilliseconds = response.endsAt?.milliseconds
+        isCancelled = response.isCancelled
     }
 }
 

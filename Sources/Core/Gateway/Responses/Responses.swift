@@ -32,7 +32,8 @@ extension GatewayMessage {
         case .registered(let changed, let instance, let tokens, let hasEnded, let needsDevice, let wait):
             var response = Registered(
                 sequence: sequence, instance: instance, tokens: UInt32(clamping: tokens), changed: changed)
-            (response.ended, response.awaitsRun) = (hasEnded, wait != nil)
+            response.ended = hasEnded
+            response.awaitsRun = wait != nil
             if needsDevice { response.warnings = [WireFinding(warning: .tokenWithoutDevice, at: "device")] }
             if wait == .openRunUnnamed { response.warnings.append(WireFinding(warning: .openRunUnnamed, at: "run")) }
             self = .registered(response)
@@ -150,7 +151,8 @@ extension ChannelDescription {
             channel: summary.name, state: state,
             channelID: String(decoding: summary.channelID ?? [], as: UTF8.self),
             storage: summary.policy)
-        (isPermanent, isAdopted) = (summary.marks.contains(.permanent), summary.marks.contains(.adopted))
+        isPermanent = summary.marks.contains(.permanent)
+        isAdopted = summary.marks.contains(.adopted)
         if summary.state == .replacing {
             reason = "not found in this APNs environment; a replacement is being created"
         } else if summary.state == .live, summary.isSuspected {

@@ -12,7 +12,9 @@ package struct Leftover: Sendable {
     let wasCut: Bool
 
     package init(of sender: Principal, since: BootTime, wasCut: Bool) {
-        (self.sender, self.since, self.wasCut) = (sender, since, wasCut)
+        self.sender = sender
+        self.since = since
+        self.wasCut = wasCut
     }
 }
 

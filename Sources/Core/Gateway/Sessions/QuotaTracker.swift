@@ -56,7 +56,9 @@ package struct QuotaTracker: Sendable {
         mutating func use(_ limits: ListenerLimits) {
             guard limits != self.limits else { return }
             let fresh = Account(limits)
-            (self.limits, arrivals, httpRequests) = (fresh.limits, fresh.arrivals, fresh.httpRequests)
+            self.limits = fresh.limits
+            arrivals = fresh.arrivals
+            httpRequests = fresh.httpRequests
         }
 
         init(_ limits: ListenerLimits) {
@@ -125,7 +127,8 @@ package struct QuotaTracker: Sendable {
     private func limits(of name: String) -> ListenerLimits { settings[name] ?? otherLimits }
 
     private mutating func with<Result>(_ name: String, _ body: (inout Account) -> Result) -> Result {
-        let (settings, otherLimits) = (settings, otherLimits)
+        let settings = settings
+        let otherLimits = otherLimits
         return body(&accounts[name, default: Account(settings[name] ?? otherLimits)])
     }
 
@@ -139,7 +142,8 @@ package struct QuotaTracker: Sendable {
     package mutating func allows(_ connection: UInt64, of name: String, as userID: String = "", now: BootTime) -> Bool {
         let seenBefore = seenBefore
         return with(name) { account in
-            let (most, perMinute): (Int, Int) = (account.limits.connections, account.limits.connectionsPerMinute)
+            let most: Int = account.limits.connections
+            let perMinute: Int = account.limits.connectionsPerMinute
             guard now >= account.suspendedUntil else {
                 return account.refuseHandshake(.suspended(seconds: (account.suspendedUntil - now) / 1000 + 1), now: now)
             }
@@ -256,7 +260,8 @@ package struct QuotaTracker: Sendable {
         guard now >= lookedAt + Self.noticeMilliseconds / 2 else { return }
         lookedAt = now
         let open = silentSince.sorted()
-        let (names, seenBefore) = (accounts.keys.filter { accounts[$0]?.silent.isEmpty == false }, seenBefore)
+        let names = accounts.keys.filter { accounts[$0]?.silent.isEmpty == false }
+        let seenBefore = seenBefore
         for name in names {
             accounts[name]?.silent.removeAll { $0.at < seenBefore && !open.hasNeighbour(of: $0.at) }
         }
@@ -370,7 +375,8 @@ extension [BootTime] {
     /// Whether this sorted array has a time within `handshakeMilliseconds` of `time`, so that the two could be the
     /// accept time and the handshake time of one connection.
     fileprivate func hasNeighbour(of time: BootTime) -> Bool {
-        var (low, high) = (0, count)
+        var low = 0
+        var high = count
         while low < high {
             let middle = (low + high) / 2
             if self[middle] > time - QuotaTracker.handshakeMilliseconds { high = middle } else { low = middle + 1 }

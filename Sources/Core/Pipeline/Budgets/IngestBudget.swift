@@ -5,7 +5,8 @@ struct IngestBudget {
     private(set) var spent: Int = 0
 
     init(_ limits: TurnLimits, nanoseconds: Int64) {
-        (self.limits, deadline) = (limits, nanoseconds + limits.requestNanoseconds)
+        self.limits = limits
+        deadline = nanoseconds + limits.requestNanoseconds
     }
 
     /// Whether the clocks are due to be checked.

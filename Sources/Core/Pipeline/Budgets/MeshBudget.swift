@@ -6,7 +6,8 @@ struct MeshBudget {
 
     /// Starts one turn's budget. `forwardsTaken` is the gateway's running count of requests forwarded to this node.
     init(_ limits: TurnLimits, forwardsTaken: UInt64, nanoseconds: Int64) {
-        (deadline, bytesLeft) = (nanoseconds + limits.dataNanoseconds, limits.dataBytesMax)
+        deadline = nanoseconds + limits.dataNanoseconds
+        bytesLeft = limits.dataBytesMax
         forwardsMax = forwardsTaken &+ limits.forwardsMax
     }
 

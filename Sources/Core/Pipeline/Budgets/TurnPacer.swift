@@ -13,8 +13,12 @@ struct TurnPacer {
 
     /// Records the turn that began at `start`, and returns the milliseconds from then to the earliest next turn.
     mutating func interval(after start: Moment, _ counters: GatewayCounters, _ core: NodeCore) -> Int64 {
-        let (count, batch): (UInt64, UInt64) = (counters.messages + counters.forwardsTaken, core.owner.registryBatch)
-        defer { (requestCount, registryBatch) = (count, batch) }
+        let count: UInt64 = counters.messages + counters.forwardsTaken
+        let batch: UInt64 = core.owner.registryBatch
+        defer {
+            requestCount = count
+            registryBatch = batch
+        }
         return spacing.interval(
             after: Int(count - requestCount), flushingNodes: batch == registryBatch ? 0 : core.present.count,
             now: start.wall)

@@ -28,7 +28,8 @@ struct TurnSpacing: Sendable {
 
     /// `gatherMilliseconds` is about the delay that the rests on a request's way may add up to.
     init(gatherMilliseconds: Int64, turnsMin: Int) {
-        (windowMilliseconds, self.turnsMin) = (min(gatherMilliseconds, Self.windowMillisecondsMax), turnsMin)
+        windowMilliseconds = min(gatherMilliseconds, Self.windowMillisecondsMax)
+        self.turnsMin = turnsMin
     }
 
     /// Records a turn that took `requests`, and returns the milliseconds from its start to the earliest next turn.
@@ -38,7 +39,11 @@ struct TurnSpacing: Sendable {
         let (current, elapsed): (Int64, Int64) = now.milliseconds.quotientAndRemainder(
             dividingBy: Self.cycleMilliseconds)
         if current < cycle { nextCycle = current }
-        if current != cycle { (cycle, measured, shortfall) = (current, (0, 0), 0) }
+        if current != cycle {
+            cycle = current
+            measured = (0, 0)
+            shortfall = 0
+        }
         guard elapsed >= Self.measureMilliseconds else {
             measured = (measured.requests + requests, measured.turns + min(1, requests))
             return 0
@@ -48,7 +53,8 @@ struct TurnSpacing: Sendable {
             let wasSlowedAtOnce: Bool = elapsed < 2 * Self.measureMilliseconds
             let hasFailedAgain: Bool = hasFailed && cycle == nextCycle
             let pause: Int64 = wasSlowedAtOnce || hasFailedAgain ? Self.retryCycles : 1
-            (nextCycle, hasFailed) = ((cycle / pause + 1) * pause, true)
+            nextCycle = (cycle / pause + 1) * pause
+            hasFailed = true
             return 0
         }
         return windowMilliseconds * Int64(min(10, max(3, flushingNodes * 2 / 3))) / 10

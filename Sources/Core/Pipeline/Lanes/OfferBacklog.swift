@@ -5,7 +5,8 @@ import CarillonDelivery
 struct OfferBacklog: Sendable {
     /// The backlog `isBehind` and `isFull` once one key has queued this many events for large audiences. An event
     /// counts once however many pieces it comes in: for groups of tokens, or for subscribers that catch up.
-    private static let (eventsWhenBehind, eventsWhenFull): (Int, Int) = (2, 5)
+    private static let eventsWhenBehind: Int = 2
+    private static let eventsWhenFull: Int = 5
 
     private let smallAudienceMax: Int
     private var fast = OfferQueue()
@@ -35,7 +36,8 @@ struct OfferBacklog: Sendable {
         else { return fast.add(item, destinations) }
         var events: Set<UInt64> = slowKeyHandles[item.keyHandle] ?? []
         if isLarge { events.insert(item.offer.event) }
-        (slowKeyHandles[item.keyHandle], largeCount) = (events, max(largeCount, events.count))
+        slowKeyHandles[item.keyHandle] = events
+        largeCount = max(largeCount, events.count)
         if item.isRecall { recalled.formUnion(destinations) }
         slow.add(item, destinations)
     }
@@ -57,5 +59,11 @@ struct OfferBacklog: Sendable {
         resetIfDrained()
     }
 
-    private mutating func resetIfDrained() { if slow.isEmpty { (largeCount, slowKeyHandles, recalled) = (0, [:], []) } }
+    private mutating func resetIfDrained() {
+        if slow.isEmpty {
+            largeCount = 0
+            slowKeyHandles = [:]
+            recalled = []
+        }
+    }
 }

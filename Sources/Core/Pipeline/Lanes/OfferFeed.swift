@@ -36,7 +36,8 @@ struct OfferFeed {
     private(set) var isFull: Bool = false
 
     init(_ limits: TurnLimits) {
-        (self.limits, released) = (limits, OfferBacklog(smallAudienceMax: limits.smallAudienceMax))
+        self.limits = limits
+        released = OfferBacklog(smallAudienceMax: limits.smallAudienceMax)
     }
 
     var isEmpty: Bool { offers.isEmpty && released.isEmpty }

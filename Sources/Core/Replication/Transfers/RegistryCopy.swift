@@ -26,7 +26,10 @@ struct RegistryCopy {
 
     /// Has no effect after a transfer that was too short to be reported.
     mutating func merged() {
-        if stalledAt != .distantPast { (stalledAt, lastWrite) = (.distantPast, .open) }
+        if stalledAt != .distantPast {
+            stalledAt = .distantPast
+            lastWrite = .open
+        }
     }
 
     mutating func submitted(in batch: UInt64) { lastWrite = .submitted(batch: batch) }

@@ -30,8 +30,13 @@ final class RowsTransfer {
     private var ignored: Int = 0
 
     init(_ job: RowsJob, of shard: HeldShard, settings: ShardSettings, now: BootTime) {
-        (self.job, self.shard, self.settings, waitsSince) = (job, shard, settings, now)
-        (to, base, purge) = (shard.table.watermark, shard.table.base, shard.table.purge)
+        self.job = job
+        self.shard = shard
+        self.settings = settings
+        waitsSince = now
+        to = shard.table.watermark
+        base = shard.table.base
+        purge = shard.table.purge
         snapshot = shard.table.snapshot(after: job.isWhole ? nil : job.from)
     }
 
@@ -58,7 +63,9 @@ final class RowsTransfer {
 
     /// Returns the credit that becomes free.
     func acknowledge(upTo chunk: UInt32, now: BootTime) -> Int {
-        (waitsSince, resends, ignored) = (now, 0, 0)
+        waitsSince = now
+        resends = 0
+        ignored = 0
         let before: Int = creditInUse
         while let next = underWay.first, next.chunk.piece <= chunk { underWay.removeFirst() }
         return before - creditInUse
@@ -68,7 +75,8 @@ final class RowsTransfer {
     func retry(peerRespondedAt: BootTime, now: BootTime) -> [RowsPiece]? {
         if resends > 0, peerRespondedAt >= waitsSince { ignored += 1 }
         guard isLong, resends < Self.resendsMax, ignored < Self.ignoredMax else { return nil }
-        (waitsSince, resends) = (now, resends + 1)
+        waitsSince = now
+        resends = resends + 1
         return underWay.all.map(\.chunk)
     }
 }

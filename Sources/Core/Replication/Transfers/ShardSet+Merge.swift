@@ -12,7 +12,10 @@ final class RowsMerge {
     fileprivate var writes: [StoreWrite] = []
 
     init(last: RowsPiece, from peer: ShardPeer, surplus: [ShardTable.Row], chunks: FIFO<[ShardRow]>) {
-        (self.last, self.peer, self.surplus, self.chunks) = (last, peer, surplus[...], chunks)
+        self.last = last
+        self.peer = peer
+        self.surplus = surplus[...]
+        self.chunks = chunks
         writes.reserveCapacity(chunks.all.reduce(surplus.count + 1) { $0 + $1.count })
     }
 }
@@ -74,7 +77,8 @@ extension ShardSet {
 
     /// The table now equals the sender's at the start of the transfer.
     private func complete(_ merge: RowsMerge) {
-        let (shard, chunk): (HeldShard, RowsPiece) = (shards[Int(merge.last.shard)], merge.last)
+        let shard: HeldShard = shards[Int(merge.last.shard)]
+        let chunk: RowsPiece = merge.last
         merges.removeAll { $0 === merge }
         shard.table.dropStaleTombstones()
         drop(shard, upTo: chunk.purge, rows: &merge.writes)

@@ -14,7 +14,10 @@ final class TableSnapshot {
     /// The table's rows once it has been emptied.
     private var abandoned: ShardTable.Rows?
 
-    init(count: Int, after: ShardVersion?) { (self.count, self.after) = (count, after) }
+    init(count: Int, after: ShardVersion?) {
+        self.count = count
+        self.after = after
+    }
 
     var isRead: Bool { next == count }
 
@@ -26,8 +29,10 @@ final class TableSnapshot {
 
     /// The next rows, which are none if `positionsMax` rows in a row are skipped. `current` are the table's rows.
     func read(from current: ShardTable.Rows, bytesMax: Int, positionsMax: Int) -> (rows: [ShardRow], byteCount: Int) {
-        let (source, end): (ShardTable.Rows, Int) = (abandoned ?? current, min(count, next + positionsMax))
-        var (rows, byteCount): ([ShardRow], Int) = ([], 0)
+        let source: ShardTable.Rows = abandoned ?? current
+        let end: Int = min(count, next + positionsMax)
+        var rows: [ShardRow] = []
+        var byteCount: Int = 0
         while next < end {
             let former: ShardTable.Row? = overwritten.isEmpty ? nil : overwritten[next]
             // Only the version is read first, since copying a row touches its bytes.

@@ -14,8 +14,11 @@ package struct LogCount: TypedReport, Hashable {
     package init() {}
 
     package init(at time: Int64, _ kind: LogQuery.Kind, producer: String = "", reason: String = "", count: Int64) {
-        (hour, self.count) = (Self.hour(of: time), count)
-        (cause.kind, cause.producer, cause.reason) = (kind, producer, reason)
+        hour = Self.hour(of: time)
+        self.count = count
+        cause.kind = kind
+        cause.producer = producer
+        cause.reason = reason
     }
 
     package static func hour(of time: Int64) -> Int64 { time - time % hourMilliseconds }

@@ -65,15 +65,18 @@ package struct LogReport: TypedReport, Hashable {
             case .failure(let fault):
                 var gap = Gap()
                 // The query is valid, so only a node that does not know it finds a bad field.
-                (gap.name, gap.reason) = (node, (fault.code == .badField ? .upgradeIncomplete : fault.code).slug)
+                gap.name = node
+                gap.reason = (fault.code == .badField ? .upgradeIncomplete : fault.code).slug
                 missing.append(gap)
             }
         }
         entries.sort { ($0.time, $0.node, $0.number) < ($1.time, $1.node, $1.number) }
         if query.view == .entries, entries.count > query.limit {
-            (entries, isTruncated) = (entries.suffix(query.limit), true)
+            entries = entries.suffix(query.limit)
+            isTruncated = true
         }
-        (hours, totals) = (hours.byHour, totals.byCause)
+        hours = hours.byHour
+        totals = totals.byCause
         let positions: [String: Int64] = query.positions.merging(nodes.map { ($0.name, $0.lastNumber) }) { $1 }
         cursor = positions.map { "\($0):\($1)" }.sorted().joined(separator: ",")
     }

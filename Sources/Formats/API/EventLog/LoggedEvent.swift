@@ -66,8 +66,12 @@ package struct LoggedEvent: TypedReport, Hashable {
     package init() {}
 
     package init(_ kind: LogQuery.Kind, of subject: RequestSubject, by producer: String, at time: Int64) {
-        (cause.kind, cause.producer, cause.app, cause.request) = (kind, producer, subject.app, subject.command)
-        (self.time, user) = (time, subject.user)
+        cause.kind = kind
+        cause.producer = producer
+        cause.app = subject.app
+        cause.request = subject.command
+        self.time = time
+        user = subject.user
         guard let key = subject.key else { return }
         if key.kind == .channel { channel = key.name } else { activity = key.name }
     }
@@ -80,7 +84,12 @@ package struct LoggedEvent: TypedReport, Hashable {
         return !name.isEmpty || !user.isEmpty || !about.isEmpty && !isAboutCluster
     }
 
-    package mutating func removeNames() { (activity, channel, user, about) = ("", "", "", "") }
+    package mutating func removeNames() {
+        activity = ""
+        channel = ""
+        user = ""
+        about = ""
+    }
 
     package mutating func code(_ fields: inout ReportCoder) {
         fields.clamped("at_ms", &time)

@@ -22,6 +22,8 @@ extension LoggedEvent {
     package init(_ change: NodeChange, of node: String, seenBy observer: String, at time: Int64) {
         let subject = RequestSubject(command: change.isDown ? "node down" : "node up")
         self.init(.admin, of: subject, by: NodeChange.producer, at: time)
-        (cause.reason, cause.detail, about) = (change.rawValue, observer == node ? "" : "seen by \(observer)", node)
+        cause.reason = change.rawValue
+        cause.detail = observer == node ? "" : "seen by \(observer)"
+        about = node
     }
 }

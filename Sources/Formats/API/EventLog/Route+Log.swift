@@ -45,6 +45,7 @@ extension LoggedEvent {
         self.init(.refused, of: subject, by: producer, at: time)
         let rule: String? = nack.findings.first { $0.severity == .error }?.rule
         let field = String(nack.field.prefix { $0 != "." && $0 != "[" })
-        (cause.reason, cause.detail) = (nack.slug, rule ?? (Self.knownFields.contains(field) ? field : ""))
+        cause.reason = nack.slug
+        cause.detail = rule ?? (Self.knownFields.contains(field) ? field : "")
     }
 }

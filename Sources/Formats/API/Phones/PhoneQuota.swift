@@ -26,13 +26,16 @@ struct PhoneQuota: Sendable {
     private var fullAt: [Int: Int64] = [:]
 
     init(_ count: Int, perMilliseconds period: Int64, setting: String) {
-        (self.setting, self.count, self.period) = (setting, Int64(count), period * Self.unitsPerMillisecond)
+        self.setting = setting
+        self.count = Int64(count)
+        self.period = period * Self.unitsPerMillisecond
     }
 
     /// Charges one use to the phone's device and user, and returns nil. If either allowance is spent or the table is
     /// full, charges nothing and returns the error response.
     mutating func charge(_ phone: PhoneClaims, now: Int64) -> HTTPResponse? {
-        let (accounts, now): ([Account], Int64) = (accounts(of: phone), now * Self.unitsPerMillisecond)
+        let accounts: [Account] = accounts(of: phone)
+        let now: Int64 = now * Self.unitsPerMillisecond
         for account in accounts {
             guard fullAt.count < Self.accountsMax || fullAt[account.key] != nil else {
                 return HTTPResponse(refusing: .overloaded)

@@ -24,15 +24,25 @@ package struct PhoneRefusal: Sendable {
         let text: String = code == .malformed ? code.meaning : problem["detail"]?.string ?? ""
         let length: Int = text.hasSuffix(code.action) ? text.utf8.count - code.action.utf8.count - 1 : text.utf8.count
         detail = String(decoding: text.utf8.prefix(min(max(0, length), 400)), as: UTF8.self)
-        (self.sender, self.code, activity, atMilliseconds) = (sender, code, call.activityOfToken, now)
+        self.sender = sender
+        self.code = code
+        activity = call.activityOfToken
+        atMilliseconds = now
         isTemporary = [401, 429, 503].contains(response.status)
     }
 
     package var report: RefusalReport {
         var report = RefusalReport()
-        if let sender { (report.app, report.user, report.deviceID) = (sender.app, sender.user, sender.device) }
-        (report.errorCode, report.detail, report.activity) = (code.id, detail, activity)
-        (report.isTemporary, report.time) = (isTemporary, atMilliseconds)
+        if let sender {
+            report.app = sender.app
+            report.user = sender.user
+            report.deviceID = sender.device
+        }
+        report.errorCode = code.id
+        report.detail = detail
+        report.activity = activity
+        report.isTemporary = isTemporary
+        report.time = atMilliseconds
         return report
     }
 }
@@ -51,7 +61,8 @@ package struct PhoneRefusals: Sendable {
     package init() {}
 
     package mutating func add(_ refusal: PhoneRefusal) {
-        let (kind, sender): (Bool, PhoneSender?) = (refusal.isTemporary, refusal.sender)
+        let kind: Bool = refusal.isTemporary
+        let sender: PhoneSender? = refusal.sender
         let known: [PhoneRefusal] = young[kind]?[sender] ?? old[kind]?.removeValue(forKey: sender) ?? []
         let others: [PhoneRefusal] = known.filter { $0.activity != refusal.activity || $0.code != refusal.code }
         young[kind, default: [:]][sender] = others.suffix(Self.perDeviceMax - 1) + [refusal]

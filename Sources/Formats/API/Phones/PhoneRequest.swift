@@ -32,7 +32,9 @@ package struct PhoneRequest {
             let note: String = " This listener serves only the routes in Docs/Protocol/Phones.md."
             throw Refused(noRouteFor: request.method, request.target, note: note)
         }
-        (self.app, self.call, self.action) = (app, call, action)
+        self.app = app
+        self.call = call
+        self.action = action
     }
 
     /// The POST to `path` below this request's `/v1/apps/APP/`. Nil if phones have no such route.

@@ -16,8 +16,10 @@ package struct PhoneToken {
             let signature = Base64.decodeUnpadded(parts[2], .urlSafe)
         else { throw Fault(.phoneTokenInvalid, "The bearer token is not a signed JWT") }
         guard header["crit"] == nil else { throw Fault(.phoneTokenInvalid, "The JWT header `crit` is not supported") }
-        (self.algorithm, self.signature) = (algorithm, signature)
-        (signedBytes, payload) = (Array(bytes[..<parts[1].endIndex]), parts[1])
+        self.algorithm = algorithm
+        self.signature = signature
+        signedBytes = Array(bytes[..<parts[1].endIndex])
+        payload = parts[1]
     }
 
     /// Decodes and validates the JWT's claims. Call it only after verifying the signature with a key of `app`.

@@ -10,7 +10,8 @@ public struct APIRequest: Sendable {
     let query: [(name: String, value: String)]
 
     init(route: Route, members: [(name: String, value: String)], query: [(name: String, value: String)]) {
-        (self.route, self.members) = (route, members)
+        self.route = route
+        self.members = members
         self.query = BracketedQuery.flattened(query, where: route.repeats)
     }
 

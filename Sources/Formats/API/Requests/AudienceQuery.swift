@@ -34,7 +34,9 @@ struct AudienceQuery {
     /// value is empty or the users cannot be paired with the devices.
     func write(into json: inout JSONWriter) -> HTTPResponse? {
         guard !values.isEmpty else { return nil }
-        let (topics, users, devices) = (values["topic"] ?? [], values["user"] ?? [], values["device"] ?? [])
+        let topics = values["topic"] ?? []
+        let users = values["user"] ?? []
+        let devices = values["device"] ?? []
         if topics.isEmpty, users.count <= 1, devices.count <= 1 {
             if let user = users.first { json.member("user", user) }
             if let device = devices.first { json.member("device", device) }

@@ -32,7 +32,8 @@ package struct BulkUpload: Sendable {
     /// token, or if it has a query or an invalid app or activity name.
     package init?(_ call: APIRequest, body: [UInt8], contentType: String) {
         guard call.takesRecords, call.query.isEmpty, let app = call.members.first?.value else { return nil }
-        (self.app, rest) = (app, body[...])
+        self.app = app
+        rest = body[...]
         let name = call.members.first { $0.name == "activity" }?.value
         guard !(app + (name ?? "")).utf8.contains(where: { $0 < 0x20 || $0 == 0x7F }),
             let target = Target(app: app, kind: .activity, name: name ?? app)

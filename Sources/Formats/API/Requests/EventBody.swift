@@ -23,7 +23,8 @@ package enum EventBody {
     /// `timeline` without `aps`. Otherwise the body is the APNs payload itself.
     static func isWrapped(_ body: [UInt8]) -> Bool {
         if body.starts(with: #"{"aps""#.utf8) { return false }
-        var (hasAps, hasTimeline): (Bool, Bool) = (false, false)
+        var hasAps: Bool = false
+        var hasTimeline: Bool = false
         try? JSONScanner.forEachMember(body.span, limits: JSONLimits(bytesMax: bytesMax)) { member in
             if member.isNamed("aps", in: body.span) { hasAps = true }
             if member.isNamed("timeline", in: body.span) { hasTimeline = true }
@@ -37,7 +38,8 @@ package enum EventBody {
     static func frames(
         of event: [UInt8], _ known: [RouteMember], into json: inout JSONWriter, skips: (String) -> Bool = { _ in false }
     ) throws(APIRequest.Refused) -> [[UInt8]] {
-        var (payload, timeline): ([UInt8]?, [UInt8]?) = (nil, nil)
+        var payload: [UInt8]? = nil
+        var timeline: [UInt8]? = nil
         let refusal = ObjectBody.copy(event, known, bytesMax: bytesMax, into: &json) { name, value in
             if name == "payload" { payload = value }
             if name == "timeline" { timeline = value }

@@ -50,7 +50,8 @@ public struct HTTPTarget {
                 query.append((name, value))
             }
         }
-        (self.path, self.query) = (parts, query)
+        self.path = parts
+        self.query = query
     }
 
     /// Splits a path at its slashes. It reads bytes, which is many times faster than finding each `Character`.

@@ -12,7 +12,10 @@ public struct HTTPResponse: Sendable, Hashable {
         public let value: String
 
         /// Makes a field.
-        public init(_ name: String, _ value: String) { (self.name, self.value) = (name, value) }
+        public init(_ name: String, _ value: String) {
+            self.name = name
+            self.value = value
+        }
     }
 
     /// The status, 200 to 599.

@@ -14,7 +14,8 @@ struct Schema: Sendable {
     private(set) var definitions: [JSONValue.Member]
 
     init(_ json: JSONValue, using parts: [Schema] = []) {
-        (self.json, definitions) = (json, parts.flatMap(\.definitions))
+        self.json = json
+        definitions = parts.flatMap(\.definitions)
     }
 
     init(_ kind: RouteMember.Kind) {

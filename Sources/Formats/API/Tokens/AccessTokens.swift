@@ -12,7 +12,11 @@ public struct AccessTokens: Sendable {
         public let mark: String
 
         /// Makes an owner.
-        public init(name: String, role: String, mark: String) { (self.name, self.role, self.mark) = (name, role, mark) }
+        public init(name: String, role: String, mark: String) {
+            self.name = name
+            self.role = role
+            self.mark = mark
+        }
     }
 
     /// When the last of a caller's tokens expires.

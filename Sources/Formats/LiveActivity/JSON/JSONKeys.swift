@@ -52,7 +52,9 @@ struct JSONKeys {
         more.entries.moveInitialize(from: entries, count: count)
         more.hashes.moveInitialize(from: hashes, count: count)
         deallocate()
-        (entries, hashes, capacity) = (more.entries, more.hashes, more.capacity)
+        entries = more.entries
+        hashes = more.hashes
+        capacity = more.capacity
     }
 
     /// Whether the innermost object, whose keys begin at index `first`, already has a key equal to `entry`. Hashes are

@@ -43,7 +43,8 @@ public struct JSONWriter: Sendable {
         separate()
         if value < 0 { bytes.append(0x2D) }
         withUnsafeTemporaryAllocation(byteCount: 20, alignment: 1) { digits in
-            var (rest, start): (UInt64, Int) = (value.magnitude, digits.count)
+            var rest: UInt64 = value.magnitude
+            var start: Int = digits.count
             repeat {
                 start -= 1
                 digits[start] = 0x30 + UInt8(rest % 10)

@@ -24,7 +24,10 @@ package struct LanguageTag: Sendable {
         let named: String? = rest.first?.utf8.count == 4 ? rest.popFirst() : nil
         let region: String? = (2...3).contains(rest.first?.utf8.count ?? 0) ? rest.popFirst() : nil
         script = named ?? Self.scripts[language].map { Self.scripts["\(language)-\(region ?? "")"] ?? $0 }
-        (self.language, self.region, namesScript, hasVariant) = (language, region, named != nil, !rest.isEmpty)
+        self.language = language
+        self.region = region
+        namesScript = named != nil
+        hasVariant = !rest.isEmpty
     }
 
     /// Returns the index in `offers` of the best translation for a device with this tag, or the first of equally good

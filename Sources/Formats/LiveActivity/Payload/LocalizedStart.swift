@@ -7,7 +7,10 @@ package struct LocalizedStart {
         package var language: String
         package var json: [UInt8]
 
-        package init(language: String, json: [UInt8]) { (self.language, self.json) = (language, json) }
+        package init(language: String, json: [UInt8]) {
+            self.language = language
+            self.json = json
+        }
     }
 
     package static let path: String = "aps.localized-alerts"

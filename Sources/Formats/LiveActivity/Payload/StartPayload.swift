@@ -33,7 +33,8 @@ package struct StartPayload: Hashable, Sendable {
             layout.renderedBytes(payloadBytes: bytes.count, stampSeconds: Self.sampleSeconds, quiet: false)
                 <= RequestKind.start.payloadBytesMax
         else { return nil }
-        (self.bytes, self.layout) = (bytes, layout)
+        self.bytes = bytes
+        self.layout = layout
     }
 
     /// Builds the start's JSON as `init` does, but without checking its size. Nil if `start` or `update` cannot be

@@ -53,7 +53,9 @@ package struct TimelinePayload: Hashable, Sendable {
         }
         let whole = keepsAlert ? fitting(own, inherited) : nil
         guard let push = whole ?? fitting(own.withoutAlert, inherited) ?? lastResort() else { return nil }
-        (bytes, layout, event) = (push.bytes, push.layout, own.event)
+        bytes = push.bytes
+        layout = push.layout
+        event = own.event
         droppedAlert = keepsAlert && own.layout.hasAlert && !push.layout.hasAlert
     }
 }
@@ -76,7 +78,10 @@ private struct ScannedPayload {
         guard let aps = rules.visitor.aps, aps.kind == .object, rules.visitor[.event].kind?.isString == true,
             let layout = rules.layout(aps.range, bytes.span)
         else { return nil }
-        (self.bytes, self.layout, visitor, apsEnd) = (bytes, layout, rules.visitor, aps.range.upperBound - 1)
+        self.bytes = bytes
+        self.layout = layout
+        visitor = rules.visitor
+        apsEnd = aps.range.upperBound - 1
     }
 
     var event: EventKind {

@@ -96,7 +96,8 @@ struct SchemaTable: Sendable {
         case .cases(let cases): addMembers(cases.map { ($0.name, .structure($0.values)) }, to: &node)
         case .enumeration(let names): addNames(names, to: &node)
         case .numbers(let values):
-            (node.first, node.count) = (numbers.count, values.count)
+            node.first = numbers.count
+            node.count = values.count
             numbers.append(contentsOf: values)
         default: break
         }
@@ -116,7 +117,8 @@ struct SchemaTable: Sendable {
     }
 
     private mutating func addNames(_ list: [String], to node: inout Node) {
-        (node.first, node.count) = (members.count, list.count)
+        node.first = members.count
+        node.count = list.count
         for name in list { members.append(member(name, node: 0, isOptional: false)) }
     }
 

@@ -21,14 +21,20 @@ indirect enum ValueType: Hashable, Sendable {
         let name: String
         let values: [Property]
 
-        init(_ name: String, _ values: [Property]) { (self.name, self.values) = (name, values) }
+        init(_ name: String, _ values: [Property]) {
+            self.name = name
+            self.values = values
+        }
     }
 
     struct Property: Hashable, Sendable {
         let name: String
         let shape: ValueType
 
-        init(_ name: String, _ shape: ValueType) { (self.name, self.shape) = (name, shape) }
+        init(_ name: String, _ shape: ValueType) {
+            self.name = name
+            self.shape = shape
+        }
     }
 
     var isOptional: Bool {

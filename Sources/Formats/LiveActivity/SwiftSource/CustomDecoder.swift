@@ -33,7 +33,8 @@ struct CustomDecoder {
             if parser.consume(sequence: ["=", "try", argument, ".", "container"]) {
                 var call = parser
                 guard call.consume(sequence: ["(", "keyedBy", ":"]), call.ahead(2).isWord("self") else { return }
-                (container, keysName) = (token.text, call.token.text)
+                container = token.text
+                keysName = call.token.text
             } else if keysName != nil, parser.consume(sequence: ["=", "try", container, "."]) {
                 noteRead(parser)
             }

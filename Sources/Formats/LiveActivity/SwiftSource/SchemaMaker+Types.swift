@@ -32,12 +32,14 @@ extension SchemaMaker {
 
     /// Follows type aliases to a declaration, or to a name that the files do not declare.
     func unaliased(_ spelling: TypeSpelling, _ scope: Scope) -> (name: String, match: SourceModule.Match?) {
-        var (spelling, scope) = (spelling, scope)
+        var spelling = spelling
+        var scope = scope
         for _ in 0..<SourceParser.depthMax {
             guard case .named(let path, _, _) = spelling else { break }
             let match = module.lookUp(path, scope).first
             guard let match, case .alias(let target) = match.type.kind else { return (spelling.name, match) }
-            (spelling, scope) = (target, match.around)
+            spelling = target
+            scope = match.around
         }
         return ("", nil)
     }

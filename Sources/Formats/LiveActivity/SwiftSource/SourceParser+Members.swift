@@ -33,7 +33,8 @@ extension SourceParser {
     /// Parses a tuple pattern such as `var (a, b) = (1, 2)`, and returns its names as properties that cannot be
     /// checked.
     private mutating func pattern() throws(SourceFailure) -> [SourceProperty] {
-        let (first, start) = (index, place)
+        let first = index
+        let start = place
         if token.isMark("(") { try skipBalanced() }
         let names = tokens[first..<index].filter(\.isName)
         try skipExpression()

@@ -3,7 +3,8 @@ extension SourceParser {
     /// Parses the type in a declaration. Unsupported syntax is skipped and returned as `.other`, so that the rest of
     /// the file can still be read.
     mutating func declaredType() throws(SourceFailure) -> TypeSpelling {
-        let (first, start) = (index, place)
+        let first = index
+        let start = place
         if let type = try? spelling(depth: 0) { return type }
         index = first
         while token.kind != .end, index == first || !token.startsLine, !"={};)".contains(where: token.isMark) {

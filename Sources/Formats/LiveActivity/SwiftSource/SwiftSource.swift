@@ -17,7 +17,8 @@ public enum SwiftSource {
 
         /// Makes a file.
         public init(name: String, bytes: [UInt8]) {
-            (self.name, self.bytes) = (name, bytes)
+            self.name = name
+            self.bytes = bytes
         }
     }
 

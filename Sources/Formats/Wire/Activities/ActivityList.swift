@@ -53,21 +53,27 @@ public struct ActivityList: Hashable, Sendable {
         package var dispute: Dispute?
 
         package init(activity: String, instance: UInt32, status: String) {
-            (self.activity, self.instance, self.status) = (activity, instance, status)
+            self.activity = activity
+            self.instance = instance
+            self.status = status
         }
 
         init(_ json: JSONValue) {
             self.init(
                 activity: json.word("activity"), instance: UInt32(json.number("instance")), status: json.word("status"))
             updatedAtMilliseconds = json["updated_at_ms"]?.integer ?? 0
-            (tokenCount, scheduledCount) = (json.number("token_count"), json.number("scheduled_count"))
+            tokenCount = json.number("token_count")
+            scheduledCount = json.number("scheduled_count")
             scheduled = (json["scheduled"]?.array ?? []).map(ScheduledStartView.init)
-            (lostCount, isChannel) = (json.number("lost_count"), json["is_channel"]?.bool == true)
+            lostCount = json.number("lost_count")
+            isChannel = json["is_channel"]?.bool == true
             lost = (json["lost"]?.array ?? []).map { PlanView($0) }
             endsAtMilliseconds = json["ends_at_ms"]?.integer
             // An older node counts only the tokens.
-            (cardCount, heldStartCount) = (max(tokenCount, json.number("card_count")), json.number("held_start_count"))
-            (isCancelled, isHeld) = (json["is_cancelled"]?.bool == true, json["is_held"]?.bool == true)
+            cardCount = max(tokenCount, json.number("card_count"))
+            heldStartCount = json.number("held_start_count")
+            isCancelled = json["is_cancelled"]?.bool == true
+            isHeld = json["is_held"]?.bool == true
             isCutShort = json["is_cut_short"]?.bool == true
             usesEvents = json["uses_events"]?.bool == true
             dispute = json["not_applied"].flatMap { Dispute($0) }
@@ -107,7 +113,10 @@ public struct ActivityList: Hashable, Sendable {
     /// The cursor of the next page; nil on the last.
     public let next: String?
 
-    package init(_ activities: [Entry], next: String?) { (self.activities, self.next) = (activities, next) }
+    package init(_ activities: [Entry], next: String?) {
+        self.activities = activities
+        self.next = next
+    }
 
     package init(_ json: JSONValue) {
         self.init((json["activities"]?.array ?? []).map(Entry.init), next: json["next"]?.string)

@@ -6,7 +6,10 @@ package struct ActivityListPart: Hashable, Sendable {
         let shard: UInt16
         package var entry: ActivityList.Entry
 
-        package init(shard: UInt16, _ entry: ActivityList.Entry) { (self.shard, self.entry) = (shard, entry) }
+        package init(shard: UInt16, _ entry: ActivityList.Entry) {
+            self.shard = shard
+            self.entry = entry
+        }
 
         var place: ActivityListing.Cursor {
             ActivityListing.Cursor(shard: shard, name: Array(entry.activity.utf8), isChannel: entry.isChannel)
@@ -45,7 +48,8 @@ package struct ActivityListPart: Hashable, Sendable {
         var next: ActivityListing.Cursor = parts.map(\.stop).reduce(ActivityListing.Cursor(shard: gap), min)
         guard listing.cursor < next else { return nil }
         let found = Dictionary(parts.flatMap(\.items).map { ($0.place, $0.entry) }) { first, _ in first }
-        var (entries, bytes): ([ActivityList.Entry], Int) = ([], 0)
+        var entries: [ActivityList.Entry] = []
+        var bytes: Int = 0
         for (place, entry) in found.sorted(by: { $0.key < $1.key }) where place < next {
             guard entries.count < listing.limit, bytes < ActivityListing.pageBytesMax else {
                 next = place

@@ -10,7 +10,8 @@ package struct ActivityListing: Hashable, Sendable {
 
         /// Creates the position of `name` in `shard`. A channel sorts just after the activity of the same name.
         package init(shard: UInt16, name: [UInt8] = [], isChannel: Bool = false) {
-            (self.shard, self.name) = (shard, isChannel ? name + [0] : name)
+            self.shard = shard
+            self.name = isChannel ? name + [0] : name
         }
 
         /// Parses a cursor's `text`: the shard number, a dot, and the name in hexadecimal. Nil if it is malformed.
@@ -69,7 +70,10 @@ package struct ActivityListing: Hashable, Sendable {
     package var partOf: UInt16?
 
     package init(prefix: String = "", status: Status? = nil, cursor: Cursor = Cursor(shard: 0), limit: Int = 100) {
-        (self.prefix, self.status, self.cursor, self.limit) = (prefix, status, cursor, limit)
+        self.prefix = prefix
+        self.status = status
+        self.cursor = cursor
+        self.limit = limit
     }
 
     init(_ header: inout HeaderReader) throws(WireFault) {

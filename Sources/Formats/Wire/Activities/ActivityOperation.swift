@@ -50,7 +50,8 @@ package enum ActivityOperation: Hashable, Sendable {
     }
 
     init(cards header: inout HeaderReader) throws(WireFault) {
-        let (user, device) = (try header.subject("user"), try header.subject("device"))
+        let user = try header.subject("user")
+        let device = try header.subject("device")
         let action: CardAction = try header.requireWord("action", CardAction.self)
         let isForAll: Bool = action == .endAll || action == .reset
         guard (user + device).isEmpty == isForAll else {

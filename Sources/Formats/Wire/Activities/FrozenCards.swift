@@ -31,7 +31,10 @@ package struct FrozenCards: Hashable, Sendable {
     package let lacksChannel: Bool
 
     package init(_ cause: Cause, count: Int, repair: Repair, lacksChannel: Bool = false) {
-        (self.cause, self.count, self.repair, self.lacksChannel) = (cause, count, repair, lacksChannel)
+        self.cause = cause
+        self.count = count
+        self.repair = repair
+        self.lacksChannel = lacksChannel
     }
 
     /// What follows "3 cards of NAME", without a final period.

@@ -18,7 +18,9 @@ package struct PlanView: Hashable, Sendable {
     package let dueAt: Int64
 
     package init(_ kind: Kind, id: [UInt8], dueAt: Int64) {
-        (self.kind, self.id, self.dueAt) = (kind, String(decoding: id, as: UTF8.self), dueAt)
+        self.kind = kind
+        self.id = String(decoding: id, as: UTF8.self)
+        self.dueAt = dueAt
     }
 
     package init(_ event: EventKind, id: [UInt8], dueAt: Int64) {
@@ -26,7 +28,8 @@ package struct PlanView: Hashable, Sendable {
     }
 
     package init(_ json: JSONValue) {
-        (kind, id) = (Kind(rawValue: json.word("kind")) ?? .update, json.word("id"))
+        kind = Kind(rawValue: json.word("kind")) ?? .update
+        id = json.word("id")
         dueAt = json["due_at_ms"]?.integer ?? 0
     }
 
@@ -42,7 +45,9 @@ package struct ImportedPlan: Hashable, Sendable {
     package let isLost: Bool
 
     package init(line: Int, _ plan: PlanView, isLost: Bool) {
-        (self.line, self.plan, self.isLost) = (line, plan, isLost)
+        self.line = line
+        self.plan = plan
+        self.isLost = isLost
     }
 
     init(_ json: JSONValue) {

@@ -33,8 +33,10 @@ public struct ScheduledStartView: Hashable, Sendable {
         recipients: some Collection<(user: [UInt8], device: [UInt8])>
     ) {
         func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
-        (self.id, self.notBeforeMilliseconds) = (text(id), notBeforeMilliseconds)
-        (topicCount, recipientCount) = (topics.count, recipients.count)
+        self.id = text(id)
+        self.notBeforeMilliseconds = notBeforeMilliseconds
+        topicCount = topics.count
+        recipientCount = recipients.count
         self.topics = topics.prefix(Self.namesMax).map(text)
         self.recipients = recipients.prefix(Self.namesMax).map {
             Recipient(user: text($0.user), device: text($0.device))
@@ -42,8 +44,10 @@ public struct ScheduledStartView: Hashable, Sendable {
     }
 
     init(_ json: JSONValue) {
-        (id, notBeforeMilliseconds) = (json.word("id"), json["not_before_ms"]?.integer ?? 0)
-        (topicCount, recipientCount) = (json.number("topic_count"), json.number("recipient_count"))
+        id = json.word("id")
+        notBeforeMilliseconds = json["not_before_ms"]?.integer ?? 0
+        topicCount = json.number("topic_count")
+        recipientCount = json.number("recipient_count")
         topics = (json["topics"]?.array ?? []).compactMap(\.string)
         recipients = (json["recipients"]?.array ?? []).map {
             Recipient(user: $0.word("user"), device: $0.word("device"))

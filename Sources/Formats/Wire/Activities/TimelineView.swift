@@ -24,8 +24,12 @@ public struct TimelineView: Hashable, Sendable {
             id: String, atMilliseconds: Int64, event: String, hasAlert: Bool, result: String = pending,
             handledAtMilliseconds: Int64? = nil
         ) {
-            (self.id, self.atMilliseconds, self.event, self.hasAlert) = (id, atMilliseconds, event, hasAlert)
-            (self.result, self.handledAtMilliseconds) = (result, handledAtMilliseconds)
+            self.id = id
+            self.atMilliseconds = atMilliseconds
+            self.event = event
+            self.hasAlert = hasAlert
+            self.result = result
+            self.handledAtMilliseconds = handledAtMilliseconds
         }
 
         fileprivate var json: JSONValue {
@@ -46,7 +50,10 @@ public struct TimelineView: Hashable, Sendable {
     /// The first entry that is still to come.
     public var next: Entry? { entries.first { $0.result == Entry.pending } }
 
-    package init(id: String, entries: [Entry]) { (self.id, self.entries) = (id, entries) }
+    package init(id: String, entries: [Entry]) {
+        self.id = id
+        self.entries = entries
+    }
 
     package init(_ json: JSONValue) {
         id = json.word("id")

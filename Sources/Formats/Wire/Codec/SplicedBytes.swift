@@ -116,7 +116,8 @@ public struct SplicedBytes: Hashable, Sendable {
         withUnsafeTemporaryAllocation(byteCount: count(of: buffer), alignment: 1) { joined in
             buffer.withUnsafeMutablePointers { splice, elements in
                 let own: UnsafeRawBufferPointer = .init(start: elements, count: Int(splice.pointee.ownCount))
-                let (source, target): (Int, Int) = (Int(splice.pointee.source), Int(splice.pointee.target))
+                let source = Int(splice.pointee.source)
+                let target = Int(splice.pointee.target)
                 let count = Int(splice.pointee.borrowedCount)
                 copy(0..<target, of: own, to: joined, at: 0)
                 splice.pointee.lender.withUnsafeBytes { copy(source..<source + count, of: $0, to: joined, at: target) }

@@ -80,7 +80,8 @@ public struct BulkResult: Hashable, Sendable {
     }
 
     package init(_ json: JSONValue) {
-        (accepted, created) = (json.number("accepted"), json.number("created"))
+        accepted = json.number("accepted")
+        created = json.number("created")
         ended = json["ended"]?.bool == true
         func fault(_ entry: JSONValue) -> Fault {
             Fault(Code.named(entry.word("code")) ?? .malformed, entry.word("detail"), at: entry.word("field"))

@@ -64,9 +64,15 @@ package struct DeviceLine: Hashable, Sendable {
             case "environment": environment = try field.environment()
             case "add_topics": addedTopics = try field.list(Self.topic)
             case "remove_topics": removedTopics = try field.list(Self.topic)
-            case "end_topics": (endedTopics, controlsCards) = (try field.list(Self.topic), true)
-            case "mute_topics": (mutedTopics, controlsCards) = (try field.list(Self.topic), true)
-            case "unmute_topics": (unmutedTopics, controlsCards) = (try field.list(Self.topic), true)
+            case "end_topics":
+                endedTopics = try field.list(Self.topic)
+                controlsCards = true
+            case "mute_topics":
+                mutedTopics = try field.list(Self.topic)
+                controlsCards = true
+            case "unmute_topics":
+                unmutedTopics = try field.list(Self.topic)
+                controlsCards = true
             case "tokens": tokens += try field.list(Self.token)
             case "token", "kind": throw field.fault("is not a device field: use `start_token` or `ordinary_token`")
             case "platform": throw field.fault("is not a device field: for Android, set `os_version` to Android")

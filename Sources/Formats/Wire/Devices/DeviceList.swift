@@ -46,7 +46,9 @@ public struct DeviceList: Hashable, Sendable {
     package let json: JSONValue
 
     package init(_ json: JSONValue) {
-        (self.json, total, next) = (json, json.number("total"), json["next"]?.string)
+        self.json = json
+        total = json.number("total")
+        next = json["next"]?.string
         devices = (json["devices"]?.array ?? []).map { entry in
             let tokens: [Token] = (entry["tokens"]?.array ?? []).map {
                 Token(
@@ -73,7 +75,9 @@ public struct RemovedDevices: Hashable, Sendable {
     public package(set) var changed: Bool
 
     package init(devices: Int, tokens: Int) {
-        (self.devices, self.tokens, changed) = (devices, tokens, devices + tokens > 0)
+        self.devices = devices
+        self.tokens = tokens
+        changed = devices + tokens > 0
     }
 
     package init(_ json: JSONValue) {

@@ -35,11 +35,17 @@ public struct DeviceRegistration: Hashable, Sendable {
         addTopics: [String] = [], removeTopics: [String] = [], startToken: PushToken? = nil,
         attributesType: String = "", ordinaryToken: PushToken? = nil, environment: TokenEnvironment? = nil
     ) {
-        (self.user, self.device) = (user, device)
-        (self.topics, self.addTopics, self.removeTopics) = (topics, addTopics, removeTopics)
-        (self.startToken, self.attributesType, self.ordinaryToken) = (startToken, attributesType, ordinaryToken)
+        self.user = user
+        self.device = device
+        self.topics = topics
+        self.addTopics = addTopics
+        self.removeTopics = removeTopics
+        self.startToken = startToken
+        self.attributesType = attributesType
+        self.ordinaryToken = ordinaryToken
         self.environment = environment
-        (self.osVersion, self.language) = (osVersion, language)
+        self.osVersion = osVersion
+        self.language = language
     }
 
     package var line: [UInt8] {
@@ -78,7 +84,10 @@ public struct TokenRegistration: Hashable, Sendable {
 
     /// Describes one token.
     public init(_ token: PushToken, user: String = "", device: String = "", environment: TokenEnvironment? = nil) {
-        (self.token, self.user, self.device, self.environment) = (token, user, device, environment)
+        self.token = token
+        self.user = user
+        self.device = device
+        self.environment = environment
     }
 
     package var line: [UInt8] {

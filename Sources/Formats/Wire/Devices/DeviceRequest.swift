@@ -40,7 +40,11 @@ public struct DeviceRequest: Hashable, Sendable {
     package var isOutsideClaim: Bool = false
 
     package init(sequence: Int64 = 0, app: String, _ action: Action, user: String = "", device: String = "") {
-        (self.sequence, self.app, self.action, self.user, self.device) = (sequence, app, action, user, device)
+        self.sequence = sequence
+        self.app = app
+        self.action = action
+        self.user = user
+        self.device = device
     }
 
     /// The activity that the request is about, whose shard owner handles it. Nil for requests about the device
@@ -134,7 +138,8 @@ extension DeviceRequest {
     init(_ header: inout HeaderReader, _ frames: [[UInt8]]) throws(WireFault) {
         sequence = try header.requireSequence()
         app = try header.requireText("app", limit: Key.appBytesMax)
-        (user, device) = (try header.subject("user"), try header.subject("device"))
+        user = try header.subject("user")
+        device = try header.subject("device")
         isFromAdmin = try header.flag("from_admin")
         keepsOwners = try header.flag("keep_owners")
         switch try header.requireWord("action", Word.self) {
@@ -168,7 +173,8 @@ extension DeviceRequest {
         sequence = try header.requireSequence()
         guard try header.name("token", limit: ProducerProtocol.tokenDigitsMax) == nil else { return nil }
         app = try header.requireText("app", limit: Key.appBytesMax)
-        (user, device) = (try header.subject("user"), try header.subject("device"))
+        user = try header.subject("user")
+        device = try header.subject("device")
         guard !(user + device).isEmpty else { throw header.fault("token", "specify a token, a user or a device") }
         isFromAdmin = try header.flag("from_admin")
         let kind = try header.text("kind").isEmpty ? .update : header.requireWord("kind", Registration.TokenKind.self)
@@ -189,7 +195,9 @@ extension DeviceRequest {
         sequence = try header.requireSequence()
         let namesChannel: Bool = isAboutCards && header.has("channel")
         let target: Target = try namesChannel ? Target(&header) : Self.activity(&header)
-        (app, user, device) = (target.name.app, try header.subject("user"), try header.subject("device"))
+        app = target.name.app
+        user = try header.subject("user")
+        device = try header.subject("device")
         isFromAdmin = try header.flag("from_admin")
         let operation = try isAboutCards ? ActivityOperation(cards: &header) : ActivityOperation(schedule: &header)
         if namesChannel, !operation.isIncidentCommand {
@@ -204,7 +212,9 @@ extension DeviceRequest {
     /// Reads `activities`.
     init(listing header: inout HeaderReader) throws(WireFault) {
         sequence = try header.requireSequence()
-        (app, user, device) = (try header.requireText("app", limit: Key.appBytesMax), "", "")
+        app = try header.requireText("app", limit: Key.appBytesMax)
+        user = ""
+        device = ""
         isFromAdmin = try header.flag("from_admin")
         action = .listActivities(try ActivityListing(&header))
     }

@@ -21,7 +21,9 @@ extension DeviceTraits {
         package let column: String?
 
         init(_ meaning: String, option: String? = nil, column: String? = nil) {
-            (self.meaning, self.option, self.column) = (meaning, option ?? meaning, column)
+            self.meaning = meaning
+            self.option = option ?? meaning
+            self.column = column
         }
     }
 

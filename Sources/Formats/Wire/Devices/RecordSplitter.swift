@@ -79,7 +79,8 @@ package struct RecordSplitter: Sendable {
     private mutating func endLine(_ byte: UInt8) {
         if byte == 0x0D || previous != 0x0D { line += 1 }
         if depth == 0 || isInString { endRecord() } else { keep(0x20) }
-        (isLineBlank, indent) = (true, 0)
+        isLineBlank = true
+        indent = 0
     }
 
     private mutating func consumeByte(_ byte: UInt8) {
@@ -116,10 +117,13 @@ package struct RecordSplitter: Sendable {
         // Skip separators and byte order marks, which concatenated files have between records. Zero bytes are not
         // skipped, because they may be records that a crash has wiped.
         case 1...0x20, 0xEF, 0xBB, 0xBF, UInt8(ascii: ","): break
-        case UInt8(ascii: "[") where isArray || recordNumber == 0: (isArray, openArrays) = (true, openArrays + 1)
+        case UInt8(ascii: "[") where isArray || recordNumber == 0:
+            isArray = true
+            openArrays = openArrays + 1
         case UInt8(ascii: "]") where isArray: openArrays = max(0, openArrays - 1)
         default:
-            (sharesLine, recordIndent) = (recordNumber > 0 && !isLineBlank, indent)
+            sharesLine = recordNumber > 0 && !isLineBlank
+            recordIndent = indent
             recordNumber = isArray ? recordNumber + 1 : line
             depth = byte == UInt8(ascii: "{") ? 1 : 0
             keep(byte)
@@ -139,7 +143,9 @@ package struct RecordSplitter: Sendable {
             batch.numbers.append(recordNumber)
         }
         record.removeAll(keepingCapacity: true)
-        (depth, isInString, isEscaped) = (0, false, false)
+        depth = 0
+        isInString = false
+        isEscaped = false
     }
 
     /// Whether the current record is broken, as by a stray quote or a missing brace, in such a way that it may contain

@@ -36,7 +36,10 @@ package struct ReportedCard: Hashable, Sendable {
     package var status: Status?
 
     package init(activity: [UInt8] = [], instance: UInt32 = 1, generation: UInt16 = 0, status: Status? = nil) {
-        (self.activity, self.instance, self.generation, self.status) = (activity, instance, generation, status)
+        self.activity = activity
+        self.instance = instance
+        self.generation = generation
+        self.status = status
     }
 
     /// Reads the `cards` of a device.

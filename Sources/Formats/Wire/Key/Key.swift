@@ -37,7 +37,8 @@ public struct Key: Hashable, Sendable {
 
     /// Builds the key; nil when app or name is empty or too long, or the instance is 0.
     public init?(app: String, kind: Kind, name: String, instance: UInt32 = 1, partition: UInt16 = 0) {
-        let (app, name): (String.UTF8View, String.UTF8View) = (app.utf8, name.utf8)
+        let app: String.UTF8View = app.utf8
+        let name: String.UTF8View = name.utf8
         guard (1...Self.appBytesMax).contains(app.count), (1...Self.nameBytesMax).contains(name.count), instance > 0
         else { return nil }
         var bytes: [UInt8] = []

@@ -12,7 +12,10 @@ public struct BudgetShare: Hashable, Sendable {
     public var parts: UInt32
 
     /// Makes a share.
-    public init(app: String, parts: UInt32) { (self.app, self.parts) = (app, parts) }
+    public init(app: String, parts: UInt32) {
+        self.app = app
+        self.parts = parts
+    }
 }
 
 /// The part of a lease request that reports which shares of the apps' `cluster_per_second` limits the node holds and
@@ -28,7 +31,9 @@ public struct BudgetDemand: Hashable, Sendable {
 
     /// Makes a demand; the default asks for nothing.
     public init(appliedRequest: UInt64 = 0, held: [BudgetShare] = [], wanted: [BudgetShare] = []) {
-        (self.appliedRequest, self.held, self.wanted) = (appliedRequest, held, wanted)
+        self.appliedRequest = appliedRequest
+        self.held = held
+        self.wanted = wanted
     }
 }
 

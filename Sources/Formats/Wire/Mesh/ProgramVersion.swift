@@ -9,7 +9,9 @@ public struct ProgramVersion: Hashable, Sendable, CustomStringConvertible {
 
     /// Makes a version from its three numbers.
     public init(_ major: UInt8, _ minor: UInt8, _ patch: UInt8) {
-        (self.major, self.minor, self.patch) = (major, minor, patch)
+        self.major = major
+        self.minor = minor
+        self.patch = patch
     }
 
     /// The three numbers with dots between them.

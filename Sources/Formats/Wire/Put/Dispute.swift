@@ -43,7 +43,9 @@ package struct Dispute: Hashable, Sendable {
     package var lastAt: Int64 = 0
 
     package init(_ cause: Cause, _ repair: Repair, isLate: Bool = false) {
-        (self.cause, self.repair, self.isLate) = (cause, repair, isLate)
+        self.cause = cause
+        self.repair = repair
+        self.isLate = isLate
     }
 
     /// Whether a correct backend causes this too, so that it is stated without alarming anybody.

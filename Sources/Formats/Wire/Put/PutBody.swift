@@ -116,13 +116,15 @@ package struct PutBody {
             return ("", [])
         }
         let given: [UInt8] = attributes ?? Array("{}".utf8)
-        (digest.attributesType, digest.attributes) = (StableHash.of(type), StableHash.of(json: given))
+        digest.attributesType = StableHash.of(type)
+        digest.attributes = StableHash.of(json: given)
         return (type, content.startPayload(type: type, attributes: given))
     }
 
     /// Returns the hash of the entries.
     private mutating func readTimeline(ignoring keys: [String]) throws(WireFault) -> AlertHash {
-        var (written, shown) = (StableHash(), StableHash())
+        var written = StableHash()
+        var shown = StableHash()
         var index: Int = -1
         let entries: [TimelineEntry] = try fields.objects(
             "timeline", entries: TimelineEntry.countMax, limits: Self.limits
@@ -130,7 +132,8 @@ package struct PutBody {
             index += 1
             do throws(WireFault) {
                 try fields.refuseMembers(outside: Self.entryFields)
-                let (content, isEnd): (PutContent, Bool) = (try PutContent(&fields), try fields.flag("end"))
+                let content = try PutContent(&fields)
+                let isEnd: Bool = try fields.flag("end")
                 var entry = try TimelineEntry(&fields)
                 entry.payload = content.payload(of: isEnd ? .end : .update, alert: content.alert)
                 if content.blankAlert != nil { entry.alertID = "" }

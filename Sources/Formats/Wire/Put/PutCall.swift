@@ -15,7 +15,10 @@ package final class PutCall: Hashable, Sendable {
     package let attributesType: [UInt8]
 
     package init(body: [UInt8] = [], digest: PutDigest, start: [UInt8], attributesType: [UInt8]) {
-        (self.body, self.digest, self.start, self.attributesType) = (body, digest, start, attributesType)
+        self.body = body
+        self.digest = digest
+        self.start = start
+        self.attributesType = attributesType
     }
 
     package static func == (left: PutCall, right: PutCall) -> Bool {
@@ -79,7 +82,8 @@ package struct PutDigest: Hashable, Sendable {
 extension PutCall {
     static func code(_ call: inout PutCall?, _ coder: inout Coder) {
         var digest: PutDigest = call?.digest ?? PutDigest()
-        var (start, type): ([UInt8], [UInt8]) = (call?.start ?? [], call?.attributesType ?? [])
+        var start: [UInt8] = call?.start ?? []
+        var type: [UInt8] = call?.attributesType ?? []
         coder.field(&digest.content)
         coder.field(&digest.run)
         coder.field(&digest.alert)

@@ -31,7 +31,10 @@ public struct PutReport: Hashable, Sendable {
 
     /// Makes a report.
     public init(result: Result, id: EventID, cards: Int, isWatched: Bool) {
-        (self.result, self.id, self.cards, self.isWatched) = (result, id, cards, isWatched)
+        self.result = result
+        self.id = id
+        self.cards = cards
+        self.isWatched = isWatched
     }
 
     /// Reads the fields of an ack; nil if it is that of a `publish`.

@@ -52,7 +52,10 @@ package struct StableHash {
         private var containers: [Container] = []
         private(set) var result: UInt64 = 0
 
-        init(ignored: [UInt64], _ json: [UInt8]) { (self.ignored, self.json) = (ignored, json) }
+        init(ignored: [UInt64], _ json: [UInt8]) {
+            self.ignored = ignored
+            self.json = json
+        }
 
         mutating func name(_ range: Range<Int>, escaped: Bool, depth: Int, in bytes: Span<UInt8>) {
             containers[containers.count - 1].key = hash(range, isEscaped: escaped)

@@ -10,7 +10,10 @@ public struct Audience: Hashable, Sendable {
         public var device: String
 
         /// Names a device.
-        public init(user: String = "", device: String) { (self.user, self.device) = (user, device) }
+        public init(user: String = "", device: String) {
+            self.user = user
+            self.device = device
+        }
     }
 
     /// Most topics of one start.
@@ -33,7 +36,10 @@ public struct Audience: Hashable, Sendable {
     public init(
         topics: [String] = [], users: [String] = [], devices: [Device] = [], channelStorage: StoragePolicy? = nil
     ) {
-        (self.topics, self.users, self.devices, self.channelStorage) = (topics, users, devices, channelStorage)
+        self.topics = topics
+        self.users = users
+        self.devices = devices
+        self.channelStorage = channelStorage
     }
 
     /// Combines repeated `user` and `device` parameters. Devices belong to the only user, or to the user at the same

@@ -109,8 +109,12 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         }
         switch try header.requireWord("what", What.self) {
         case .status: subject = .status
-        case .apps: (subject, wantsApps) = (.status, true)
-        case .log: (subject, logs) = (.status, [try LogQuery(&header)])
+        case .apps:
+            subject = .status
+            wantsApps = true
+        case .log:
+            subject = .status
+            logs = [try LogQuery(&header)]
         case .shards:
             let isOfKey = try header.name("app", limit: Key.appBytesMax) != nil
             subject = .shards(of: isOfKey ? try Target(&header) : nil)

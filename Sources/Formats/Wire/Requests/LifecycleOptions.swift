@@ -63,7 +63,8 @@ public struct LifecycleOptions: Hashable, Sendable {
         coder.field(&flags)
         if flags & 1 != 0 { coder.field(&seconds) }
         coder.require(flags < 4 && Self.durations.contains(Int64(seconds)))
-        (staleAfterSeconds, isStaleFromEvent) = (flags & 1 == 0 ? nil : seconds, flags & 2 != 0)
+        staleAfterSeconds = flags & 1 == 0 ? nil : seconds
+        isStaleFromEvent = flags & 2 != 0
     }
 
     private static func code(_ seconds: inout Int32?, in range: ClosedRange<Int64>, _ coder: inout Coder) {

@@ -164,7 +164,8 @@ extension ProducerMessage {
         }
         if message.event == nil, message.isPushToStart {
             // An empty `device` is refused, because it would widen the start to all devices of the user.
-            (message.user, message.device) = (try header.subject("user"), try header.subject("device"))
+            message.user = try header.subject("user")
+            message.device = try header.subject("device")
         }
         return message
     }

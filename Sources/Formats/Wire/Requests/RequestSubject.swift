@@ -48,11 +48,14 @@ package final class RequestSubject: Sendable {
     package static func isEvent(command: String) -> Bool { [publish, "put", "end"].contains(command) }
 
     package static func of(_ request: ProducerMessage) -> RequestSubject {
-        var (key, user): (Key?, String) = (nil, "")
+        var key: Key? = nil
+        var user: String = ""
         switch request {
         case .publish(let publish): return RequestSubject(publish)
         case .register(let registration), .unregister(let registration): user = registration.user
-        case .devices(let devices): (key, user) = (devices.target?.name, devices.action == .erase ? "" : devices.user)
+        case .devices(let devices):
+            key = devices.target?.name
+            user = devices.action == .erase ? "" : devices.user
         case .channel(let channel): key = Key(app: channel.app, kind: .channel, name: channel.channel)
         default: break
         }

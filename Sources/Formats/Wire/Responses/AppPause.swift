@@ -30,7 +30,9 @@ package struct AppPause: Hashable, Sendable {
     }
 
     package init(_ json: JSONValue) {
-        (app, pausedAt, resumedAt) = (json.word("app"), json["paused_at_ms"]?.integer, json["resumed_at_ms"]?.integer)
+        app = json.word("app")
+        pausedAt = json["paused_at_ms"]?.integer
+        resumedAt = json["resumed_at_ms"]?.integer
     }
 
     package var json: JSONValue {

@@ -59,7 +59,8 @@ public struct ChannelDescription: Hashable, Sendable {
         legacyInstance = UInt32(try header.integer("instance", in: 0...Int64(UInt32.max)) ?? 1)
         legacyCreatedAt = try header.time("created_at_ms")
         reason = try header.text("reason")
-        (isPermanent, isAdopted) = (try header.flag("permanent"), try header.flag("adopted"))
+        isPermanent = try header.flag("permanent")
+        isAdopted = try header.flag("adopted")
     }
 
     func write(_ header: inout HeaderWriter) {

@@ -48,7 +48,8 @@ package struct ExportCursor: Hashable, Sendable {
         func isLeft(_ shard: UInt16) -> Bool { finished[Int(shard / 8)] >> (shard % 8) & 1 == 0 }
         let later: Range<UInt16> = (phase == .shards ? shard : 0)..<Shard.count
         let next: UInt16? = later.first { isLeft($0) && isLocal($0) } ?? (0..<Shard.count).first(where: isLeft)
-        (phase, shard) = (next == nil ? .devices : .shards, next ?? Shard.registry)
+        phase = next == nil ? .devices : .shards
+        shard = next ?? Shard.registry
     }
 
     var text: String {
@@ -96,7 +97,8 @@ package struct ExportPage: Hashable, Sendable {
         let words: [String] = document[..<end].split(separator: 0x20).map { String(decoding: $0, as: UTF8.self) }
         guard let next = words.first.flatMap(ExportCursor.init) else { return nil }
         skipped.apps = Set(words.dropFirst())
-        (self.next, lines) = (next, Array(document[(end + 1)...]))
+        self.next = next
+        lines = Array(document[(end + 1)...])
         count = lines.count { $0 == 0x0A }
     }
 

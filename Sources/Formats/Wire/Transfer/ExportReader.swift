@@ -15,7 +15,8 @@ package struct RecordReader {
     package mutating func next() throws(Fault) -> (line: [UInt8], number: Int)? {
         while index == batch.numbers.count {
             if let full = splitter.next(from: &chunk, isLast: isLastChunk) {
-                (batch, index) = (full, 0)
+                batch = full
+                index = 0
             } else {
                 if let unread = splitter.unread { throw unread.fault }
                 guard !isLastChunk else { return nil }
@@ -43,7 +44,8 @@ package struct ExportReader {
             let advice: String = "for a JSON list of devices, use `carillon device add --file`"
             throw Fault(.exportInvalid, "line \(number) is not the header of an export; \(advice)")
         }
-        (self.header, lastNumber) = (header, number)
+        self.header = header
+        lastNumber = number
     }
 
     /// Returns the next record's JSON and line number, or nil after the trailer. Throws if the export is truncated, has

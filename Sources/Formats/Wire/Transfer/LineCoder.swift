@@ -35,13 +35,19 @@ struct LineCoder {
     }
 
     private init(_ line: [UInt8], _ members: [HeaderMember]) {
-        (isReading, self.line, unread) = (true, line, members.reversed())
+        isReading = true
+        self.line = line
+        unread = members.reversed()
     }
 
-    private init() { (isReading, writer) = (false, HeaderWriter(capacity: 400)) }
+    private init() {
+        isReading = false
+        writer = HeaderWriter(capacity: 400)
+    }
 
     static func write(_ fields: some LineCoded, as kind: TransferRecord.Kind? = nil) -> [UInt8] {
-        var (coder, fields) = (LineCoder(), fields)
+        var coder = LineCoder()
+        var fields = fields
         if let kind { coder.writer?.string("type", kind.rawValue) }
         fields.code(&coder)
         coder.writer?.finish()
@@ -150,7 +156,8 @@ struct LineCoder {
     mutating func key(_ key: inout Key, _ kind: Key.Kind?) {
         let kind: Key.Kind = kind ?? (position(of: "channel") == nil ? key.kind : .channel)
         let field: StaticString = kind == .channel ? "channel" : "activity"
-        var (app, name) = (key.app, key.name)
+        var app = key.app
+        var name = key.name
         text("app", &app, 1...Key.appBytesMax)
         text(field, &name, 1...Key.nameBytesMax)
         var partition: Int64? = key.partitionShard.map { Int64($0) }

@@ -10,7 +10,10 @@ package struct RunRecord: LineCoded, Hashable, Sendable {
 
         package init() {}
 
-        package init(_ alert: UInt64, at time: Int64) { (self.alert, at) = (alert, time) }
+        package init(_ alert: UInt64, at time: Int64) {
+            self.alert = alert
+            at = time
+        }
 
         mutating func code(_ coder: inout LineCoder) {
             coder.hash("hash", &alert)

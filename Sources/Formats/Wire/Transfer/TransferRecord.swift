@@ -99,7 +99,8 @@ extension TransferRecord {
         package init() {}
 
         mutating func code(_ coder: inout LineCoder) {
-            var (format, version) = ("carillon-export", TransferRecord.version)
+            var format = "carillon-export"
+            var version = TransferRecord.version
             coder.text("format", &format, 1...64)
             coder.require(format == "carillon-export", "format", "must be carillon-export")
             coder.integer("version", &version, 1...Int.max)

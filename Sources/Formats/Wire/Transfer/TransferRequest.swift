@@ -16,7 +16,8 @@ package enum TransferRequest: Hashable, Sendable {
             return
         }
         var options = ImportOptions()
-        (options.isDryRun, options.resumes) = (try header.flag("dry_run"), try header.flag("resume"))
+        options.isDryRun = try header.flag("dry_run")
+        options.resumes = try header.flag("resume")
         options.opensAudiences = try header.flag("open_audiences")
         options.exportedAt = try header.require("exported_at_ms", in: LineCoder.times)
         self = .restore(try JSONLines(frames: frames[2...], sequence: sequence), options)
@@ -87,7 +88,8 @@ package struct ImportResult: Hashable, Sendable {
     package init?(_ response: GatewayMessage) {
         guard let json = response.devicesDocument, let lines = json["lines"], let rest = json["remaining"]?.array
         else { return nil }
-        (self.lines, remaining) = (BulkResult(lines), rest.compactMap(\.integer).map { Int($0) })
+        self.lines = BulkResult(lines)
+        remaining = rest.compactMap(\.integer).map { Int($0) }
         plans = (json["plans"]?.array ?? []).map(ImportedPlan.init)
     }
 

@@ -10,7 +10,9 @@ struct ProviderTokenSigner: Sendable {
     let identity: [UInt8]
 
     init(key: ProviderKey, keyID: String, teamID: String) {
-        (self.key, self.keyID, self.teamID) = (key, keyID, teamID)
+        self.key = key
+        self.keyID = keyID
+        self.teamID = teamID
         identity = publicBytes(of: key.pointer) + keyID.utf8
     }
 

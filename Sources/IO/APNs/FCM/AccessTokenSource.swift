@@ -63,7 +63,8 @@ final class AccessTokenSource: Sendable {
     func refused(serial: UInt32, now: Int64) {
         state.withLock { state in
             guard serial == state.serial, state.current != nil else { return }
-            (state.current, state.refreshAt) = (nil, now + min(state.refusals * 10_000, Self.pauseMillisecondsMax))
+            state.current = nil
+            state.refreshAt = now + min(state.refusals * 10_000, Self.pauseMillisecondsMax)
             if state.refusals > 0 { state.fault = Fault(.fcmUnavailable, "FCM refuses new access tokens (401)") }
             state.refusals += 1
         }
@@ -79,14 +80,18 @@ final class AccessTokenSource: Sendable {
             state.withLock { state in
                 state.current = (access.request(with: token), began + token.lifetimeMilliseconds)
                 state.refreshAt = began + token.lifetimeMilliseconds * 3 / 4
-                (state.serial, state.fetchedAt, state.failures, state.fault) = (state.serial + 1, began, 0, nil)
+                state.serial = state.serial + 1
+                state.fetchedAt = began
+                state.failures = 0
+                state.fault = nil
             }
             return nil
         } catch {
             state.withLock { state in
                 let pause: Int64 = min(1_000 << min(state.failures, 6), Self.pauseMillisecondsMax)
                 state.refreshAt = Clock.bootMilliseconds() + Int64.random(in: pause / 2...pause)
-                (state.failures, state.fault) = (state.failures + 1, error)
+                state.failures = state.failures + 1
+                state.fault = error
             }
             return error
         }

@@ -18,7 +18,8 @@ struct FCMAccess: Sendable {
     let tls: TLSClientContext
 
     init(_ app: FCMApp) throws(Fault) {
-        (self.app, account) = (app, try ServiceAccount(app))
+        self.app = app
+        account = try ServiceAccount(app)
         tls = try TLSClientContext(TLSClientSettings(authorities: app.caFile.map { .file($0) }))
     }
 

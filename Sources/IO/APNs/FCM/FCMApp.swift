@@ -19,7 +19,10 @@ package struct FCMApp: Sendable, Hashable {
     package var perMinute: Int = 600_000
 
     package init(keyFile: String, key: Secret? = nil, send: APNsEndpoint, tokens: APNsEndpoint) {
-        (self.keyFile, self.key, self.send, self.tokens) = (keyFile, key, send, tokens)
+        self.keyFile = keyFile
+        self.key = key
+        self.send = send
+        self.tokens = tokens
     }
 
     var keyPlace: String { key?.description ?? keyFile }

@@ -19,7 +19,8 @@ final class FCMContext: SendingApp {
     /// if requests take 100 ms.
     init(index: UInt16, source: AccessTokenSource, connections: Int, reporter: Reporter) {
         let app: FCMApp = source.access.app
-        (self.index, self.source) = (index, Lock(source))
+        self.index = index
+        self.source = Lock(source)
         host = PushHost(
             app: index, endpoint: app.send, serverName: app.serverName ?? app.send.host, tls: source.access.tls,
             streamsMax: Self.streamsMax, reporter: reporter)

@@ -15,7 +15,8 @@ package struct FCMProbe {
 
     /// Loads the service account. The timeout applies to each later step.
     package init(_ app: FCMApp, timeoutMilliseconds: Int64) throws(Fault) {
-        (access, self.timeoutMilliseconds) = (try FCMAccess(app), timeoutMilliseconds)
+        access = try FCMAccess(app)
+        self.timeoutMilliseconds = timeoutMilliseconds
     }
 
     package var project: String { access.account.project }

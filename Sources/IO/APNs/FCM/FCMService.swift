@@ -57,7 +57,10 @@ package final class FCMService: Sendable {
         onNotice: @escaping @Sendable (ProviderNotice) -> Void
     ) throws(Fault) {
         let keys = try Keys(settings.android)
-        (self.settings, self.fence, self.resolver, state) = (settings, fence, resolver, Lock(State(keys: keys)))
+        self.settings = settings
+        self.fence = fence
+        self.resolver = resolver
+        state = Lock(State(keys: keys))
         budget = LockedSendBudget(perApp: APNsSettings(apps: []).appBudget, provider: .fcm)
         reporter = Reporter { notice in
             if let fault = Self.reworded(notice.fault) {

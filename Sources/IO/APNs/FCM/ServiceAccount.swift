@@ -20,11 +20,13 @@ final class ServiceAccount: @unchecked Sendable {  // OpenSSL never changes a ke
 
     init(_ app: FCMApp) throws(Fault) {
         func invalid(_ detail: String) -> Fault { Fault(.fcmKeyInvalid, detail, at: app.keyPlace) }
-        var (bytes, exposure): ([UInt8], Fault?) = (app.key?.bytes ?? [], nil)
+        var bytes: [UInt8] = app.key?.bytes ?? []
+        var exposure: Fault? = nil
         if app.key == nil {
             let file = try FileContents(app.keyFile, bytesMax: ServiceAccountText.bytesMax, code: .fcmKeyInvalid)
             let mode: String = "other users can read it (mode \(String(file.mode & 0o777, radix: 8)))"
-            (bytes, exposure) = (file.bytes, file.isPrivate ? nil : Fault(.fcmKeyExposed, mode, at: app.keyFile))
+            bytes = file.bytes
+            exposure = file.isPrivate ? nil : Fault(.fcmKeyExposed, mode, at: app.keyFile)
         }
         let json: JSONValue = try ServiceAccountText(bytes, at: app.keyPlace).object()
         guard json["project_info"] == nil else {
@@ -37,7 +39,8 @@ final class ServiceAccount: @unchecked Sendable {  // OpenSSL never changes a ke
             guard let text = json[name]?.string, !text.isEmpty else { throw invalid("the key has no `\(name)`") }
             return text
         }
-        let (project, email): (String, String) = (try field("project_id"), try field("client_email"))
+        let project: String = try field("project_id")
+        let email: String = try field("client_email")
         // The project ID goes into a URL path, so restrict its characters.
         guard project.utf8.count <= 60,
             project.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-.:".contains($0)) })
@@ -53,7 +56,11 @@ final class ServiceAccount: @unchecked Sendable {  // OpenSSL never changes a ke
             EVP_PKEY_free(key)
             throw invalid("`private_key` is not an unencrypted RSA key")
         }
-        (self.project, self.email, self.pem, self.key, self.exposure) = (project, email, pem, key, exposure)
+        self.project = project
+        self.email = email
+        self.pem = pem
+        self.key = key
+        self.exposure = exposure
         keyID = json["private_key_id"]?.string ?? ""
         identity = publicBytes(of: key) + "\(project) \(email)".utf8
     }

@@ -15,7 +15,10 @@ struct ServiceAccountText {
 
     /// Takes the file's bytes, and turns typographic quotes and spaces into plain ones, because a real key is all
     /// ASCII. `place` names the file in faults.
-    init(_ saved: [UInt8], at place: String) { (bytes, self.place) = (Array(SavedText(saved).plain.utf8), place) }
+    init(_ saved: [UInt8], at place: String) {
+        bytes = Array(SavedText(saved).plain.utf8)
+        self.place = place
+    }
 
     /// Parses the object. A fault gives the cause and its position, but never quotes the text, which is secret.
     func object() throws(Fault) -> JSONValue {
@@ -75,7 +78,8 @@ struct ServiceAccountText {
     /// trailing commas. The PEM reader ignores spaces, and every byte keeps its position for error messages.
     private var repaired: [UInt8] {
         var text: [UInt8] = bytes
-        var (index, isInString): (Int, Bool) = (0, false)
+        var index: Int = 0
+        var isInString: Bool = false
         while index < text.count {
             switch text[index] {
             case Self.quote: isInString.toggle()
@@ -83,7 +87,10 @@ struct ServiceAccountText {
             case Self.backslash where index + 1 < text.count:
                 let next: UInt8 = text[index + 1]
                 let isSpace: Bool = next == 0x0A || !isInString && "nrt".utf8.contains(next)
-                if isSpace { (text[index], text[index + 1]) = (0x20, 0x20) }
+                if isSpace {
+                    text[index] = 0x20
+                    text[index + 1] = 0x20
+                }
                 index += 1
             case UInt8(ascii: "}") where !isInString:
                 if let last = text[..<index].lastIndex(where: { $0 > 0x20 }), text[last] == UInt8(ascii: ",") {

@@ -193,7 +193,8 @@ final class ManagementSession {
         enter(.opening, now)
         proven = false
         signer = nil
-        let (context, endpoint) = (contexts[0], endpoint)
+        let context = contexts[0]
+        let endpoint = endpoint
         opening = Opening(tag: number, endpoint: endpoint, memory: memory, poller: poller) {
             address throws(Fault) in
             var options = ClientOptions()

@@ -14,8 +14,10 @@ final class BlockingConnection {
 
     private init(_ winner: Opening.Winner, poller: Poller, timeoutMilliseconds: Int64) {
         if case .connected(let info)? = winner.events.first { tlsVersion = info.tlsVersion } else { tlsVersion = "TLS" }
-        (connection, events) = (winner.connection, winner.events)
-        (self.poller, self.timeoutMilliseconds) = (poller, timeoutMilliseconds)
+        connection = winner.connection
+        events = winner.events
+        self.poller = poller
+        self.timeoutMilliseconds = timeoutMilliseconds
     }
 
     deinit {

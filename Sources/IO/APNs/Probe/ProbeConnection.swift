@@ -13,7 +13,9 @@ public final class ProbeConnection {
     private var identifiers = RequestIdentifiers()
 
     init(_ connection: BlockingConnection, app: APNsApp, token: ProviderToken) {
-        (self.connection, self.app, self.token) = (connection, app, token)
+        self.connection = connection
+        self.app = app
+        self.token = token
     }
 
     /// Sends a Live Activity push at priority 10 that APNs does not store. `deviceToken` is in hex digits.

@@ -43,7 +43,9 @@ struct PushForm {
             ] + (collapses ? [.variable("apns-collapse-id")] : []))
         collapseSlot = collapses ? 2 : nil
         request = ClientRequest(template: template, path: Self.devicePrefix)
-        (expirationSlot, identifierSlot, channelSlot) = (0, 1, nil)
+        expirationSlot = 0
+        identifierSlot = 1
+        channelSlot = nil
     }
 
     /// `POST /4/broadcasts/apps/<bundle id>` (Docs/APNs.md 3.2).
@@ -59,7 +61,9 @@ struct PushForm {
                 .variable("apns-request-id"),
             ])
         request = ClientRequest(template: template, path: Array("/4/broadcasts/apps/\(app.bundleID)".utf8))
-        (channelSlot, expirationSlot, identifierSlot) = (0, 1, 2)
+        channelSlot = 0
+        expirationSlot = 1
+        identifierSlot = 2
     }
 
     /// Sets the parts of `request` that vary between pushes: destination, expiration, identifier, collapse ID and body.

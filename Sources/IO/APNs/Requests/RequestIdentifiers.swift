@@ -85,8 +85,10 @@ struct RequestIdentifiers {
     /// Writes a UUID as its 36 ASCII characters to `destination`.
     static func write(_ halves: (UInt64, UInt64), to destination: UnsafeMutablePointer<UInt8>) {
         let raw = UnsafeMutableRawPointer(destination)
-        let (first, second) = (hex(halves.0 >> 32), hex(halves.0 & 0xFFFF_FFFF))
-        let (third, fourth) = (hex(halves.1 >> 32), hex(halves.1 & 0xFFFF_FFFF))
+        let first = hex(halves.0 >> 32)
+        let second = hex(halves.0 & 0xFFFF_FFFF)
+        let third = hex(halves.1 >> 32)
+        let fourth = hex(halves.1 & 0xFFFF_FFFF)
         raw.storeBytes(of: first, as: UInt64.self)
         raw.storeBytes(of: UInt32(truncatingIfNeeded: second), toByteOffset: 9, as: UInt32.self)
         raw.storeBytes(of: UInt32(truncatingIfNeeded: second >> 32), toByteOffset: 14, as: UInt32.self)

@@ -69,7 +69,8 @@ final class APNsClient: ProviderClient {
     func endTurn() {
         if acceptedSerial > 0 { context.tokens.accepted(serial: acceptedSerial) }
         if hasAccepted { context.reporter.served(app: context.index) }
-        (acceptedSerial, hasAccepted) = (0, false)
+        acceptedSerial = 0
+        hasAccepted = false
     }
 
     func refusal(_ reason: String) -> Fault { context.refusal(.providerTokenRefused, reason) }

@@ -26,7 +26,9 @@ final class Origin {
     var endpoint: APNsEndpoint { host.endpoint }
 
     init(_ client: any ProviderClient, route: PoolRoute) {
-        (self.client, host, self.route) = (client, client.host, route)
+        self.client = client
+        host = client.host
+        self.route = route
     }
 
     /// Has the client get its current provider or access token. Returns false if it has none, so nothing may be sent.

@@ -37,7 +37,8 @@ final class SendLoop: Sendable {
     let stopDeadlineMilliseconds = Lock<BootTime?>(nil)
 
     init(number: Int, settings: APNsSettings, fence: SendFence, budget: LockedSendBudget) {
-        (self.number, provider) = (number, budget.withBudget { $0.provider })
+        self.number = number
+        provider = budget.withBudget { $0.provider }
         self.fence = fence
         self.budget = budget
         thread = LoopThread(name: "\(provider)-\(number)")

@@ -61,7 +61,8 @@ extension SendWorker {
     }
 
     private func say(_ report: PoolReport, _ origin: Origin) {
-        let (reporter, app) = (origin.host.reporter, origin.host.app)
+        let reporter = origin.host.reporter
+        let app = origin.host.app
         switch report {
         case .credentialsRefused(let reason, _):
             reporter.raise(.token, .error, origin.client.refusal(reason), app: app)

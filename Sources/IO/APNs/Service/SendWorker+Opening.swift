@@ -13,7 +13,9 @@ struct PendingLink {
 extension SendWorker {
     func connect(_ id: LinkID) {
         lastTag += 1
-        let (tag, host, endpoint) = (lastTag, origins[id.route].host, origins[id.route].endpoint)
+        let tag = lastTag
+        let host = origins[id.route].host
+        let endpoint = origins[id.route].endpoint
         if let fault = host.setupFault {
             say(fault, origins[id.route])
             return sender.closed(id, .transient, now: now)

@@ -115,7 +115,9 @@ public final class ClientConnection {
         guard table.isEmpty, table.capacity > Self.slotsKept else { return }
         destroyTable()
         table = SlotTable(limit: table.limit) { ClientSlot() }
-        (recentStream, recentSlot, endingSlot) = (0, 0, -1)
+        recentStream = 0
+        recentSlot = 0
+        endingSlot = -1
     }
 
     // MARK: Turns of the loop

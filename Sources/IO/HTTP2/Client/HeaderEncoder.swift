@@ -19,8 +19,11 @@ struct HeaderEncoder {
         let names: [[UInt8]]
 
         init(template: RequestTemplate, tableVersion: Int, head: [UInt8], tail: [UInt8], names: [[UInt8]]) {
-            (self.template, self.tableVersion) = (template, tableVersion)
-            (self.head, self.tail, self.names) = (head, tail, names)
+            self.template = template
+            self.tableVersion = tableVersion
+            self.head = head
+            self.tail = tail
+            self.names = names
         }
     }
 

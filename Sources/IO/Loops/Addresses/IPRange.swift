@@ -8,7 +8,8 @@ package struct IPAddress: Sendable, Hashable, CustomStringConvertible {
 
     /// Parses an address without brackets or a port.
     package init?(_ text: some StringProtocol) {
-        var (ipv4, ipv6): (UInt32, UInt128) = (0, 0)
+        var ipv4: UInt32 = 0
+        var ipv6: UInt128 = 0
         if text.withCString({ inet_pton(AF_INET, $0, &ipv4) }) == 1 {
             bits = Self.ipv4Prefix << 32 | UInt128(UInt32(bigEndian: ipv4))
         } else if text.withCString({ inet_pton(AF_INET6, $0, &ipv6) }) == 1 {

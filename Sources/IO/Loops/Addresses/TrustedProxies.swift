@@ -21,7 +21,8 @@ package struct TrustedProxies: Sendable {
             while rest.last.map(Self.isSeparator) == true { rest = rest.dropLast() }
             let start: String.Index = rest.lastIndex(where: Self.isSeparator).map(rest.index(after:)) ?? rest.startIndex
             guard let entry = HostAndPort(rest[start...]), let address = IPAddress(entry.host) else { break }
-            (client, rest) = (address, rest[..<start])
+            client = address
+            rest = rest[..<start]
         }
         return client?.description
     }

@@ -88,7 +88,8 @@ final class MeshLink {
         self.text = text
         self.keys = keys
         self.bytesMax = bytesMax
-        (triedAt, askedAt) = (now, now)
+        triedAt = now
+        askedAt = now
     }
 
     func send(_ bytes: [UInt8]) -> Socket.SendResult {
@@ -141,7 +142,8 @@ final class MeshLink {
         guard keys != self.keys else { return .nothing }
         if let dialledKey, !keys.contains(dialledKey) { return nil }
         let isElsewhere = dialledKey != nil && keys.first != self.keys.first && keys.first != dialledKey
-        (self.keys, workingKey) = (keys, nil)
+        self.keys = keys
+        workingKey = nil
         // A peer that has authenticated with its other key has restarted, and now listens with that key.
         return isElsewhere ? start() : .nothing
     }

@@ -17,7 +17,8 @@ package struct SharedKeyProbe: Sendable {
     package init?(_ mesh: MeshPort) {
         guard let security = mesh.settings.security, let name = security.sharedName else { return nil }
         serverKeys = { security.allowList.snapshot.certificates(of: name).map(\.publicKey) }
-        (certificate, context) = (security.certificate, mesh.context)
+        certificate = security.certificate
+        context = mesh.context
     }
 
     /// Whether a node is listening at `endpoint`, and refuses the key. Blocks for some seconds.

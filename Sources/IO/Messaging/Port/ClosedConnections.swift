@@ -18,7 +18,10 @@ struct ClosedConnections {
     subscript(number: UInt64) -> Record? { recent[number] ?? older[number] }
 
     mutating func add(_ record: Record, number: UInt64) {
-        if recent.count >= Self.generationSize { (older, recent) = (recent, [:]) }
+        if recent.count >= Self.generationSize {
+            older = recent
+            recent = [:]
+        }
         recent[number] = record
     }
 
@@ -34,5 +37,8 @@ struct ClosedConnections {
         add(unheard[descriptor] ?? Record(peer: nil, acceptedAt: .max, wasCut: false), number: number)
     }
 
-    mutating func remove(_ number: UInt64) { (recent[number], older[number]) = (nil, nil) }
+    mutating func remove(_ number: UInt64) {
+        recent[number] = nil
+        older[number] = nil
+    }
 }

@@ -148,7 +148,10 @@ struct ConnectionTable {
         // Ignore a leftover message of a closed connection, which may arrive after its descriptor has been reused.
         guard var entry = open[descriptor], entry.number < number else { return }
         if entry.number == 0 { unheardCount -= 1 } else { end(entry) }
-        (entry.number, entry.userID, entry.identity, entry.packs) = (number, userID, identity, false)
+        entry.number = number
+        entry.userID = userID
+        entry.identity = identity
+        entry.packs = false
         entry.envelope = []
         open[descriptor] = entry
         byIdentity[identity] = descriptor

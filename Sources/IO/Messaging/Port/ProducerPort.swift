@@ -174,7 +174,8 @@ public final class ProducerPort {
 
     /// Registers a connection at its first message, even if it has closed since.
     private func introduce(_ buffer: Multipart) {
-        let (number, descriptor): (UInt64, Int32) = (buffer.connection, buffer.descriptor)
+        let number: UInt64 = buffer.connection
+        let descriptor: Int32 = buffer.descriptor
         connections.heard(number, of: buffer.userID, as: buffer.identity, on: descriptor)
         if !noteRead(buffer) { connections.heardAfterClose(number, of: buffer.userID, on: descriptor) }
         let acceptedAt: Int64? =

@@ -34,7 +34,10 @@ struct HandshakeWatch {
 
     /// Creates a watch for the socket that listens at `endpoint`, which is named in the faults. `wrongKey` is the
     /// code for a peer that expects another key.
-    init(_ endpoint: String, wrongKey: Code = .serverKeyWrong) { (self.endpoint, self.wrongKey) = (endpoint, wrongKey) }
+    init(_ endpoint: String, wrongKey: Code = .serverKeyWrong) {
+        self.endpoint = endpoint
+        self.wrongKey = wrongKey
+    }
 
     /// Takes the next monitor event. Returns a refusal if it is the disconnect of a connection that failed before
     /// presenting a key, and otherwise nil. With an `accepted` event, pass the peer's `address`.

@@ -59,7 +59,8 @@ public final class AllowList: Sendable {
         /// Adds a certificate. Throws if its name or key belongs to another certificate.
         fileprivate mutating func add(_ certificate: Certificate, from file: CertificateDirectory.File) throws(Fault) {
             let isNext = file.path.hasSuffix(CertificateFiles.nextEnding)
-            let (name, key) = (certificate.name, certificate.publicKey.bytes)
+            let name = certificate.name
+            let key = certificate.publicKey.bytes
             // While files are being copied, `NAME.key` and `NAME.next.key` may briefly hold the same key.
             if isNext, let same = byKey[key], same.userID == certificate.userID { return }
             let others = isNext ? nextByName : byName
@@ -106,7 +107,10 @@ public final class AllowList: Sendable {
     /// so that its caller closes the connections of a revoked key.
     package func use(extra: [Certificate]) throws(Fault) {
         let own: [Certificate] = extra.filter { directories.map(\.role).contains($0.role) }.map(\.publicPart)
-        state.withLock { ($0.extra, $0.fingerprint) = (own, nil) }
+        state.withLock {
+            $0.extra = own
+            $0.fingerprint = nil
+        }
         try reload()
         state.withLock { $0.fingerprint = nil }
     }

@@ -80,7 +80,8 @@ public final class Authenticator: Sendable {
         self.report = report
         self.whenRefused = whenRefused
         for domain in domains { domain.allowList.snapshot.faults.forEach(report) }
-        let (bound, signal) = (Lock<Result<Void, Fault>?>(nil), Wakeup())
+        let bound = Lock<Result<Void, Fault>?>(nil)
+        let signal = Wakeup()
         thread.start { [self] in
             do throws(Fault) {
                 var options = SocketOptions()

@@ -59,7 +59,8 @@ public struct Multipart: Sendable {
     }
 
     mutating func begin() {
-        (count, wasPacked) = (0, false)
+        count = 0
+        wasPacked = false
         wireBytes = 0
         peerAddress = ""
     }
@@ -117,7 +118,10 @@ public struct Multipart: Sendable {
     mutating func readOrigin(of message: UnsafeMutablePointer<zmq_msg_t>) {
         if wantsAddress { Self.read("Peer-Address", of: message, into: &peerAddress) }
         guard let text = Self.property("User-Id", of: message) else {
-            if !userID.isEmpty { (userID, origin) = ("", [0]) }
+            if !userID.isEmpty {
+                userID = ""
+                origin = [0]
+            }
             descriptor = zmq_msg_get(message, ZMQ_SRCFD)
             connection = UInt64(truncatingIfNeeded: max(0, descriptor))
             return readSocketType(of: message)

@@ -26,7 +26,8 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
     }
 
     package init(secret: String) throws(Fault) {
-        (algorithm, material) = ("HS256", try Self.secret(SavedText(Array(secret.utf8))))
+        algorithm = "HS256"
+        material = try Self.secret(SavedText(Array(secret.utf8)))
         digest = Self.digest(of: material)
     }
 
@@ -165,7 +166,8 @@ package struct PhoneKeys: Sendable {
     private let gate: CredentialGate
 
     package init(byApp: [String: [PhoneKey]], gate: CredentialGate = CredentialGate()) {
-        (self.byApp, self.gate) = (byApp, gate)
+        self.byApp = byApp
+        self.gate = gate
     }
 
     /// These keys with the gate's additions and holds.

@@ -32,7 +32,9 @@ final class PhoneSite: HTTPHandler {
     private var lastNumber: Int64 = 0
 
     init(_ node: ListenerNode, _ intake: PhoneIntake, thread: Int) {
-        (self.node, self.intake, self.thread) = (node, intake, thread)
+        self.node = node
+        self.intake = intake
+        self.thread = thread
         func owner(_ number: Int) -> AccessTokens.Owner {
             AccessTokens.Owner(name: ProducerProtocol.phoneCaller, role: "producer", mark: "\(thread).\(number)")
         }
@@ -114,7 +116,8 @@ final class PhoneSite: HTTPHandler {
     private func finish(_ finished: Pending, with response: HTTPResponse) {
         var request: Pending = finished
         if let whole = request.chain.finish(with: response) { return request.exchange.respond(whole) }
-        let (phone, now) = (request.phone, Clock.bootMilliseconds())
+        let phone = request.phone
+        let now = Clock.bootMilliseconds()
         request.deadline = min(request.deadline, now + Self.followersMilliseconds)
         if let refusal = admit(request.chain.call, request.exchange) { return finish(request, with: refusal) }
         let limit: HTTPResponse? = intake.quotas.withLock { $0.chargeRequest(phone, now: now) }
@@ -124,7 +127,9 @@ final class PhoneSite: HTTPHandler {
     }
 
     private func submit(_ request: Pending, now: Int64) -> HTTPResponse? {
-        let (call, phone, exchange) = (request.chain.call, request.phone, request.exchange)
+        let call = request.chain.call
+        let phone = request.phone
+        let exchange = request.exchange
         lastNumber += 1
         let message: ProducerMessage
         do { message = try request.chain.message(phone, sequence: lastNumber) } catch { return error.response }

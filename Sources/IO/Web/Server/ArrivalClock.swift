@@ -29,7 +29,8 @@ struct ArrivalClock {
     mutating func endTurn(now: Int64) {
         let length = now - turnBegan
         if length > lag {
-            (lag, caughtUpAt) = (length, now + Self.catchUpMilliseconds)
+            lag = length
+            caughtUpAt = now + Self.catchUpMilliseconds
         } else {
             caughtUpAt += max(0, length - Self.turnMillisecondsMax)
         }

@@ -159,7 +159,8 @@ public final class HTTPExchange {
     private func read(_ bytes: UnsafeRawBufferPointer) -> Bool {
         if refusal == nil, request.body.count + bytes.count > bytesMax { refuseLength() }
         if refusal == nil, let response = reserve?(request.body.count + bytes.count) {
-            (refusal, request.body) = (response, [])
+            refusal = response
+            request.body = []
         }
         guard refusal != nil else {
             request.body.append(contentsOf: bytes)

@@ -18,7 +18,9 @@ final class HTTPListener: @unchecked Sendable {  // `sockets` never change, and 
 
     init(_ sockets: [Listener], _ limits: HTTPServer.Limits) {
         let counts = Lock<ListenerCounts>(ListenerCounts())
-        (self.sockets, self.limits, self.counts) = (sockets, limits, counts)
+        self.sockets = sockets
+        self.limits = limits
+        self.counts = counts
         connections = OpenConnections(limits, counts: counts)
         forwarded = limits.proxies.map { Lock(ForwardedClients($0, limit: limits.connectionsPerAddress)) }
         // A connection is accepted only once its first bytes have arrived, so that the server can peek at them before

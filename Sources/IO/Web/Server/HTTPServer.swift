@@ -115,7 +115,8 @@ public final class HTTPServer {
         handler: any HTTPHandler
     ) throws(Fault) {
         self.handler = handler
-        (self.listener, self.shared) = (listener, shared)
+        self.listener = listener
+        self.shared = shared
         handshakes = identity == nil ? nil : TLSHandshakes()
         self.identity = identity
         validity = identity?.readValidity()
@@ -167,7 +168,8 @@ public final class HTTPServer {
     public func change(_ identity: Identity) throws(Fault) {
         guard isListening, identity != self.identity else { return }
         if let refused, refused.identity == identity { throw refused.fault }
-        let (offered, now) = (identity.readValidity(), Clock.wallMilliseconds())
+        let offered = identity.readValidity()
+        let now = Clock.wallMilliseconds()
         if let offered, let validity, offered.upperBound < now, validity.upperBound >= now {
             throw Fault(.tlsSettings, "the new certificate has expired", at: listener.address.description)
         }
@@ -189,7 +191,8 @@ public final class HTTPServer {
             throw Fault(
                 .listenFailed, "epoll is full; raise fs.epoll.max_user_watches", at: listener.address.description)
         }
-        (self.identity, validity) = (identity, offered)
+        self.identity = identity
+        validity = offered
         let unused = MHD_quiesce_daemon(server)
         if unused >= 0 { close(unused) }
         former.append(server)
@@ -294,7 +297,10 @@ public final class HTTPServer {
         made.join(shared.connections)
         handshakes?.add(made.descriptor, connection)
         connections[ObjectIdentifier(made)] = made
-        shared.counts.withLock { ($0.open, $0.accepted) = ($0.open + 1, $0.accepted + 1) }
+        shared.counts.withLock {
+            $0.open = $0.open + 1
+            $0.accepted = $0.accepted + 1
+        }
         return made
     }
 

@@ -13,7 +13,8 @@ extension HTTPServer.Identity {
         }
         guard let leaf else { return nil }
         defer { X509_free(leaf) }
-        var (from, until) = (tm(), tm())
+        var from = tm()
+        var until = tm()
         guard ASN1_TIME_to_tm(X509_get0_notBefore(leaf), &from) == 1,
             ASN1_TIME_to_tm(X509_get0_notAfter(leaf), &until) == 1
         else { return nil }

@@ -19,7 +19,8 @@ final class OpenConnections: Sendable {
 
         mutating func remove(_ descriptor: Int32) {
             guard let place = places.removeValue(forKey: descriptor) else { return }
-            let (guest, last): (ConnectionRoom.Guest, Int32) = (guests.removeLast(), descriptors.removeLast())
+            let guest: ConnectionRoom.Guest = guests.removeLast()
+            let last: Int32 = descriptors.removeLast()
             guard last != descriptor else { return }
             guests[place] = guest
             descriptors[place] = last
@@ -31,7 +32,10 @@ final class OpenConnections: Sendable {
     private let counts: Lock<ListenerCounts>
     private let table = Lock<Table>(Table())
 
-    init(_ limits: HTTPServer.Limits, counts: Lock<ListenerCounts>) { (self.limits, self.counts) = (limits, counts) }
+    init(_ limits: HTTPServer.Limits, counts: Lock<ListenerCounts>) {
+        self.limits = limits
+        self.counts = counts
+    }
 
     /// Adds a connection. If a limit is reached, it or another one is shut down.
     func add(_ descriptor: Int32, _ guest: ConnectionRoom.Guest, isFromProxy: Bool) {

@@ -42,8 +42,10 @@ enum RequestBody {
             output.deallocate()
         }
         guard crl_inflate_begin(stream) == Z_OK else { return .failure(Fault(.internalTrouble, "zlib cannot start")) }
-        (stream.pointee.next_in, stream.pointee.avail_in) = (input.baseAddress, uInt(input.count))
-        (stream.pointee.next_out, stream.pointee.avail_out) = (output.baseAddress, uInt(output.count))
+        stream.pointee.next_in = input.baseAddress
+        stream.pointee.avail_in = uInt(input.count)
+        stream.pointee.next_out = output.baseAddress
+        stream.pointee.avail_out = uInt(output.count)
         var status = inflate(stream, Z_FINISH)
         // Concatenated gzip files are one gzip file.
         while status == Z_STREAM_END, stream.pointee.avail_in > 0 {

@@ -310,7 +310,9 @@ final class APISite: HTTPHandler {
     private func ask(_ items: [APIRequest.Item], _ exchange: HTTPExchange, _ work: APICall) -> HTTPResponse? {
         guard let owner = work.owner else { return HTTPResponse(refusing: .internalTrouble) }
         let caller = HTTPCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
-        (work.items, work.caller, work.askedAt) = (items, caller, arrivals.turnBegan)
+        work.items = items
+        work.caller = caller
+        work.askedAt = arrivals.turnBegan
         if work.call.hasLines { batches.begin(lines: items.count, of: owner.name) }
         work.isWrapped = work.call.hasLines && BatchBody.isWrapped(exchange.request.body)
         work.preference = WaitPreference(exchange.request)

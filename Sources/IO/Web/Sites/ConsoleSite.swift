@@ -28,7 +28,9 @@ final class ConsoleSite {
         var waiting: [Int64: Question] = [:]
 
         init(_ page: Page?, _ owner: AccessTokens.Owner, deadline: Int64) {
-            (self.page, self.owner, self.deadline) = (page, owner, deadline)
+            self.page = page
+            self.owner = owner
+            self.deadline = deadline
         }
 
         func refusal(_ fault: Fault) -> HTTPResponse {
@@ -191,7 +193,8 @@ final class ConsoleSite {
         }
         guard !requests.isEmpty, !node.asked.post(requests) else { return }
         for (number, question) in visit.waiting where questions.contains(question) {
-            (visit.waiting[number], numbers[number]) = (nil, nil)
+            visit.waiting[number] = nil
+            numbers[number] = nil
             visit.responses[question] = .failure(Fault(.overloaded))
         }
     }

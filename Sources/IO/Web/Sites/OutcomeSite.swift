@@ -17,7 +17,9 @@ final class OutcomeSite {
         var remaining: Int
 
         init(_ exchange: HTTPExchange, _ work: APICall, _ caller: HTTPCaller, _ preference: WaitPreference) {
-            (self.exchange, self.work, self.preference) = (exchange, work, preference)
+            self.exchange = exchange
+            self.work = work
+            self.preference = preference
             self.caller = HTTPCaller(owner: caller.owner, address: caller.address)
             remaining = work.outcomeQueries.count
         }

@@ -30,7 +30,10 @@ final class ProbeSite: HTTPHandler {
     /// Whether the node is stopping, which makes `/ready` fail although the core still serves requests.
     var isStopping: Bool = false
 
-    init(_ node: ListenerNode, phoneThread: Int? = nil) { (self.node, self.phoneThread) = (node, phoneThread) }
+    init(_ node: ListenerNode, phoneThread: Int? = nil) {
+        self.node = node
+        self.phoneThread = phoneThread
+    }
 
     func begin(_ exchange: HTTPExchange) -> HTTPOpening {
         guard Probe(target: exchange.request.target) != nil else {
@@ -51,7 +54,8 @@ final class ProbeSite: HTTPHandler {
             lastNumber += 1
             let ofPhones: ListenerRequest? = phoneThread.map { .phonePulse(number: lastNumber, thread: $0) }
             guard node.asked.post(ofPhones ?? .pulse(number: lastNumber)) else { return Self.silence }
-            (pulseNumber, questions[lastNumber]) = (lastNumber, [question])
+            pulseNumber = lastNumber
+            questions[lastNumber] = [question]
             return nil
         }
         if let status, now - status.at < Self.freshMilliseconds { return response(probe, status.document) }

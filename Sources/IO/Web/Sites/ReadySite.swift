@@ -7,7 +7,10 @@ final class ReadySite: HTTPHandler {
     private let probes: ProbeSite
     private let others: any HTTPHandler
 
-    init(_ probes: ProbeSite, beside others: any HTTPHandler) { (self.probes, self.others) = (probes, others) }
+    init(_ probes: ProbeSite, beside others: any HTTPHandler) {
+        self.probes = probes
+        self.others = others
+    }
 
     func begin(_ exchange: HTTPExchange) -> HTTPOpening { site(exchange).begin(exchange) }
     func handle(_ exchange: HTTPExchange) -> HTTPResponse? { site(exchange).handle(exchange) }

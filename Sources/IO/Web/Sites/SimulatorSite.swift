@@ -27,7 +27,8 @@ package struct SimulatorAccess: Sendable {
         package let hasRealPhones: Bool
 
         package init(apps: [(name: String, bundleID: String)], hasRealPhones: Bool) {
-            (self.apps, self.hasRealPhones) = (apps, hasRealPhones)
+            self.apps = apps
+            self.hasRealPhones = hasRealPhones
         }
     }
 
@@ -42,7 +43,10 @@ package struct SimulatorAccess: Sendable {
         apps: @escaping @Sendable () -> [SimulatedPhones.App], reach: Reach, control: Control,
         admits: @escaping @Sendable (AccessTokens.Owner) -> Bool
     ) {
-        (self.apps, self.reach, self.control, self.admits) = (apps, reach, control, admits)
+        self.apps = apps
+        self.reach = reach
+        self.control = control
+        self.admits = admits
     }
 }
 

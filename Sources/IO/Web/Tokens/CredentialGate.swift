@@ -9,7 +9,9 @@ package struct CallerCredential: Sendable, Hashable {
     package let digest: CredentialDigest
 
     package init(role: String, name: String, digest: CredentialDigest) {
-        (self.role, self.name, self.digest) = (role, name, digest)
+        self.role = role
+        self.name = name
+        self.digest = digest
     }
 }
 

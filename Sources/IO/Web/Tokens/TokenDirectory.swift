@@ -38,7 +38,8 @@ final class TokenDirectory {
     private var contents: [File: TokenFile] = [:]
 
     init(_ places: [(role: String, path: String)], gate: CredentialGate = CredentialGate()) {
-        (self.places, self.gate) = (places, gate)
+        self.places = places
+        self.gate = gate
     }
 
     /// Whether a reload of the configuration has changed tokens since this directory was read.
@@ -52,7 +53,8 @@ final class TokenDirectory {
         let found = places.flatMap { list($0, &faults) }
         guard found != files || isIncomplete || seconds.version != gateVersion else { return faults }
         gateVersion = seconds.version
-        (files, isIncomplete) = (found, false)
+        files = found
+        isIncomplete = false
         var table = AccessTokens()
         var contents: [File: TokenFile] = [:]
         for file in found.prefix(Self.tokensMax) {
@@ -72,7 +74,8 @@ final class TokenDirectory {
             table.add(
                 TokenFile(hash: token.digest.bytes, expiresAtMilliseconds: .max), name: token.name, role: token.role)
         }
-        (self.table, self.contents) = (table, contents)
+        self.table = table
+        self.contents = contents
         let loaded: [CallerCredential] = contents.map { file, content in
             CallerCredential(role: file.role, name: file.name, digest: CredentialDigest(bytes: content.hash))
         }

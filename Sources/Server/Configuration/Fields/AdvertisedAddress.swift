@@ -10,9 +10,11 @@ struct AdvertisedAddress {
         guard parts.count == 2, let listener = NodeSettings.Listener(rawValue: String(parts[0])) else { return nil }
         self.listener = listener
         if let number = UInt16(parts[1]), number > 0 {
-            (host, port) = (nil, Int(number))
+            host = nil
+            port = Int(number)
         } else if let endpoint = Endpoint("tcp://" + parts[1].trimmingPrefix("tcp://")), endpoint.isDestination {
-            (host, port) = (endpoint.host, endpoint.port)
+            host = endpoint.host
+            port = endpoint.port
         } else {
             return nil
         }

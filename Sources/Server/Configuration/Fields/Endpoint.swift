@@ -12,7 +12,8 @@ public struct Endpoint: Sendable, Hashable, CustomStringConvertible {
         else { return nil }
         let host = String(text.dropFirst(6)[..<colon])
         guard host == "*" || TextForm.hasHostCharacters(host) else { return nil }
-        (self.host, self.port) = (host, port)
+        self.host = host
+        self.port = port
     }
 
     /// Whether the host means "all interfaces", which can be bound but not connected to. Covers the many spellings of

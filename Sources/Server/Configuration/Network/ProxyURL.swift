@@ -27,7 +27,8 @@ package struct ProxyURL: Sendable, Hashable, CustomStringConvertible {
         guard let parts = HostAndPort(rest), IPAddress(parts.host) != nil || Self.isName(parts.host) else {
             throw Fault(.badValue, "expected a URL like http://proxy.example.com:3128")
         }
-        (host, port) = (String(parts.host), parts.port ?? 80)
+        host = String(parts.host)
+        port = parts.port ?? 80
     }
 
     /// The URL without credentials.

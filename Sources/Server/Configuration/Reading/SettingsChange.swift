@@ -22,20 +22,26 @@ public struct SettingsChange: Sendable, Hashable {
     /// Compares the settings in effect on the node named `node` with the newly read ones.
     public init(from old: Settings, to new: Settings, node: String) {
         var settings = old
-        let (oldApps, newApps): ([String: AppSettings], [String: AppSettings]) = (
-            Self.byName(old.apps), Self.byName(new.apps)
-        )
-        (settings.producers, settings.admins, settings.readers) = (new.producers, new.admins, new.readers)
+        let oldApps: [String: AppSettings] = Self.byName(old.apps)
+        let newApps: [String: AppSettings] = Self.byName(new.apps)
+        settings.producers = new.producers
+        settings.admins = new.admins
+        settings.readers = new.readers
         settings.apps = old.apps.map { app in
             guard var read = newApps[app.name] else { return app }
             read.fcmToGoogle = app.fcmToGoogle
             guard read.environment != app.environment else { return read }
             // The app keeps its old APNs environment until the restart. It also keeps its old bundle ID and
             // credentials, because the new ones may be valid only in the new environment.
-            (read.environment, read.bundleID) = (app.environment, app.bundleID)
-            (read.teamID, read.keyID, read.keyFile) = (app.teamID, app.keyID, app.keyFile)
-            (read.otherKeyID, read.otherKeyFile) = (app.otherKeyID, app.otherKeyFile)
-            (read.fcmKeyFile, read.fcmKey) = (app.fcmKeyFile, app.fcmKey)
+            read.environment = app.environment
+            read.bundleID = app.bundleID
+            read.teamID = app.teamID
+            read.keyID = app.keyID
+            read.keyFile = app.keyFile
+            read.otherKeyID = app.otherKeyID
+            read.otherKeyFile = app.otherKeyFile
+            read.fcmKeyFile = app.fcmKeyFile
+            read.fcmKey = app.fcmKey
             return read
         }
         // Every part of the node identifies an app by its index, so new apps are appended.
@@ -101,7 +107,8 @@ public struct SettingsChange: Sendable, Hashable {
     private static func differences<Section: NamedSection>(
         _ path: String, _ old: [Section], _ new: [Section]
     ) -> [String] {
-        let (old, new): ([String: Section], [String: Section]) = (byName(old), byName(new))
+        let old: [String: Section] = byName(old)
+        let new: [String: Section] = byName(new)
         return Set(old.keys).union(new.keys).sorted().flatMap { name -> [String] in
             guard let before = old[name], let now = new[name] else { return ["\(path).\(name)"] }
             return differences("\(path).\(name)", before, now)

@@ -41,7 +41,8 @@ struct SettingsReader {
     var faults: [Fault] {
         // The sort must be stable, because several errors can have the same position.
         problems.enumerated().sorted { left, right in
-            let (a, b) = (left.element.position, right.element.position)
+            let a = left.element.position
+            let b = right.element.position
             return (a.line, a.column, UInt32(left.offset)) < (b.line, b.column, UInt32(right.offset))
         }.map(\.element.fault)
     }

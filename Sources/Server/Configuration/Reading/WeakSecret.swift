@@ -14,7 +14,10 @@ package struct WeakSecret: Sendable, Hashable {
     package let origin: String
     private let flaw: SecretFlaw
 
-    package init(origin: String, flaw: SecretFlaw) { (self.origin, self.flaw) = (origin, flaw) }
+    package init(origin: String, flaw: SecretFlaw) {
+        self.origin = origin
+        self.flaw = flaw
+    }
 
     package var text: String { "the secret in \(origin) \(flaw.rawValue), and is used as it is" }
     package var warning: Fault { Fault(.secretWeak, text) }

@@ -16,7 +16,9 @@ public struct BudgetSettings: Sendable, Hashable {
     public init() {}
 
     init(perSecond: Double, burst: Double, reservePercent: Int) {
-        (self.perSecond, self.burst, self.reservePercent) = (perSecond, burst, reservePercent)
+        self.perSecond = perSecond
+        self.burst = burst
+        self.reservePercent = reservePercent
     }
 }
 

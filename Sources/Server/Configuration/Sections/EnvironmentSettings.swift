@@ -23,16 +23,20 @@ public struct EnvironmentSettings: Sendable, Hashable {
         var settings = EnvironmentSettings()
         switch environment {
         case .simulator:
-            (settings.sendHost, settings.sendPort) = ("127.0.0.1", 7443)
-            (settings.manageHost, settings.managePort) = ("127.0.0.1", 7444)
+            settings.sendHost = "127.0.0.1"
+            settings.sendPort = 7443
+            settings.manageHost = "127.0.0.1"
+            settings.managePort = 7444
             settings.caFile = "data/simulator/ca.pem"
             settings.serverName = "localhost"
         case .sandbox:
             settings.sendHost = "api.sandbox.push.apple.com"
-            (settings.manageHost, settings.managePort) = ("api-manage-broadcast.sandbox.push.apple.com", 2195)
+            settings.manageHost = "api-manage-broadcast.sandbox.push.apple.com"
+            settings.managePort = 2195
         case .production:
             settings.sendHost = "api.push.apple.com"
-            (settings.manageHost, settings.managePort) = ("api-manage-broadcast.push.apple.com", 2196)
+            settings.manageHost = "api-manage-broadcast.push.apple.com"
+            settings.managePort = 2196
         }
         return settings
     }

@@ -157,8 +157,12 @@ public struct ProducerLimits: Sendable, Hashable {
     /// The limits of unnamed callers on a node without certificates.
     public static let unlimited: ProducerLimits = {
         var limits = ProducerLimits()
-        (limits.connections, limits.names, limits.channels) = (.max, .max, .max)
-        (limits.deviceTokens, limits.updateTokens, limits.httpRequests) = (.max, .max, .max)
+        limits.connections = .max
+        limits.names = .max
+        limits.channels = .max
+        limits.deviceTokens = .max
+        limits.updateTokens = .max
+        limits.httpRequests = .max
         return limits
     }()
 }

@@ -9,7 +9,9 @@ extension Settings {
         other.environment = app.environment == .sandbox ? .production : .sandbox
         guard isApple(app.environment) || !isApple(other.environment) else { return nil }
         if !app.otherKeyID.isEmpty {
-            (other.keyID, other.keyFile, other.key) = (app.otherKeyID, app.otherKeyFile, app.otherKey)
+            other.keyID = app.otherKeyID
+            other.keyFile = app.otherKeyFile
+            other.key = app.otherKey
         }
         return other
     }

@@ -63,8 +63,10 @@ final class AuditLog: Sendable {
     /// Logs a refused request of a phone, once a minute for each app and code, and without naming its user.
     func refused(_ refusal: PhoneRefusal) {
         eventLog.add(refusal)
-        let (app, fault): (String, Fault) = (refusal.sender?.app ?? "", Fault(refusal.code, refusal.detail))
-        let (source, now): (String, Int64) = ("phones of \(app): \(fault.code.slug)", Clock.bootMilliseconds())
+        let app: String = refusal.sender?.app ?? ""
+        let fault = Fault(refusal.code, refusal.detail)
+        let source: String = "phones of \(app): \(fault.code.slug)"
+        let now: Int64 = Clock.bootMilliseconds()
         guard let leftOut = pace.withLock({ $0.admit(source, perMinute: 1, now: now) }) else { return }
         let line: LogFields = fields(["app": .string(app), "about": .string(refusal.activity)], 0)
         log.warning("phone request refused", line + fields(of: fault, from: "", leftOut))

@@ -19,7 +19,10 @@ struct CredentialInventory {
     private let providers: ProviderService
 
     init(_ parts: borrowing CoreLoop.Parts) {
-        (core, credentials, allowList, web) = (parts.core, parts.credentials, parts.allowList, parts.web)
+        core = parts.core
+        credentials = parts.credentials
+        allowList = parts.allowList
+        web = parts.web
         providers = parts.apns
     }
 

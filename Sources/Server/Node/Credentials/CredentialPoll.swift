@@ -31,8 +31,12 @@ struct CredentialPoll {
     private var dueAt: BootTime = .distantPast
 
     init(_ parts: borrowing CoreLoop.Parts, writer: TaskThread) {
-        (core, name, credentials, log) = (parts.core, parts.nodeName, parts.credentials, parts.log)
-        (inventory, self.writer) = (CredentialInventory(parts), writer)
+        core = parts.core
+        name = parts.nodeName
+        credentials = parts.credentials
+        log = parts.log
+        inventory = CredentialInventory(parts)
+        self.writer = writer
         startedWithoutCluster = parts.core.bootstrapConfig == nil
     }
 

@@ -23,7 +23,9 @@ package final class NodeCredentials: Sendable {
             advice: String, kind: CredentialReport.Kind, digest: CredentialDigest,
             record: @escaping @Sendable (Bool) throws(Failure) -> Void
         ) {
-            (self.advice, self.kind, self.digest) = (advice, kind, digest)
+            self.advice = advice
+            self.kind = kind
+            self.digest = digest
             self.record = record
         }
     }
@@ -61,7 +63,8 @@ package final class NodeCredentials: Sendable {
     ) {
         gate = CredentialGate(nextTokens: seconds.tokens, nextPhoneKeys: seconds.phoneKeys)
         curve = Lock((seconds.keys, nil))
-        (self.reread, self.sharedAdmins) = (reread, sharedAdmins)
+        self.reread = reread
+        self.sharedAdmins = sharedAdmins
         pending = Lock(unconfirmed)
         for credential in unconfirmed { gate[credential.digest] = .unconfirmed }
     }

@@ -94,7 +94,8 @@ struct ResponseDiagnoser {
     }
 
     private func remedy(_ response: ProviderResponse) -> String {
-        let (section, environment) = ("[app.\(app.name)]", app.environment.rawValue)
+        let section = "[app.\(app.name)]"
+        let environment = app.environment.rawValue
         return switch response.reason?.text {
         case _ where response.reason?.isBroadcastDisabled == true:
             "Enable Broadcast Capability under Push Notifications for the App ID \(app.bundleID) in your Apple "

@@ -19,7 +19,8 @@ package struct TestUpdate: Sendable {
         self.token = token
         hasContent = bytes != nil
         guard let bytes else {
-            (payload, warnings) = (Self.emptyPayload(), [])
+            payload = Self.emptyPayload()
+            warnings = []
             return
         }
         var alone = settings

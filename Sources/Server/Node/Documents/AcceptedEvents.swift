@@ -34,7 +34,10 @@ struct AcceptedEvents {
     /// When the most recently evicted event was accepted. No later event is missing.
     private var evictedAt: WallTime = .zero
 
-    init(bytesMax: Int = 4 << 20) { (self.bytesMax, capacity) = (bytesMax, bytesMax / Self.overhead + 1) }
+    init(bytesMax: Int = 4 << 20) {
+        self.bytesMax = bytesMax
+        capacity = bytesMax / Self.overhead + 1
+    }
 
     mutating func add(_ record: EventRecord, id: TraceID, keyHandle: UInt64, at milliseconds: WallTime) {
         let size = record.payload.count + Self.overhead

@@ -40,10 +40,12 @@ struct ActivityDocuments {
         var report = WaitingReport()
         report.node = nodeName
         report.delayed = inspector.worstKeys(atMost: 20, now: now).map(listed)
-        (report.missed, report.missedCount) = (missed.rows.map(listed), Int64(missed.count))
+        report.missed = missed.rows.map(listed)
+        report.missedCount = Int64(missed.count)
         report.missedEarlierCount = Int64(core.owner.status.missedCount - missed.count)
         let unreached = inspector.unreachedKeys(atMost: 8, now: now)
-        (report.tokenless, report.tokenlessCount) = (unreached.rows.map(listed), Int64(unreached.count))
+        report.tokenless = unreached.rows.map(listed)
+        report.tokenlessCount = Int64(unreached.count)
         report.lockedOutCount = Int64(core.owner.status.lockedOutCount)
         report.lockedOut = inspector.lockedOutKeys(atMost: 3, now: now).map(listed)
         report.busiest = busiestKeys(now: now)
@@ -64,7 +66,8 @@ struct ActivityDocuments {
             }
             var row = WaitingReport.BusyKey()
             row.key = listed(view.row)
-            (row.eventCount, row.windowMilliseconds) = (Int64(events), busiest.windowMilliseconds)
+            row.eventCount = Int64(events)
+            row.windowMilliseconds = busiest.windowMilliseconds
             rows.append(row)
         }
         return rows
@@ -72,13 +75,17 @@ struct ActivityDocuments {
 
     /// One page of the keys, topics or scheduled starts, as `list` selects, that match `text`.
     func listDocument(_ list: DocumentQuery.List?, holding text: String, after: Int64, now: Moment) -> [UInt8] {
-        let (text, first): ([UInt8], Int) = (Array(text.utf8), Int(clamping: after))
+        let text: [UInt8] = Array(text.utf8)
+        let first = Int(clamping: after)
         if list == .topics { return devices.topicList(holding: text, after: first).bytes }
         if list == .starts { return devices.schedule(inspector.schedule(holding: text, atMost: Self.keysShown)).bytes }
         let found = inspector.keyRows(holding: text, in: list, from: first, atMost: Self.keysShown, now: now)
         var report = KeyListReport<KeyReport>()
-        (report.node, report.list, report.keys) = (nodeName, list?.rawValue, found.rows.map(listed))
-        (report.next, report.total) = (found.next.map { Int64($0) }, Int64(core.owner.status.keyCount))
+        report.node = nodeName
+        report.list = list?.rawValue
+        report.keys = found.rows.map(listed)
+        report.next = found.next.map { Int64($0) }
+        report.total = Int64(core.owner.status.keyCount)
         return report.bytes
     }
 
@@ -87,12 +94,12 @@ struct ActivityDocuments {
         of name: Key, at time: Int64?, holding text: String, after: Int64, showsPayloads: Bool, now: Moment
     ) -> [UInt8] {
         var report = KeyPageReport()
-        (report.node, report.showsPayloads) = (nodeName, showsPayloads)
+        report.node = nodeName
+        report.showsPayloads = showsPayloads
         guard let view = inspector.view(of: name, now: now) else { return report.bytes }
         let starts: [String: Int] = inspector.startCounts(of: name)
-        (report.key, report.startCounts) = (
-            search.judged(view.row, starts: starts, now: now), ReportMap(sorting: starts)
-        )
+        report.key = search.judged(view.row, starts: starts, now: now)
+        report.startCounts = ReportMap(sorting: starts)
         report.stateFields = stateFields(of: name)
         report.newest = view.record.map { RecordReport($0, showsPayload: showsPayloads) }
         let states: [SentStates.State] = history.sentStates.states(of: view.keyHandle)
@@ -104,18 +111,21 @@ struct ActivityDocuments {
             report.earlier = states.last { $0.atMilliseconds <= time }.map { KeyPageReport.SentState($0) }
         }
         let past = KeyPast(view, stored: inspector.history(of: name), remembered: history, showsPayloads: showsPayloads)
-        (report.events, report.history) = (past.recentEvents, past.history)
+        report.events = past.recentEvents
+        report.history = past.history
         report.tokenCount = Int64(view.activity.tokenCount)
         report.hasQuarantined = view.activity.tokens.contains { $0.fault != nil }
         report.starts = view.activity.starts.map { StartReport($0) }
         report.funnel = view.activity.funnel.map { FunnelView($0) }
         let page = inspector.subscriberPage(
             of: name, holding: Array(text.utf8), from: Int(clamping: after), atMost: Self.subscribersShown)
-        (report.subscribers, report.next) = (page.rows.map { TokenReport($0, settings) }, page.next)
+        report.subscribers = page.rows.map { TokenReport($0, settings) }
+        report.next = page.next
         report.channelID = view.channelID.map { String(decoding: $0, as: UTF8.self) }
         report.budget = view.allowance.map { allowance in
             var budget = KeyPageReport.Budget()
-            (budget.left, budget.capacity) = (allowance.left, Int64(clamping: allowance.budget.capacity))
+            budget.left = allowance.left
+            budget.capacity = Int64(clamping: allowance.budget.capacity)
             budget.refillPer1000Seconds = Int64(clamping: allowance.budget.refillMillitokensPerSecond)
             return budget
         }

@@ -46,7 +46,8 @@ struct ClusterView {
         replicas = ReplicaCount(wanted: min(settings.cluster.replicas, core.state.present.count { $0.takesShards }))
         for row in core.members where !row.member.zone.isEmpty { replicas.zones[row.member.id] = row.member.zone }
         let up: [NodeID] = core.members.filter { $0.state == .alive }.map(\.member.id).filter(core.isPresent)
-        let (me, hasLease): (NodeID?, Bool) = (core.id, core.hasLease(now: now))
+        let me: NodeID? = core.id
+        let hasLease: Bool = core.hasLease(now: now)
         for shard in 0...Shard.registry { count(core, shard, me: me, up: up, hasLease: hasLease) }
     }
 
@@ -116,7 +117,8 @@ struct ClusterView {
             facts.members.append(NodeFacts.MemberFact(name: name, isHeard: false))
         }
         facts.members.removeAll { $0.name != nodeName && rebalance.spare.contains($0.name) }
-        (facts.owned, facts.active) = (owned - inTransit, active)
+        facts.owned = owned - inTransit
+        facts.active = active
         facts.unsettledVoters = core.unsettledVoters(now: now).map { core.knownName(of: $0) ?? "\($0)" }
         if core.voters.count == 1, facts.members.count > 2, core.coordinatorID == core.id {
             facts.loneVoter = core.knownName(of: core.voters[0])
@@ -197,14 +199,20 @@ struct ClusterView {
         let share: Share = shares[member.id] ?? Share()
         let assigned = core.state.members[member.id]?.override
         var report = StatusReport.Member()
-        (report.name, report.id, report.state, report.zone) = (member.name, "\(member.id)", row.state.name, member.zone)
+        report.name = member.name
+        report.id = "\(member.id)"
+        report.state = row.state.name
+        report.zone = member.zone
         report.weight = Int64(assigned?.weight ?? member.weight)
         report.isDrained = assigned?.isDrained ?? false
         report.generation = Int64(clamping: member.incarnation.generation)
         report.version = release?.description
         report.meshProtocol = "\(MeshHeader.major).\(member.minor)"
-        (report.control, report.data, report.producers) = (member.control, member.data, member.producers)
-        (report.owned, report.replicas) = (Int64(share.owned), Int64(share.replicas))
+        report.control = member.control
+        report.data = member.data
+        report.producers = member.producers
+        report.owned = Int64(share.owned)
+        report.replicas = Int64(share.replicas)
         report.clockOffsetMilliseconds = core.clockOffset(of: member.id)
         report.roundTripMilliseconds = core.roundTrip(to: member.id)
         report.flapPenaltyMilliseconds = core.flapPenalty(of: member.id, now: now)

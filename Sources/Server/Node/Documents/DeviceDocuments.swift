@@ -24,7 +24,8 @@ struct DeviceDocuments {
     func similarTopics(to devices: [DeviceRow]) -> [TopicReport] {
         topics.resembling(devices, atMost: 5).map { topic in
             var report = TopicReport(topic, settings)
-            (report.likeness, report.isMisspelled) = (topic.name.count, true)
+            report.likeness = topic.name.count
+            report.isMisspelled = true
             return report
         }
     }
@@ -44,21 +45,28 @@ struct DeviceDocuments {
         let found = topics.largest(holding: text, from: after, atMost: Self.topicsShown)
         let used = topics.inUse(holding: text, atMost: Self.usesShown)
         var report = TopicListReport()
-        (report.node, report.list) = (nodeName, DocumentQuery.List.topics.rawValue)
+        report.node = nodeName
+        report.list = DocumentQuery.List.topics.rawValue
         report.topics = found.rows.map { TopicReport($0, settings) }
         report.uses = used.rows.map { TopicReport($0, settings) }
-        (report.next, report.total, report.isWhole) = (found.next, Int64(topics.count), used.isWhole)
+        report.next = found.next
+        report.total = Int64(topics.count)
+        report.isWhole = used.isWhole
         return report
     }
 
     func schedule(_ listing: ScheduleListing) -> ScheduleReport {
         var report = ScheduleReport()
-        (report.node, report.list) = (nodeName, DocumentQuery.List.starts.rawValue)
-        (report.total, report.isWhole) = (Int64(listing.count), listing.isWhole)
+        report.node = nodeName
+        report.list = DocumentQuery.List.starts.rawValue
+        report.total = Int64(listing.count)
+        report.isWhole = listing.isWhole
         report.starts = listing.rows.map { row in
             let targets: StartTargets = row.start.targets
             var start = ScheduleReport.Start()
-            (start.app, start.name, start.dueAt) = (row.key.app, row.key.name, row.start.dueAt.milliseconds)
+            start.app = row.key.app
+            start.name = row.key.name
+            start.dueAt = row.start.dueAt.milliseconds
             start.eventID = String(decoding: row.start.eventID, as: UTF8.self)
             start.targetCount = Int64(targets.topics.count + targets.recipients.count)
             start.topics = row.topics.map { TopicReport($0, settings) }
@@ -71,20 +79,26 @@ struct DeviceDocuments {
     }
 
     func profile(of device: DeviceRow) -> ProfileReport {
-        let (traits, app): (DeviceTraits, AppSettings) = (device.profile.traits, settings.apps[Int(device.name.app)])
+        let traits: DeviceTraits = device.profile.traits
+        let app: AppSettings = settings.apps[Int(device.name.app)]
         var report = ProfileReport()
-        (report.app, report.holder) = (app.name, RecipientReport(device.name))
+        report.app = app.name
+        report.holder = RecipientReport(device.name)
         report.platform = (device.provider ?? (app.sendsToAndroid ? nil : .apns))?.platform ?? ""
-        (report.seenAt, report.signedOutAt) = (device.seenAt.milliseconds, device.signedOutAt?.milliseconds)
+        report.seenAt = device.seenAt.milliseconds
+        report.signedOutAt = device.signedOutAt?.milliseconds
         report.hasStartToken = device.hasStartToken
         report.osVersion = String(decoding: traits.osVersion ?? [], as: UTF8.self)
         report.language = String(decoding: traits.language ?? [], as: UTF8.self)
-        (report.activitiesEnabled, report.frequentUpdates) = (traits.activitiesEnabled, traits.frequentUpdates)
-        (report.isMuted, report.topicCount) = (traits.muted == true, Int64(device.profile.topics.count))
+        report.activitiesEnabled = traits.activitiesEnabled
+        report.frequentUpdates = traits.frequentUpdates
+        report.isMuted = traits.muted == true
+        report.topicCount = Int64(device.profile.topics.count)
         let muted = Set<[UInt8]>(device.profile.mutedTopics)
         report.topics = device.profile.topics.prefix(Self.ownTopicsShown).map { name in
             var topic = ProfileReport.Topic()
-            (topic.name, topic.isMuted) = (String(decoding: name, as: UTF8.self), muted.contains(name))
+            topic.name = String(decoding: name, as: UTF8.self)
+            topic.isMuted = muted.contains(name)
             return topic
         }
         return report

@@ -28,8 +28,13 @@ final class Documents {
         core: NodeCore, reloader: Reloader, history: EventHistory, status: StatusDocument, keys: KeysDocument,
         fcm: FCMService, web: HTTPBridge?
     ) {
-        (self.core, self.reloader, self.history) = (core, reloader, history)
-        (self.status, self.keys, self.fcm, self.web) = (status, keys, fcm, web)
+        self.core = core
+        self.reloader = reloader
+        self.history = history
+        self.status = status
+        self.keys = keys
+        self.fcm = fcm
+        self.web = web
     }
 
     private var nodeName: String { reloader.nodeName }
@@ -86,7 +91,9 @@ final class Documents {
                 replicas: entry.replicas.map(core.displayName), state: ReportedShardState(core, shard).rawValue)
         }
         var report = ShardsReport()
-        (report.node, report.isSeedKnown, report.shards) = (nodeName, core.bootstrapConfig != nil, rows)
+        report.node = nodeName
+        report.isSeedKnown = core.bootstrapConfig != nil
+        report.shards = rows
         report.key = target.flatMap { core.shard(of: $0.name) }.map { rows[Int($0)] }
         if core.coordinatorID == core.identity?.id {
             report.stuck = StuckShards.groups(core.stuckShards(now: now), core.describe)

@@ -14,8 +14,11 @@ struct KeyPast {
     private let showsPayloads: Bool
 
     init(_ view: KeyView, stored: KeyHistory?, remembered: EventHistory, showsPayloads: Bool) {
-        (self.view, self.stored, self.showsPayloads) = (view, stored, showsPayloads)
-        (acceptedEvents, times) = (remembered.acceptedEvents, remembered.trace.times(of: view.row.key))
+        self.view = view
+        self.stored = stored
+        self.showsPayloads = showsPayloads
+        acceptedEvents = remembered.acceptedEvents
+        times = remembered.trace.times(of: view.row.key)
     }
 
     var recentEvents: [RecentEventReport] {
@@ -25,7 +28,8 @@ struct KeyPast {
         return view.events.map { event in
             let record: EventRecord? = records.first { $0.instance == event.instance && $0.eventMark == event.mark }
             var report: RecentEventReport = self.report(record, mark: event.mark, outcome: event.outcome)
-            (report.instance, report.sequence) = (Int64(event.instance), Int64(clamping: event.sequence))
+            report.instance = Int64(event.instance)
+            report.sequence = Int64(clamping: event.sequence)
             return report
         }
     }
@@ -35,7 +39,8 @@ struct KeyPast {
         var report = HistoryReport()
         report.otherEvents = otherEvents(stored)
         report.steps = stored.steps.map { HistoryReport.Step($0) }
-        (report.hasMoreDevices, report.revision) = (stored.hasMoreDevices, stored.revision)
+        report.hasMoreDevices = stored.hasMoreDevices
+        report.revision = stored.revision
         report.attributesType = stored.attributesType
         if showsPayloads { report.attributes = stored.attributes.map { .stored($0) } }
         return report
@@ -55,14 +60,16 @@ struct KeyPast {
             var report: RecentEventReport = self.report(record, mark: record.eventMark, outcome: outcome)
             // iOS needs an alert in every start, so a `put` without one sends an empty alert.
             if CardLayer.silenced(start: record.payloadCopy) == record.payloadCopy { report.record.hasAlert = false }
-            (report.instance, report.sequence) = (Int64(record.instance), Int64(clamping: record.originalSequence))
+            report.instance = Int64(record.instance)
+            report.sequence = Int64(clamping: record.originalSequence)
             return report
         }
     }
 
     private func report(_ record: EventRecord?, mark: UInt64, outcome: EventOutcome?) -> RecentEventReport {
         var report = RecentEventReport()
-        (report.outcome, report.reason) = (outcome?.name ?? "", outcome?.reason ?? "")
+        report.outcome = outcome?.name ?? ""
+        report.reason = outcome?.reason ?? ""
         if let record { report.record = RecordReport(record, showsPayload: showsPayloads) }
         report.publishedAt = record?.acceptedAtMilliseconds.milliseconds ?? times[mark]?.first
         report.settledAt = outcome == nil ? nil : times[mark]?.settled
@@ -74,8 +81,10 @@ extension HistoryReport.Step {
     fileprivate init(_ step: CardStep) {
         self.init()
         let holder = RecipientReport(step.device)
-        (time, kind, user, device, reason) = (
-            step.time.milliseconds, step.kind.rawValue, holder.user, holder.device, step.reason
-        )
+        time = step.time.milliseconds
+        kind = step.kind.rawValue
+        user = holder.user
+        device = holder.device
+        reason = step.reason
     }
 }

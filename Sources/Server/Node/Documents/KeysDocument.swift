@@ -27,7 +27,8 @@ struct KeysDocument {
             connections[connection.userID, default: 0] += 1
         }
         var report = KeysReport()
-        (report.node, report.ownKey) = (nodeName, ownKey?.description ?? "")
+        report.node = nodeName
+        report.ownKey = ownKey?.description ?? ""
         for certificate in allowLists.flatMap({ $0.snapshot.certificates(of: name) }) {
             // Also count connections that have sent no message, because revoking the key would close them too.
             let silent = quotaTracker.withLock { $0.silentCount(of: name, as: certificate.userID) }

@@ -13,33 +13,48 @@ extension KeyReport {
     /// Describes a key as in a list, without `details`.
     init(_ row: KeyRow, _ settings: Settings) {
         self.init()
-        (app, kind, name, instance) = (row.key.app, row.key.kind.name, row.key.name, Int64(clamping: row.key.instance))
-        (event, acceptedAt, unsent) = (
-            row.event?.name ?? "", row.acceptedAtMilliseconds?.milliseconds, row.unsentMilliseconds
-        )
-        (delay, awaitedService, deferral) = (row.delay?.name ?? "", row.awaited?.rawValue ?? "", row.deferral)
+        app = row.key.app
+        kind = row.key.kind.name
+        name = row.key.name
+        instance = Int64(clamping: row.key.instance)
+        event = row.event?.name ?? ""
+        acceptedAt = row.acceptedAtMilliseconds?.milliseconds
+        unsent = row.unsentMilliseconds
+        delay = row.delay?.name ?? ""
+        awaitedService = row.awaited?.rawValue ?? ""
+        deferral = row.deferral
         newChannelID = String(decoding: row.newChannelID ?? [], as: UTF8.self)
         isSimulated = settings.apps.first { $0.name == row.key.app }?.environment == .simulator
-        (tokenCount, onChannelCount) = (Int64(row.tokenCount), Int64(row.onChannelCount))
-        (refusedCount, turnedOffCount) = (Int64(row.refusedCount), Int64(row.turnedOffCount))
-        (lateTokenInstance, lateTokenAt) = (
-            row.lateTokenInstance.map { Int64(clamping: $0) }, row.lateTokenAt?.milliseconds
-        )
-        (isTokenless, notifiesUsers, waitingCardsEndAt) = (
-            row.isTokenless, row.notifiesUsers, row.waitingCardsEndAt?.milliseconds
-        )
-        (isAppPaused, isCancelled) = (row.isAppPaused, row.isCancelled)
-        (dispute, endedBy) = (row.dispute, row.endedBy.map { String(decoding: $0, as: UTF8.self) })
-        (lastCallAt, cardless) = (row.lastCallAt?.milliseconds, row.absence.map { CardlessReport($0) })
+        tokenCount = Int64(row.tokenCount)
+        onChannelCount = Int64(row.onChannelCount)
+        refusedCount = Int64(row.refusedCount)
+        turnedOffCount = Int64(row.turnedOffCount)
+        lateTokenInstance = row.lateTokenInstance.map { Int64(clamping: $0) }
+        lateTokenAt = row.lateTokenAt?.milliseconds
+        isTokenless = row.isTokenless
+        notifiesUsers = row.notifiesUsers
+        waitingCardsEndAt = row.waitingCardsEndAt?.milliseconds
+        isAppPaused = row.isAppPaused
+        isCancelled = row.isCancelled
+        dispute = row.dispute
+        endedBy = row.endedBy.map { String(decoding: $0, as: UTF8.self) }
+        lastCallAt = row.lastCallAt?.milliseconds
+        cardless = row.absence.map { CardlessReport($0) }
         awaitingRunCount = Int64(row.awaitingRunCount)
-        (startsAt, nextEntryAt, endsAt) = (
-            row.startsAt?.milliseconds, row.nextEntryAt?.milliseconds, row.endsAt?.milliseconds
-        )
+        startsAt = row.startsAt?.milliseconds
+        nextEntryAt = row.nextEntryAt?.milliseconds
+        endsAt = row.endsAt?.milliseconds
         if let first = row.lostPlans.first(where: { $0.kind == .end }) ?? row.lostPlans.first {
             lost.count = Int64(row.lostPlans.count)
-            (lost.kind, lost.id, lost.dueAt) = (first.kind.rawValue, first.id, first.dueAt)
+            lost.kind = first.kind.rawValue
+            lost.id = first.id
+            lost.dueAt = first.dueAt
         }
-        if let result = row.outcome { (outcome, reason, isPartial) = (result.name, result.reason, row.isPartial) }
+        if let result = row.outcome {
+            outcome = result.name
+            reason = result.reason
+            isPartial = row.isPartial
+        }
     }
 }
 
@@ -48,7 +63,9 @@ extension CardlessReport {
         self.init()
         isChosen = absence.isChosen
         switch absence {
-        case .noFollower(let names): (cause, topics) = (.noFollower, names.map { String(decoding: $0, as: UTF8.self) })
+        case .noFollower(let names):
+            cause = .noFollower
+            topics = names.map { String(decoding: $0, as: UTF8.self) }
         case .noDevice: cause = .noDevice
         case .devices(let byReason):
             counts.entries = CardAbsence.Reason.allCases.compactMap { reason in
@@ -67,10 +84,13 @@ extension KeyDetails {
         quarantine = diagnosis.tokenFaults.keys.max() ?? ""
         startRefusals = ReportMap(sorting: diagnosis.startRefusals)
         typeMismatch = diagnosis.typeMismatch.map { TypeMismatchReport($0) }
-        (isChannelLost, noChannelReason) = (diagnosis.hasLostChannel, diagnosis.noChannel?.rawValue)
+        isChannelLost = diagnosis.hasLostChannel
+        noChannelReason = diagnosis.noChannel?.rawValue
         idOfEarlierRun = diagnosis.silencedEventID.map { String(decoding: $0, as: UTF8.self) }
-        (staleAt, timeline) = (diagnosis.staleAt?.milliseconds, diagnosis.timeline)
-        (notes, frozen) = (diagnosis.doubts.map(\.rawValue), diagnosis.frozen)
+        staleAt = diagnosis.staleAt?.milliseconds
+        timeline = diagnosis.timeline
+        notes = diagnosis.doubts.map(\.rawValue)
+        frozen = diagnosis.frozen
         loweredDeviceCount = diagnosis.loweredDeviceCount > 0 ? Int64(diagnosis.loweredDeviceCount) : nil
         priority10Count = Int64(diagnosis.priorityUse.count)
         priority10PerHour = diagnosis.priorityUse.limit.map { Int64($0) }
@@ -82,11 +102,14 @@ extension RecordReport {
         self.init()
         id = String(decoding: record.eventID, as: UTF8.self)
         producer = String(decoding: record.producer, as: UTF8.self)
-        (event, hasAlert, timestampSeconds) = (record.event.name, record.layout.hasAlert, record.timestampSeconds)
-        (isImportant, priority, payloadBytes) = (record.important, Int64(record.priority), Int64(record.payload.count))
-        (notBefore, expiresAt) = (
-            record.notBeforeMilliseconds?.milliseconds, record.expiresAtMilliseconds?.milliseconds
-        )
+        event = record.event.name
+        hasAlert = record.layout.hasAlert
+        timestampSeconds = record.timestampSeconds
+        isImportant = record.important
+        priority = Int64(record.priority)
+        payloadBytes = Int64(record.payload.count)
+        notBefore = record.notBeforeMilliseconds?.milliseconds
+        expiresAt = record.expiresAtMilliseconds?.milliseconds
         revision = record.revision
         if showsPayload { payload = .stored(Array(record.payload)) }
     }
@@ -95,7 +118,8 @@ extension RecordReport {
 extension KeyPageReport.SentState {
     init(_ state: SentStates.State) {
         self.init()
-        (sentAt, payload) = (state.atMilliseconds, .stored(state.payload))
+        sentAt = state.atMilliseconds
+        payload = .stored(state.payload)
     }
 }
 
@@ -105,11 +129,15 @@ extension TokenReport {
         kind = token.destination.kindName
         abbreviation = PushToken.abbreviation(ofAddress: token.destination.address)
         attributesType = String(decoding: token.attributesType, as: UTF8.self)
-        (holder, registeredAt) = (RecipientReport(token.name), token.registeredAtMilliseconds.milliseconds)
+        holder = RecipientReport(token.name)
+        registeredAt = token.registeredAtMilliseconds.milliseconds
         if token.destination.provider == .fcm { isFCMSubscriber = token.destination.kind == .token }
-        (isBehind, awaitsNextRun, isLate) = (token.isBehind, token.awaitsNextRun, token.isLate)
+        isBehind = token.isBehind
+        awaitsNextRun = token.awaitsNextRun
+        isLate = token.isLate
         awaitsRunUntil = token.awaitsRunUntil?.milliseconds
-        (isOnChannel, quarantine) = (token.isOnChannel, token.fault?.name ?? "")
+        isOnChannel = token.isOnChannel
+        quarantine = token.fault?.name ?? ""
         isSimulated = settings.apps[Int(token.destination.app)].environment == .simulator
     }
 }
@@ -117,8 +145,11 @@ extension TokenReport {
 extension StartReport {
     init(_ start: ActivityStart) {
         self.init()
-        (holder, instance) = (RecipientReport(start.name), Int64(clamping: start.instance))
-        (state, since, reason) = (start.state.name, start.sinceMilliseconds.milliseconds, start.reason)
+        holder = RecipientReport(start.name)
+        instance = Int64(clamping: start.instance)
+        state = start.state.name
+        since = start.sinceMilliseconds.milliseconds
+        reason = start.reason
     }
 }
 
@@ -126,15 +157,20 @@ extension CardReport {
     init(_ card: PhoneRow.Card) {
         self.init()
         holder = RecipientReport(card.device)
-        (reason, generation) = (card.explanation.reason.rawValue, Int64(clamping: card.explanation.generation))
-        (isOnChannel, isMuted) = (card.explanation.isOnChannel, card.explanation.isMuted)
+        reason = card.explanation.reason.rawValue
+        generation = Int64(clamping: card.explanation.generation)
+        isOnChannel = card.explanation.isOnChannel
+        isMuted = card.explanation.isMuted
         frozenBy = card.explanation.frozenBy?.rawValue
         startedAt = card.explanation.startedAt?.milliseconds
-        (nextAt, reportedAt) = (card.explanation.nextAt?.milliseconds, card.explanation.reportedAt?.milliseconds)
-        (staleAt, cancelledAt) = (card.staleAt?.milliseconds, card.cancelledAt?.milliseconds)
+        nextAt = card.explanation.nextAt?.milliseconds
+        reportedAt = card.explanation.reportedAt?.milliseconds
+        staleAt = card.staleAt?.milliseconds
+        cancelledAt = card.cancelledAt?.milliseconds
         typeMismatch = card.typeMismatch.map { TypeMismatchReport($0) }
         guard let topic = card.endedTopic else { return }
-        (endedTopic, topicEndedAt) = (String(decoding: topic.name, as: UTF8.self), topic.atMilliseconds.milliseconds)
+        endedTopic = String(decoding: topic.name, as: UTF8.self)
+        topicEndedAt = topic.atMilliseconds.milliseconds
     }
 }
 
@@ -150,8 +186,10 @@ extension TypeMismatchReport {
 extension TopicReport {
     init(_ topic: TopicRow, _ settings: Settings) {
         self.init()
-        (app, name) = (settings.apps[Int(topic.app)].name, String(decoding: topic.name, as: UTF8.self))
-        (followerCount, activity) = (Int64(topic.followerCount), topic.activity)
+        app = settings.apps[Int(topic.app)].name
+        name = String(decoding: topic.name, as: UTF8.self)
+        followerCount = Int64(topic.followerCount)
+        activity = topic.activity
         if !topic.followers.isEmpty { followers = topic.followers.map { RecipientReport($0) } }
     }
 }

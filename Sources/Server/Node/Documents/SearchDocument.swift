@@ -39,7 +39,9 @@ struct SearchDocument {
             return key
         }
         var report = SearchReport()
-        (report.node, report.time, report.isWhole) = (nodeName, now.wall.milliseconds, found.isWhole)
+        report.node = nodeName
+        report.time = now.wall.milliseconds
+        report.isWhole = found.isWhole
         report.shards = Metrics.shards.values(ClusterView(core, settings, nodeName, now: now))
         report.keys = inspector.keyRows(called: text, now: now).map(described)
         report.devices = found.devices.map(devices.profile)
@@ -47,15 +49,18 @@ struct SearchDocument {
         report.refusals = devices.refusals(refusals, about: text, found.devices, now: now.wall.milliseconds)
         report.matches = found.rows.map { row in
             var match = SearchReport.Match()
-            (match.app, match.key) = (settings.apps[Int(row.app)].name, row.name.map(described))
-            (match.card, match.isLeftToApp) = (row.card.map { CardReport($0) }, row.isLeftToApp)
+            match.app = settings.apps[Int(row.app)].name
+            match.key = row.name.map(described)
+            match.card = row.card.map { CardReport($0) }
+            match.isLeftToApp = row.isLeftToApp
             match.token = row.token.map { TokenReport($0, settings) }
             match.start = row.start.map { StartReport($0) }
             return match
         }
         report.unregistered = found.unregistered.map { row in
             var start = SearchReport.UnregisteredStart()
-            (start.recipient, start.cancelledAt) = (RecipientReport(row.recipient), row.cancelledAt?.milliseconds)
+            start.recipient = RecipientReport(row.recipient)
+            start.cancelledAt = row.cancelledAt?.milliseconds
             start.key = KeyReport(row.name, settings)
             return start
         }

@@ -41,7 +41,10 @@ struct SentStates {
     private let formerMax: Int
 
     /// Keeps at most `formerMax` states in about `bytesMax` bytes.
-    init(bytesMax: Int = 4 << 20, formerMax: Int = 16_384) { (self.bytesMax, self.formerMax) = (bytesMax, formerMax) }
+    init(bytesMax: Int = 4 << 20, formerMax: Int = 16_384) {
+        self.bytesMax = bytesMax
+        self.formerMax = formerMax
+    }
 
     /// Records a state that is handed to its lanes.
     mutating func offered(_ item: PushItem, atMilliseconds now: Int64) {

@@ -66,7 +66,9 @@ struct StatusDocument {
     func bytes(_ gateway: Gateway, now: Moment) -> [UInt8] {
         let readings: MetricReadings = readings(gateway, now: now)
         var status = StatusReport()
-        (status.format, status.node, status.nodeCount) = (1, reloader.nodeName, settings.nodes.count)
+        status.format = 1
+        status.node = reloader.nodeName
+        status.nodeCount = settings.nodes.count
         if settings.isClusterOfOne { status.note = "single-node cluster: data is not replicated" }
         status.version = CarillonNode.version
         status.phase = gateway.stage == .serving ? "running" : "draining"
@@ -125,7 +127,8 @@ struct StatusDocument {
         let channels: [String: Int] = core.owner.status.channelCounts
         return zip(settings.apps, readings.apns.apps).map { app, apns in
             var report = StatusReport.App()
-            (report.name, report.environment) = (app.name, app.environment.rawValue)
+            report.name = app.name
+            report.environment = app.environment.rawValue
             report.failingReason = apns.problem?.reason
             report.refused = refusals(apns.refused, as: Metrics.appRefusals)
             report.lastReplaced = apns.lastReplaced.map {
@@ -142,7 +145,9 @@ struct StatusDocument {
         let apps: [StatusReport.AndroidApp] = settings.apps.enumerated().compactMap { index, app in
             guard let fcm = readings.apns.android[UInt16(index)] else { return nil }
             var report = StatusReport.AndroidApp()
-            (report.name, report.project, report.failingReason) = (app.name, fcm.project, fcm.failure)
+            report.name = app.name
+            report.project = fcm.project
+            report.failingReason = fcm.failure
             report.refused = refusals(fcm.sending.refused, as: Metrics.androidRefusals)
             report.metrics = Metrics.android.values(fcm)
             return report
@@ -160,13 +165,15 @@ struct StatusDocument {
         let starts: [UInt16: Int] = core.owner.status.waitingStarts(now: now)
         let settings: Settings = settings
         return zip(settings.apps.indices, readings.apns.apps).map { index, apns in
-            let (app, number): (AppSettings, UInt16) = (settings.apps[index], UInt16(index))
+            let app: AppSettings = settings.apps[index]
+            let number = UInt16(index)
             let reading = BudgetReading(
                 perSecond: settings.budgets.app.perSecond, clusterPerSecond: settings.clusterPerSecond(of: app),
                 usage: apns.budget, waitingKeys: core.owner.status.keysWaitingForBudget(app: number),
                 waitingStarts: starts[number] ?? 0, priority: core.owner.status.priorityUse(app: number, now: now))
             var budget = StatusReport.Budget()
-            (budget.app, budget.metrics) = (app.name, Metrics.budgets.values(reading))
+            budget.app = app.name
+            budget.metrics = Metrics.budgets.values(reading)
             if reading.priority.busiestCount > 0 { budget.priority10Key = reading.priority.busiestName }
             budget.android = readings.apns.android[number].map { quota($0, perMinute: app.fcmPerMinute) }
             return budget
@@ -176,7 +183,8 @@ struct StatusDocument {
     private func quota(_ fcm: FCMStatistics, perMinute: Int) -> StatusReport.Quota {
         let usage: BudgetUsage = fcm.sending.budget
         var quota = StatusReport.Quota()
-        (quota.project, quota.perMinute) = (fcm.project, Int64(perMinute))
+        quota.project = fcm.project
+        quota.perMinute = Int64(perMinute)
         quota.sharePerSecond = Int64((usage.sharePerSecond ?? 0).rounded())
         quota.throttledPerSecond = Int64((usage.throttledPerSecond ?? 0).rounded())
         quota.limitPerSecond = Int64(usage.limitPerSecond.rounded())

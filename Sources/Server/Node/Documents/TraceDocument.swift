@@ -52,7 +52,8 @@ struct TraceDocument {
 
     func bytes(node: String) -> [UInt8] {
         var report = TraceReport()
-        (report.node, report.omittedKeyCount) = (node, keyCount - groups.count)
+        report.node = node
+        report.omittedKeyCount = keyCount - groups.count
         report.steps = groups.reversed().flatMap(steps)
         return report.bytes
     }
@@ -68,7 +69,9 @@ struct TraceDocument {
         }
         return steps.map { step in
             var report = TraceReport.Step()
-            (report.stage, report.time, report.text) = (step.stage.title, step.at, step.text)
+            report.stage = step.stage.title
+            report.time = step.at
+            report.text = step.text
             report.keyHash = String(group.notes[0].id.key, radix: 16)
             if let key = group.key { report.key = "\(key.app)/\(key.kind.name)/\(key.name)" }
             for (header, value) in step.fields { report.identifiers.byHeader[header] = value }

@@ -31,12 +31,14 @@ struct TrafficHistory {
         let after = totals()
         func growth(_ old: UInt64, _ new: UInt64) -> Int64 { Int64(clamping: new - min(old, new)) }
         var interval = TrafficInterval()
-        (interval.start, interval.lagMilliseconds) = (start, highestLag)
+        interval.start = start
+        interval.lagMilliseconds = highestLag
         interval.events = growth(before.events, after.events)
         interval.pushes = growth(before.pushes, after.pushes)
         interval.errors = growth(before.errors, after.errors)
         intervals.append(interval)
-        (before, highestLag) = (after, 0)
+        before = after
+        highestLag = 0
     }
 
 }

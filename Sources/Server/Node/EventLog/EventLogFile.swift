@@ -15,7 +15,8 @@ struct EventLogFile {
     private var room: Int = 0
 
     init(directory: String, bytesMax: Int = 16 << 20) {
-        (path, self.bytesMax) = (directory + "/" + Self.name, bytesMax)
+        path = directory + "/" + Self.name
+        self.bytesMax = bytesMax
     }
 
     private var draftPath: String { path + ".new" }

@@ -28,7 +28,8 @@ final class EventLogInbox: Sendable {
     /// accepted one was sent later.
     func order(_ nack: Nack, of subject: RequestSubject, by producer: String, isSettled: Bool) {
         var event = LoggedEvent(nack, of: subject, by: producer, at: Clock.wallMilliseconds())
-        (event.count, event.order) = (0, isSettled ? .beforeAccepted : .afterAccepted)
+        event.count = 0
+        event.order = isSettled ? .beforeAccepted : .afterAccepted
         sampler.withLock { $0.revise(event) }
     }
 

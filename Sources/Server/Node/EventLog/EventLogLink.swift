@@ -37,7 +37,10 @@ final class EventLogLink {
 
     /// Starts the worker's thread.
     init(_ parts: borrowing CoreLoop.Parts, pipeline: Pipeline, mesh: MeshTransport) {
-        (node, inbox, self.pipeline, self.mesh) = (parts.nodeName, parts.audit.eventLog, pipeline, mesh)
+        node = parts.nodeName
+        inbox = parts.audit.eventLog
+        self.pipeline = pipeline
+        self.mesh = mesh
         documents = Mailbox(capacity: .max, wakeup: parts.thread.wakeup)
         let settings: Settings = parts.settings
         let worker = EventLogWorker(
@@ -46,7 +49,8 @@ final class EventLogLink {
             file: EventLogFile(directory: settings.node(parts.nodeName)?.dataDirectory ?? "."),
             storage: settings.cluster.eventLog, log: parts.log)
         feed = pipeline.core.owner.logFeed
-        (feed.isEnabled, pipeline.gateway.feedsEventLog) = (true, true)
+        feed.isEnabled = true
+        pipeline.gateway.feedsEventLog = true
         use(settings)
         record(.started, of: node, at: Clock.wallMilliseconds())
         LoopThread(name: "event-log").start { [inbox, jobs, documents, ended] in

@@ -32,7 +32,10 @@ struct EventLogWorker {
     private var retryAt: Int64?
 
     init(node: String, book: LogBook, file: EventLogFile, storage: EventLogStorage, log: Logger) {
-        (self.node, self.book, self.file, self.log) = (node, book, file, log)
+        self.node = node
+        self.book = book
+        self.file = file
+        self.log = log
         usesDisk = storage != .memory
     }
 
@@ -41,7 +44,8 @@ struct EventLogWorker {
         // No erasure would reach a file that an earlier configuration has left.
         if usesDisk { book.restore(file.read()) } else { file.remove() }
         if file.hasGap { book.noteLoss(until: Clock.wallMilliseconds()) }
-        var (batch, isLast): ([Job], Bool) = ([], false)
+        var batch: [Job] = []
+        var isLast: Bool = false
         while !isLast {
             jobs.wakeup.wait(milliseconds: Self.batchMilliseconds)
             jobs.wakeup.clear()

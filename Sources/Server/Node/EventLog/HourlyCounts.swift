@@ -16,7 +16,8 @@ struct HourlyCounts {
     mutating func add(_ row: LogCount) {
         var cause: LogCause = row.cause
         if hours[row.hour]?[cause] == nil, hours[row.hour]?.count ?? 0 >= Self.causesPerHourMax {
-            (cause.producer, cause.reason) = ("", "other")
+            cause.producer = ""
+            cause.reason = "other"
         }
         hours[row.hour, default: [:]][cause, default: 0] += row.count
     }

@@ -44,6 +44,7 @@ struct LatestRefusals {
     }
 
     mutating func removeAll(where isRemoved: (LoggedEvent) -> Bool) {
-        (young, old) = (young.filter { !isRemoved($0.value) }, old.filter { !isRemoved($0.value) })
+        young = young.filter { !isRemoved($0.value) }
+        old = old.filter { !isRemoved($0.value) }
     }
 }

@@ -20,7 +20,8 @@ extension LogBook {
             let seen: Int64 = query.positions[node] ?? 0
             found = entries.filter { $0.number > seen && query.matches($0) }
             let rows: [LogCount] = counts.all.filter(query.matches)
-            (report.hours, report.totals) = (rows.byHour, Array(rows.byCause.prefix(Self.totalsMax)))
+            report.hours = rows.byHour
+            report.totals = Array(rows.byCause.prefix(Self.totalsMax))
         case .refusals:
             let recent: [LoggedEvent] = entries.filter { now - $0.time < LogCount.hourMilliseconds }
             found = recent.filter(\.cause.needsAttention).merged(by: \.cause).reversed()
@@ -34,9 +35,12 @@ extension LogBook {
         }
         report.entries.reverse()
         var source = LogReport.Source()
-        (source.name, source.isOnDisk, source.lastNumber) = (node, isOnDisk, lastNumber)
+        source.name = node
+        source.isOnDisk = isOnDisk
+        source.lastNumber = lastNumber
         source.losses = losses.filter { $0.until >= query.since ?? 0 && $0.since <= query.until ?? .max }
-        (report.nodes, report.isTruncated) = ([source], report.entries.count < found.count)
+        report.nodes = [source]
+        report.isTruncated = report.entries.count < found.count
         return report.json
     }
 

@@ -60,12 +60,16 @@ struct LogBook {
     /// Records that the restored file lacks what came after its last entry.
     mutating func noteLoss(until now: Int64) {
         var loss = LogLoss()
-        (loss.since, loss.until) = (entries.last?.time ?? 0, now)
+        loss.since = entries.last?.time ?? 0
+        loss.until = now
         losses = losses.suffix(Self.lossesMax - 1) + [loss]
     }
 
     /// Records that the file matches the book.
-    mutating func noteSaved() { (savedNumber, onlyInFile) = (lastNumber, []) }
+    mutating func noteSaved() {
+        savedNumber = lastNumber
+        onlyInFile = []
+    }
 
     /// The lines of an outdated file without what has been erased or has expired since. None of them grows.
     func scrubbing(_ written: [LogChunk]) -> [LogChunk] {
@@ -137,7 +141,10 @@ struct LogBook {
     }
 
     mutating func takeChange() -> Change {
-        defer { (unwritten, needsRewrite) = (LogChunk(), false) }
+        defer {
+            unwritten = LogChunk()
+            needsRewrite = false
+        }
         return needsRewrite ? .rewrite : .append(unwritten)
     }
 

@@ -33,7 +33,8 @@ struct LogSampler {
         if !event.cause.app.isEmpty, !apps.contains(event.cause.app) {
             // No erasure could find these names.
             event.removeNames()
-            (event.about, event.cause.app) = (event.cause.app, "")
+            event.about = event.cause.app
+            event.cause.app = ""
         }
         if event.cause.needsAttention { refusedCount += UInt64(event.count) }
         batch.refusals.add(event)
@@ -58,7 +59,10 @@ struct LogSampler {
 
     /// Removes and returns what has been added. `now` is in milliseconds since 1970.
     mutating func takeBatch(now: Int64) -> Batch {
-        if now / 60_000 != minute { (minute, spent) = (now / 60_000, [:]) }
+        if now / 60_000 != minute {
+            minute = now / 60_000
+            spent = [:]
+        }
         lastEntries = [:]
         return exchange(&batch, with: Batch())
     }

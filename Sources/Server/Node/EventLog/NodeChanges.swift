@@ -25,7 +25,8 @@ struct NodeChanges {
     }
 
     private mutating func change(of row: MemberRow) -> NodeChange? {
-        let (name, generation): (String, UInt64) = (row.member.name, row.member.incarnation.generation)
+        let name: String = row.member.name
+        let generation: UInt64 = row.member.incarnation.generation
         let former: Presence? = known[name]
         switch row.state {
         // A busy node is often suspected, and refutes it.

@@ -11,7 +11,10 @@ struct ConditionWatch {
         let code: Code
         let about: String
 
-        init(_ condition: HealthCondition) { (code, about) = (condition.code, condition.about) }
+        init(_ condition: HealthCondition) {
+            code = condition.code
+            about = condition.about
+        }
     }
 
     private static let everyMilliseconds: Int64 = 5_000

@@ -91,12 +91,14 @@ final class HealthMonitor {
         }
         let missed = core.owner.inspector.recentMisses(atMost: 3, now: now)
         facts.missed = (missed.count, missed.rows.map { $0.key.name })
-        (facts.cpuWaitPercent, facts.hostMemory) = (cpu.waitingPercent, hostMemory)
+        facts.cpuWaitPercent = cpu.waitingPercent
+        facts.hostMemory = hostMemory
         facts.isLeftBehind = core.isLeftBehind
         facts.frozen = core.owner.status.frozenCards
         facts.shardsTooNew = core.shardsTooNew
         facts.rowsTooNew = core.owner.loader.rowsTooNew
-        (facts.usages, facts.memory) = (usages(gateway), core.memory.own)
+        facts.usages = usages(gateway)
+        facts.memory = core.memory.own
         facts.reachesAPNs = apns.reach == .reached
         facts.clockSkewSeconds = sending.clockSkewSeconds
         facts.timestampsAhead = core.owner.status.timestampsAhead(now: now)
@@ -245,12 +247,16 @@ final class HealthMonitor {
             fact.startsMassRefused = core.owner.status.startTokensMassRefused(
                 app: UInt16(truncatingIfNeeded: index), now: now)
             guard let late = late[index]?.first else { return fact }
-            (fact.late, fact.lateChannels, fact.waiting) = (late.keyCount, late.channels, late.waiting)
+            fact.late = late.keyCount
+            fact.lateChannels = late.channels
+            fact.waiting = late.waiting
             if app.1.budget.waiting > 0, app.1.budget.throttledPerSecond == nil { fact.waiting = late.keyCount }
             if let quota = statistics.android[UInt16(index)]?.sending.budget, quota.waiting > 0 {
-                (fact.waiting, fact.awaitsQuota) = (late.keyCount, true)
+                fact.waiting = late.keyCount
+                fact.awaitsQuota = true
             }
-            (fact.lateDestinations, fact.tokens) = (late.destinations, core.owner.status.tokenCount)
+            fact.lateDestinations = late.destinations
+            fact.tokens = core.owner.status.tokenCount
             fact.delay = late.delay
             fact.first = (late.example.name, late.milliseconds, late.reason)
             return fact

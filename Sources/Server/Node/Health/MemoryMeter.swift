@@ -18,7 +18,8 @@ struct MemoryMeter {
         useAt = now.boot + Self.useMilliseconds
         guard let used = ProcessMemory.resident else { return }
         if now.boot >= limitAt {
-            (limit, limitAt) = (ProcessMemory.limit, now.boot + Self.limitMilliseconds)
+            limit = ProcessMemory.limit
+            limitAt = now.boot + Self.limitMilliseconds
         }
         core.noteMemory(used: used, limit: limit, now: now)
     }

@@ -59,7 +59,8 @@ extension NodeHealth {
     }
 
     static let fewDescriptors = Rule(.descriptorsRunOut) { facts in
-        let (open, limit) = (facts.openDescriptors, facts.descriptors.limit)
+        let open = facts.openDescriptors
+        let limit = facts.descriptors.limit
         guard open >= limit - limit / 10 else { return [] }
         return [(facts.name, "\(facts.name) is using \(open) of \(limit) file descriptors")]
     }

@@ -111,7 +111,8 @@ struct NodeHealth {
         Rule(.linkSlow) { facts in
             facts.members.compactMap { member in
                 guard member.isHeard, let time = member.roundTrip, time > facts.roundTripMax else { return nil }
-                let (both, factor) = (both(facts, member), time / max(1, facts.roundTripMax) + 2)
+                let both = both(facts, member)
+                let factor = time / max(1, facts.roundTripMax) + 2
                 return (
                     both,
                     "the round trip between \(both) takes \(time) ms, which requires timeouts \(factor) times as long"

@@ -101,7 +101,9 @@ package final class CarillonNode: Sendable {
             try recover(store, coreSettings, description, log: log)
         }
         let mesh = try transport.closingOnFault { () throws(Fault) in try transport.openMesh(node, log: log) }
-        let (endpoint, context, authenticator) = (transport.endpoint, transport.context, transport.authenticator)
+        let endpoint = transport.endpoint
+        let context = transport.context
+        let authenticator = transport.authenticator
         let thread = LoopThread(name: "core")
         let web = try transport.openWeb(settings, node, rules, simulator: simulator, thread: thread, log: log)
         let mailboxes = CoreLoop.Mailboxes(

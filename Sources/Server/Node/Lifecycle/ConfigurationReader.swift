@@ -45,7 +45,8 @@ struct ConfigurationReader: Sendable {
     func read(_ report: inout ReloadReport) -> Reading? {
         switch readSettings() {
         case .failure(let problems):
-            (report.faults, report.warnings) = (problems.faults, problems.warnings)
+            report.faults = problems.faults
+            report.warnings = problems.warnings
             return nil
         case .success(let loaded):
             report.warnings = loaded.warnings

@@ -19,7 +19,9 @@ struct MemoryFit {
     private let limit: Int
 
     init(node: String, voters: [String], limit: Int = ProcessMemory.limit) {
-        (self.node, isAlone, self.limit) = (node, voters.count <= 1, limit)
+        self.node = node
+        isAlone = voters.count <= 1
+        self.limit = limit
     }
 
     /// Logs a shortage. Counting reads the whole database, so it is skipped where any data of that size would fit.

@@ -83,7 +83,8 @@ package enum NodeCheck {
         attemptPort { () throws(Fault) in
             if let web = WebSettings(settings, node) { try WebService.check(web) }
         }
-        (findings.faults, findings.warnings) = (faults, notes.withLock { $0 } + certificateWarnings(settings, node))
+        findings.faults = faults
+        findings.warnings = notes.withLock { $0 } + certificateWarnings(settings, node)
         return findings
     }
 

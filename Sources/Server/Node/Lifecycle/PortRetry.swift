@@ -11,7 +11,8 @@ struct PortRetry {
     private let whenWaiting: (Fault) -> Void
 
     init(patienceMilliseconds: Int64, whenWaiting: @escaping (Fault) -> Void) {
-        (self.patienceMilliseconds, self.whenWaiting) = (patienceMilliseconds, whenWaiting)
+        self.patienceMilliseconds = patienceMilliseconds
+        self.whenWaiting = whenWaiting
     }
 
     init(_ log: Logger) {

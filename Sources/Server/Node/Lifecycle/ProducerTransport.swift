@@ -35,7 +35,8 @@ struct ProducerTransport {
         // behind other traffic.
         context = node.hasMesh ? MessagingContext(ioThreads: 2, socketsMax: 4096) : MessagingContext()
         let audit = AuditLog(log)
-        (self.audit, self.credentials) = (audit, credentials)
+        self.audit = audit
+        self.credentials = credentials
         let quotaTracker = Lock(QuotaTracker(settings.producers))
         self.quotaTracker = quotaTracker
         var options = SocketOptions()
@@ -45,7 +46,10 @@ struct ProducerTransport {
         options.backlog = 1024
         options.ioThread = node.hasMesh ? 1 : nil
         guard !settings.cluster.insecure else {
-            (allowList, authenticator, security, identity) = (nil, nil, nil, nil)
+            allowList = nil
+            authenticator = nil
+            security = nil
+            identity = nil
             port = try Self.listen(node, .insecure, context, options, log: log)
             port.whenRefused = audit.refused
             return
@@ -122,7 +126,8 @@ struct ProducerTransport {
         security.sharedName = keys.sharedNodeKey
         // All peers connect under the shared key's name, so its connection limits must be high enough for all of them.
         var limits = ProducerLimits.operators
-        (limits.connections, limits.connectionsPerMinute) = (2 * MeshPort.peersMax, 4 * MeshPort.peersMax)
+        limits.connections = 2 * MeshPort.peersMax
+        limits.connectionsPerMinute = 4 * MeshPort.peersMax
         members.withLock { [limits] in $0.use([keys.sharedNodeKey: ListenerLimits(limits)]) }
         return security
     }

@@ -28,8 +28,11 @@ package struct ReloadReport: Sendable, Hashable {
     /// The JSON response to a `reload` command.
     func document(node: String) -> [UInt8] {
         var response = ReloadResponse()
-        (response.node, response.isTaken, response.isTrial) = (node, isTaken, isTrial)
-        (response.changed, response.needsRestart) = (changed.capped, waiting.capped)
+        response.node = node
+        response.isTaken = isTaken
+        response.isTrial = isTrial
+        response.changed = changed.capped
+        response.needsRestart = waiting.capped
         response.errors = faults.capped.map { ReportedFault($0) }
         response.warnings = warnings.capped.map { ReportedFault($0) }
         return response.bytes
@@ -64,7 +67,8 @@ struct ConfigurationState {
         var report = StatusReport.Configuration()
         report.metrics = Metrics.configuration.values(sharesDefaults ? Settings.fingerprint(of: marks + values) : 0)
         report.sinceMilliseconds = sinceMilliseconds
-        (report.needsRestart, report.differing) = (waiting.capped, gaps.capped)
+        report.needsRestart = waiting.capped
+        report.differing = gaps.capped
         if sharesDefaults { report.sections = ReportMap(marks.prefix(fieldsMax).map { ($0.0, $0.1) }) }
         report.values = ReportMap(values.prefix(fieldsMax).map { ($0.0, $0.1) })
         report.refusedAtMilliseconds = refusal?.atMilliseconds

@@ -20,7 +20,8 @@ extension OwnerSettings {
     init(_ settings: Settings) {
         self.init(apps: settings.apps.map(\.name))
         keysMax = settings.limits.keys
-        (followingMemory, quotas) = (settings.limitsFollowingMemory, settings.quotas)
+        followingMemory = settings.limitsFollowingMemory
+        quotas = settings.quotas
         tokensPerActivityMax = settings.limits.tokensPerActivity
         tokensMax = settings.limits.updateTokens
         startsPerProducerMax = settings.producers.map(\.limits.updateTokens).max() ?? startsPerProducerMax
@@ -32,8 +33,10 @@ extension OwnerSettings {
         func apps(with flag: (AppSettings) -> Bool) -> Set<UInt16> {
             Set(settings.apps.indices.filter { flag(settings.apps[$0]) }.map { UInt16($0) })
         }
-        (exclusiveApps, androidApps) = (apps(with: \.exclusiveChannels), apps(with: \.sendsToAndroid))
-        (appsReusingIDs, appsReservingChannels) = (apps(with: \.reusesEventIDs), apps(with: \.reservesChannels))
+        exclusiveApps = apps(with: \.exclusiveChannels)
+        androidApps = apps(with: \.sendsToAndroid)
+        appsReusingIDs = apps(with: \.reusesEventIDs)
+        appsReservingChannels = apps(with: \.reservesChannels)
         for (index, app) in settings.apps.enumerated() where app.tracksCards {
             cardPolicies[UInt16(index)] = CardPolicy(
                 renewAfterMilliseconds: Int64(app.renewAfterMilliseconds),
@@ -275,7 +278,10 @@ extension FCMApp {
         perMinute = app.fcmPerMinute
         guard app.simulatesAndroid else { return }
         let simulator = APNsApp(app, settings)
-        (send, tokens, caFile, serverName) = (simulator.send, simulator.send, simulator.caFile, simulator.serverName)
+        send = simulator.send
+        tokens = simulator.send
+        caFile = simulator.caFile
+        serverName = simulator.serverName
     }
 }
 

@@ -46,11 +46,17 @@ final class NodeIO: PipelineIO {
     private var reloads: [Reload] = []
 
     init(_ parts: borrowing CoreLoop.Parts, pipeline: Pipeline, reloader: Reloader, handle: LoopHandle) {
-        let (settings, log, apns) = (parts.settings, parts.log, parts.apns)
+        let settings = parts.settings
+        let log = parts.log
+        let apns = parts.apns
         let startedAt = BootTime.now()
         let allowLists: [AllowList] = [parts.allowList, parts.identity?.nodes].compactMap { $0 }
-        (self.pipeline, self.handle) = (pipeline, handle)
-        (core, web, audit, webhooks) = (parts.core, parts.web, parts.audit, parts.webhooks)
+        self.pipeline = pipeline
+        self.handle = handle
+        core = parts.core
+        web = parts.web
+        audit = parts.audit
+        webhooks = parts.webhooks
         let hasProbes: Bool = settings.node(parts.nodeName)?.probes.isEmpty == false
         readiness = Readiness(name: parts.nodeName, waits: hasProbes && !settings.isClusterOfOne)
         credentials = CredentialPoll(parts, writer: handle.reloads)

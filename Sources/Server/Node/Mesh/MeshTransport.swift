@@ -85,7 +85,8 @@ final class MeshTransport {
                 peers.heard(header, from: core.knownName(of: header.sender))
                 if !oldPeers.isEmpty { oldPeers.forget(name(of: header, message)) }
                 setup?.received(control, header, in: message, now: now.boot.milliseconds)
-                let (leaps, unheard) = (core.counters.leaps, core.counters.unheard)
+                let leaps = core.counters.leaps
+                let unheard = core.counters.unheard
                 core.handle(.control(control, header), now: now)
                 if core.counters.leaps != leaps { noteLeap(name(of: header, message), now: now) }
                 if core.counters.unheard != unheard { noteUnheard(name(of: header, message), now: now) }
@@ -180,7 +181,8 @@ final class MeshTransport {
         switch target {
         case .member(let member):
             guard connect(member, now: now) else { return }
-            (name, addressee) = (member.name, member)
+            name = member.name
+            addressee = member
             notePing(message, to: member.id)
             setup?.sent(message, to: member, now: now.boot.milliseconds)
         case .seed("", let control):
@@ -192,8 +194,11 @@ final class MeshTransport {
             return mesh.dialAgain(control, isBalanced: true, now: now.boot.milliseconds)
         case .seed(let seed, let control):
             connect(seed: seed, control: control, now: now)
-            (name, addressee) = (seed, nil)
-        case .duplicate(let duplicate): (name, addressee) = (connect(duplicate: duplicate, now: now), duplicate)
+            name = seed
+            addressee = nil
+        case .duplicate(let duplicate):
+            name = connect(duplicate: duplicate, now: now)
+            addressee = duplicate
         }
         let header = core.header(to: addressee)
         _ = mesh.sendControl(MeshFrame.encode(message, header), to: name)

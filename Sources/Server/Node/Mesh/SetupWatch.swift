@@ -26,7 +26,10 @@ struct SetupWatch {
     private var joins: [Join] = []
     private var refusedAsForeignAt: Int64 = .min
 
-    init(_ core: NodeCore, _ mesh: MeshPort) { (self.core, self.mesh) = (core, mesh) }
+    init(_ core: NodeCore, _ mesh: MeshPort) {
+        self.core = core
+        self.mesh = mesh
+    }
 
     mutating func sent(_ message: ControlMessage, to member: Member, now: Int64) {
         guard case .membership(.ping(let sequence, _)) = message, core.dial(member) == .own else { return }

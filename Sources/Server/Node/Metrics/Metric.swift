@@ -36,7 +36,9 @@ struct Series: Sendable, ExpressibleByStringLiteral {
     let labels: [MetricLabel]
 
     init(_ name: String, help: String?, _ labels: [MetricLabel]) {
-        (self.name, self.help, self.labels) = (name, help, labels)
+        self.name = name
+        self.help = help
+        self.labels = labels
     }
 
     init(stringLiteral name: String) { self.init(name, help: nil, []) }
@@ -49,9 +51,15 @@ struct MetricStep: Sendable, ExpressibleByStringLiteral {
     /// holds the label's value. Nil if the field is an object.
     let keys: [(label: String, member: String)]?
 
-    init(each member: String, by keys: [(label: String, member: String)]) { (self.member, self.keys) = (member, keys) }
+    init(each member: String, by keys: [(label: String, member: String)]) {
+        self.member = member
+        self.keys = keys
+    }
 
-    init(stringLiteral member: String) { (self.member, keys) = (member, nil) }
+    init(stringLiteral member: String) {
+        self.member = member
+        keys = nil
+    }
 }
 
 /// The metrics of one object of the status document, or of every element of a list.

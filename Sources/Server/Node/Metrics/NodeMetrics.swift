@@ -39,7 +39,9 @@ package enum NodeMetrics {
 
     private static func add(_ metric: Metric, at place: Place, to page: inout MetricPage) {
         guard let series = metric.series else { return }
-        let (name, help, labels) = (series.name, series.help ?? metric.help, place.labels + series.labels)
+        let name = series.name
+        let help = series.help ?? metric.help
+        let labels = place.labels + series.labels
         let value = place.object?[metric.member]
         let number = value?.integer ?? 0
         switch metric.kind {

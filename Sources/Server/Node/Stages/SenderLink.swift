@@ -49,7 +49,8 @@ final class SenderLink {
     /// Runs a channel operation at APNs on another thread. `takeChannelResponses` later gives the core the response,
     /// with `intent` as the number of the request.
     func manage(_ intent: UInt64, _ app: UInt16, _ operation: ChannelOperation) {
-        let (apns, responses) = (apns, channelResponses)
+        let apns = apns
+        let responses = channelResponses
         Task.detached(executorPreference: tasks) {
             let response: ChannelAnswer
             do throws(Fault) {

@@ -42,7 +42,8 @@ final class HTTPBridge {
 
     init(_ service: WebService) {
         self.service = service
-        (asked, responses) = (service.asked, service.responses)
+        asked = service.asked
+        responses = service.responses
         mark = (0..<16).map { _ in UInt8.random(in: 0...255) }
     }
 

@@ -11,7 +11,8 @@ extension WebSettings {
     /// A node's HTTP settings from the configuration; nil if it has no HTTP listener.
     init?(_ settings: Settings, _ node: NodeSettings) {
         self.init()
-        (api, probes) = (Place(endpoint: node.http), Place(endpoint: node.probes))
+        api = Place(endpoint: node.http)
+        probes = Place(endpoint: node.probes)
         phones = Phones(settings, node)
         guard api != nil || probes != nil || phones != nil else { return nil }
         if !node.httpCertificateFile.isEmpty { identityFiles = (node.httpCertificateFile, node.httpKeyFile) }

@@ -28,7 +28,8 @@ struct WebhookMessage: Sendable {
     /// Builds the HTTP headers and body, with a signature for each of `keys`. `run` is a random string that makes the
     /// message ID unique across nodes and restarts.
     func request(run: String, keys: [[UInt8]], nowSeconds: Int64) -> (headers: [String], body: [UInt8]) {
-        let (id, body): (String, [UInt8]) = ("msg_\(run)_\(number)", self.body)
+        let id: String = "msg_\(run)_\(number)"
+        let body: [UInt8] = self.body
         let content: [UInt8] = Array("\(id).\(nowSeconds).".utf8) + body
         let signatures: [String] = keys.map { "v1," + Base64.encode(Self.hmac(content, key: $0)) }
         let headers: [String] = [

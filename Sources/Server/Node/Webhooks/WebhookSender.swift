@@ -67,7 +67,8 @@ final class WebhookSender: Sendable {
     private func sendUntilStopped() {
         let posts = ConcurrentPosts<Queue.Entry>(target)
         var logged: WebhookCounters = counters
-        var (logAt, lastError): (Int64, String) = (0, "")
+        var logAt: Int64 = 0
+        var lastError: String = ""
         while true {
             let stop: Int64? = stoppedAt.withLock { $0 }
             let now: Int64 = Clock.bootMilliseconds()
@@ -105,7 +106,8 @@ final class WebhookSender: Sendable {
     private func logProblems(since logged: inout WebhookCounters, _ lastError: String) -> Bool {
         let current: WebhookCounters = counters
         let failed: Int = current.failed - logged.failed
-        let (full, expired): (Int, Int) = (current.overflowed - logged.overflowed, current.expired - logged.expired)
+        let full: Int = current.overflowed - logged.overflowed
+        let expired: Int = current.expired - logged.expired
         logged = current
         if failed > 0 {
             log.warning("webhook requests failed", ["count": .count(failed), "error": .string(lastError)])

@@ -18,7 +18,8 @@ struct BudgetSection {
     }
 
     private static func rows(of app: BudgetReport.App) -> [HTML] {
-        let (ofNodes, ceiling): (Int64?, Int64) = (app.total(.perSecond), app.total(.clusterPerSecond) ?? 0)
+        let ofNodes: Int64? = app.total(.perSecond)
+        let ceiling: Int64 = app.total(.clusterPerSecond) ?? 0
         let isCapped: Bool = ceiling > 0 && ceiling <= ofNodes ?? 0
         let setting: BudgetMetric = isCapped ? .clusterPerSecond : .perSecond
         let apns: [Use] = app.nodes.map(\.budget.metrics).map {

@@ -14,7 +14,9 @@ struct ShardRing {
 
     var picture: HTML {
         let served: Int64 = nodes.reduce(0) { $0 + $1.served }
-        var (arcs, labels, start): (HTML, HTML, Int64) = ("", "", 0)
+        var arcs: HTML = ""
+        var labels: HTML = ""
+        var start: Int64 = 0
         for (index, node) in nodes.enumerated() {
             arcs += """
                 <g><title>\(node.name): \(Format.count(node.owned, "shard"))</title>\

@@ -10,7 +10,9 @@ struct CardContent {
     init?(of key: KeyListRow, now: Int64) {
         let bytes: [UInt8] = Array((key.details.contentState ?? "").utf8)
         guard !key.wasEndedByAdmin, let state = try? JSONValue(parsing: bytes.span) else { return nil }
-        (self.key, self.state, self.now) = (key, state, now)
+        self.key = key
+        self.state = state
+        self.now = now
     }
 
     var html: HTML {

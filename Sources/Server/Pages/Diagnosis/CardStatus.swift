@@ -17,7 +17,9 @@ struct CardStatus {
     /// `rows` are the search results for this device and activity.
     init(_ key: KeyListRow, on device: DiagnosedDevice, rows: [SearchReport.Match], now: Int64) {
         let tokens: [TokenReport] = rows.compactMap(\.token)
-        (self.key, self.device, self.now) = (key.seen(on: device.platform), device, now)
+        self.key = key.seen(on: device.platform)
+        self.device = device
+        self.now = now
         card = rows.compactMap(\.card).first ?? CardReport()
         start = rows.compactMap(\.start).first
         isLeftToApp = rows.contains { $0.isLeftToApp }

@@ -134,7 +134,10 @@ struct DeviceReport {
             found.append(idleness(topicsInUse, now: now))
             found[found.count - 1].about = about("no activity", nil)
         }
-        for index in found.indices where isFormer { (found[index].isCause, found[index].advice) = (false, "") }
+        for index in found.indices where isFormer {
+            found[index].isCause = false
+            found[index].advice = ""
+        }
         return found.filter(\.isCause) + found.filter { !$0.isCause }
     }
 

@@ -6,18 +6,25 @@ struct DiagnosedDevice {
     let details: ProfileReport
     private(set) var platform: Platform
 
-    init(_ details: ProfileReport) { (self.details, platform) = (details, Platform(reported: details.platform)) }
+    init(_ details: ProfileReport) {
+        self.details = details
+        platform = Platform(reported: details.platform)
+    }
 
     init(_ holder: RecipientReport, app: String, platform: Platform = .ios) {
         var details = ProfileReport()
-        (details.app, details.holder) = (app, holder)
-        (self.details, self.platform) = (details, platform)
+        details.app = app
+        details.holder = holder
+        self.details = details
+        self.platform = platform
     }
 
     init(listed entry: DeviceList.Entry, app: String) {
         var details = ProfileReport()
-        (details.app, details.holder) = (app, RecipientReport(user: entry.user, device: entry.device))
-        (details.platform, details.osVersion) = (entry.platform, entry.osVersion)
+        details.app = app
+        details.holder = RecipientReport(user: entry.user, device: entry.device)
+        details.platform = entry.platform
+        details.osVersion = entry.osVersion
         self.init(details)
     }
 

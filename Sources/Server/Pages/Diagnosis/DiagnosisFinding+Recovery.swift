@@ -7,7 +7,8 @@ extension DiagnosisFinding {
         let count: Int64 = key.lost.count
         guard count > 0 else { return nil }
         let kind: String = key.lost.kind
-        let (id, due): (String, HTML) = (key.lost.id, Format.date(key.lost.dueAt))
+        let id: String = key.lost.id
+        let due: HTML = Format.date(key.lost.dueAt)
         let what: String = kind == "timeline" ? "timeline entry" : "scheduled \(kind)"
         var fact: HTML = """
             The \(what) <bdi>\(id)</bdi> of \(key.link), due at \(due), was lost in a recovery or restore.

@@ -20,7 +20,8 @@ struct RefusedEvents {
     /// `keys` are those that the search for `text` has found.
     init(_ data: PageData, text: String, keys: [KeyListRow]) {
         let searches: [SearchReport] = data.searches(for: text).map(\.report)
-        (self.text, self.keys) = (text, keys + searches.flatMap(\.unregistered).map { KeyListRow($0.key, node: "") })
+        self.text = text
+        self.keys = keys + searches.flatMap(\.unregistered).map { KeyListRow($0.key, node: "") }
         let all: [LoggedEvent] = data.logQuery(.latest).map { data.log($0).entries } ?? []
         refusals = Dictionary(grouping: all) { [$0.cause.app, $0.activity, $0.channel] }.values
             .compactMap { $0.merged(by: \.cause).max { $0.time < $1.time } }
@@ -37,7 +38,10 @@ struct RefusedEvents {
     /// Asks for the search text, which may name something that was never created, and the most recently used keys.
     private var query: LogQuery {
         var query = LogQuery(.latest)
-        if text.utf8.count <= Key.nameBytesMax { (query.user, query.names) = (text, [text]) }
+        if text.utf8.count <= Key.nameBytesMax {
+            query.user = text
+            query.names = [text]
+        }
         var room: Int = Self.nameBytesMax
         for key in keys.sorted(by: { Self.acceptance(of: $0) > Self.acceptance(of: $1) })
         where !query.names.contains(key.name) {
@@ -49,7 +53,8 @@ struct RefusedEvents {
 
     /// Puts a refusal before `groups` while no later event was accepted, and otherwise after them, for an hour.
     func added(to groups: [Diagnosis.Group], now: Int64) -> [Diagnosis.Group] {
-        var (causes, past): ([Diagnosis.Group], [Diagnosis.Group]) = ([], [])
+        var causes: [Diagnosis.Group] = []
+        var past: [Diagnosis.Group] = []
         var all: [Diagnosis.Group] = groups
         for refusal in refusals where causes.count + past.count < Self.groupsMax {
             let key: KeyListRow? = keys.first { $0.app == refusal.cause.app && $0.name == refusal.name }

@@ -55,7 +55,9 @@ enum Format {
     /// A `<time>` element such as `2026-12-29 21:47:05 UTC`, which console.js rewrites in the browser's time zone.
     static func date(_ milliseconds: Int64) -> HTML {
         let time: Int64 = min(max(0, milliseconds), lastMilliseconds)
-        var (year, month, day): (Int64, Int64, Int64) = (1970, 1, time / 86_400_000)
+        var year: Int64 = 1970
+        var month: Int64 = 1
+        var day: Int64 = time / 86_400_000
         while day >= days(inMonth: month, of: year) {
             day -= days(inMonth: month, of: year)
             (year, month) = month == 12 ? (year + 1, 1) : (year, month + 1)

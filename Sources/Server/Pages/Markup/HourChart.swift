@@ -11,10 +11,12 @@ struct HourChart {
         let peak: Int64 = counts.max() ?? 0
         let top = Int64(Chart.top(above: Double(peak)))
         let ticks: [HTML] = [top, top / 2, 0].map { "<span>\(Format.count($0))</span>" }
-        let (width, kind): (Int64, String) = (Int64(counts.count), isAlarming ? "chart alarming" : "chart")
+        let width = Int64(counts.count)
+        let kind: String = isAlarming ? "chart alarming" : "chart"
         let scale: String = "peak \(Format.count(peak)) an hour"
         let bars: [HTML] = counts.enumerated().filter { $1 > 0 }.map { index, count in
-            let (size, age): (Int64, Int64) = (max(2, count * Self.height / top), width - 1 - Int64(index))
+            let size: Int64 = max(2, count * Self.height / top)
+            let age: Int64 = width - 1 - Int64(index)
             let hour: String = age == 0 ? "this hour" : "\(age) h ago"
             return """
                 <rect class="hour" x="\(Int64(index)).1" y="\(Self.height - size)" width=".8" height="\(size)">\

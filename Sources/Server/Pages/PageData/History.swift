@@ -17,13 +17,19 @@ public struct History: Sendable {
     /// Records a node's fresh status document, and returns an earlier one from which to compute rates. Nil if none is
     /// at least 900 ms old.
     public mutating func record(_ document: JSONValue, at now: Int64) -> JSONValue? {
-        if let latest, now - latest.at > Self.keepMilliseconds { (self.former, self.latest) = (nil, nil) }
+        if let latest, now - latest.at > Self.keepMilliseconds {
+            self.former = nil
+            self.latest = nil
+        }
         let earlier = [former, latest].compactMap(\.self).first { now - $0.at >= Self.shortest }
         guard let latest else {
             self.latest = (document, now)
             return earlier?.document
         }
-        if now - latest.at >= Self.step { (former, self.latest) = (latest, (document, now)) }
+        if now - latest.at >= Self.step {
+            former = latest
+            self.latest = (document, now)
+        }
         return earlier?.document
     }
 

@@ -28,7 +28,8 @@ public struct Question: Hashable, Sendable {
 
     /// Asks for a document.
     public init(_ subject: DocumentQuery.Subject, of node: String? = nil) {
-        (self.subject, self.node) = (subject, node)
+        self.subject = subject
+        self.node = node
     }
 
     init(_ list: DocumentQuery.List?, holding text: String, after: Int64 = 0, of node: String) {
@@ -36,9 +37,17 @@ public struct Question: Hashable, Sendable {
         self.list = list
     }
 
-    package init(log: LogQuery, of node: String) { (subject, self.node, self.log) = (nil, node, log) }
+    package init(log: LogQuery, of node: String) {
+        subject = nil
+        self.node = node
+        self.log = log
+    }
 
-    init(_ errand: Errand) { (subject, node, self.errand) = (nil, nil, errand) }
+    init(_ errand: Errand) {
+        subject = nil
+        node = nil
+        self.errand = errand
+    }
 
     init(simulatedPhone holder: String, of node: String) {
         self.init(.phone(holder), of: node)
@@ -76,7 +85,8 @@ public struct Question: Hashable, Sendable {
             return .publish(publish)
         }
         var query = DocumentQuery(sequence: sequence, subject ?? .status, of: node)
-        (query.wantsPayloads, query.list) = (!isOfSimulatedPhone, list)
+        query.wantsPayloads = !isOfSimulatedPhone
+        query.list = list
         return .nodeStatus(query)
     }
 }

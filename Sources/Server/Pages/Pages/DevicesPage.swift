@@ -27,7 +27,8 @@ struct DevicesPage {
 
     /// The 20 latest registrations among the first page of each app's devices.
     private var list: HTML {
-        var (devices, total): ([(device: DiagnosedDevice, time: Int64)], Int64) = ([], 0)
+        var devices: [(device: DiagnosedDevice, time: Int64)] = []
+        var total: Int64 = 0
         for (question, response) in data.responses {
             guard case .devices(let app) = question.errand else { continue }
             guard let json = try? response.get() else { return "<p><mark>The list is unavailable.</mark></p>" }
@@ -60,7 +61,8 @@ struct DevicesPage {
     }
 
     private func facts(_ report: DeviceReport) -> [HTML] {
-        let (device, details): (DiagnosedDevice, ProfileReport) = (report.device, report.device.details)
+        let device: DiagnosedDevice = report.device
+        let details: ProfileReport = report.device.details
         func word(_ flag: Bool?, _ on: HTML, _ off: HTML) -> HTML { flag.map { $0 ? on : off } ?? "" }
         let isAndroid: Bool = device.platform == .android
         let facts: [(String, HTML)] = [

@@ -11,7 +11,8 @@ struct EventPage {
     private let data: PageData
 
     init(_ data: PageData, _ id: EventID, key: String) {
-        (self.id, self.data) = (id, data)
+        self.id = id
+        self.data = data
         let responses = data.responses { $0.subject == .trace(id) }
             .map { NodeResponse(name: $0.node, result: .success($0.document)) }
         traces = TraceStep.byKey(responses, key: key)

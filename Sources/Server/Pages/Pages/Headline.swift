@@ -35,28 +35,43 @@ struct Headline {
         let failures: HTML? = missed.sentence.map { "\(missed.share)\($0)" }
         let isAppRefused: Bool = health.conditions.contains { [.eventsRefused, .tokensRefused].contains($0.code) }
         if let worst, (worst.unsent ?? 0) > Self.lateMilliseconds {
-            (mood, word, sentence) = (.bad, "Updates are stuck", worst.delaySentence)
+            mood = .bad
+            word = "Updates are stuck"
+            sentence = worst.delaySentence
         } else if let unserved {
-            (mood, word, sentence) = (.bad, "Some shards are unavailable", "\(.prose(unserved.text)).")
+            mood = .bad
+            word = "Some shards are unavailable"
+            sentence = "\(.prose(unserved.text))."
         } else if let pause = health.conditions.first(where: { $0.code == .appPaused }) {
-            (mood, word) = (.late, "An app is paused")
+            mood = .late
+            word = "An app is paused"
             sentence = "Events are stored, but not sent until <code>carillon app resume \(pause.about)</code>."
         } else if let failures, missed.isSerious || isAppRefused {
-            (mood, word, sentence) = (.bad, "Some updates failed", failures)
+            mood = .bad
+            word = "Some updates failed"
+            sentence = failures
         } else if let worst {
-            (mood, word, sentence) = (.late, "Updates are delayed", worst.delaySentence)
+            mood = .late
+            word = "Updates are delayed"
+            sentence = worst.delaySentence
         } else if !silent.isEmpty {
             mood = .late
             (word, sentence) = Self.absence(of: silent, data)
         } else if let warning = health.conditions.first(where: { Self.lacking.contains($0.code) }) {
-            (mood, word, sentence) = (.late, "Some devices may be behind", "Reason: \(.prose(warning.text)).")
+            mood = .late
+            word = "Some devices may be behind"
+            sentence = "Reason: \(.prose(warning.text))."
         } else if let reason = health.reasons.first {
-            (mood, word) = (.late, "The cluster needs attention")
+            mood = .late
+            word = "The cluster needs attention"
             sentence = "No updates are delayed, but \(.prose(reason))."
         } else if let lockouts = LockoutSection(data: data).summary {
-            (mood, word, sentence) = (.late, "Some cards may be out of date", "\(lockouts).")
+            mood = .late
+            word = "Some cards may be out of date"
+            sentence = "\(lockouts)."
         } else if let refused, let used, refused > used {
-            (mood, word) = (.late, "\(data.platform().service) rejects most tokens")
+            mood = .late
+            word = "\(data.platform().service) rejects most tokens"
             let project: HTML =
                 data.platform() == .ios ? "" : ", and the Firebase project of its <code>fcm_key_file</code>"
             sentence = """
@@ -65,13 +80,19 @@ struct Headline {
                 <code>bundle_id</code>\(project).
                 """
         } else if let failures {
-            (mood, word, sentence) = (.plain, "A few updates failed", failures)
+            mood = .plain
+            word = "A few updates failed"
+            sentence = failures
         } else if let tokenless = Undelivered(data, .tokenless).sentence {
-            (mood, word, sentence) = (.plain, "Some events reached no phone", tokenless)
+            mood = .plain
+            word = "Some events reached no phone"
+            sentence = tokenless
         } else if data.sum(\.route[.keys]) == 0 {
             let phones: HTML = "<a href=\"/console/phones\">Add a simulated phone and start a sample card</a>"
             let step: HTML = data.phones == nil ? "<a href=\"/console/publish\">Publish an event</a>" : phones
-            (mood, word, sentence) = (.good, Self.unused, "\(step) to see its delivery here.")
+            mood = .good
+            word = Self.unused
+            sentence = "\(step) to see its delivery here."
         } else {
             mood = .good
             (word, sentence) = Self.upToDate(data)

@@ -28,7 +28,8 @@ struct HistoryTable {
     }
 
     private func lines(_ entries: [ActivityHistory.Entry]) -> [HTML] {
-        var (rest, lines): (ArraySlice<ActivityHistory.Entry>, [HTML]) = (entries[...], [])
+        var rest: ArraySlice<ActivityHistory.Entry> = entries[...]
+        var lines: [HTML] = []
         while let entry = rest.popFirst() {
             switch entry {
             case .call(let call):

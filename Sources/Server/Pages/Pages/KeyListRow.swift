@@ -33,7 +33,9 @@ struct KeyListRow {
     private var isTurnedOff: Bool { report.reason == "refused" && report.turnedOffCount > 0 }
 
     init(_ report: KeyReport, node: String) {
-        (self.report, self.node, platform) = (report, node, Platform(reported: report.details.platform))
+        self.report = report
+        self.node = node
+        platform = Platform(reported: report.details.platform)
     }
 
     subscript<Value>(dynamicMember field: KeyPath<KeyReport, Value>) -> Value { report[keyPath: field] }

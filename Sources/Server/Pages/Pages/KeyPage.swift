@@ -15,14 +15,18 @@ struct KeyPage {
     private let result: PageData.Response
 
     init(_ data: PageData, _ target: Target, at time: Int64? = nil, text: String = "", after: Int64 = 0) {
-        (self.data, self.target, self.time) = (data, target, time)
-        (self.text, self.after) = (text, after)
+        self.data = data
+        self.target = target
+        self.time = time
+        self.text = text
+        self.after = after
         let question = Question(.name(target, at: time, holding: text, after: after))
         result = data.responses[question] ?? .failure(Fault(.noAnswer))
     }
 
     private var command: String {
-        let (app, name) = (ShellWord.quoted(target.name.app), ShellWord.quoted(target.name.name))
+        let app = ShellWord.quoted(target.name.app)
+        let name = ShellWord.quoted(target.name.name)
         if target.name.kind == .channel { return "carillon get --app \(app) --channel \(name)" }
         return "carillon activity show --app \(app) \(ShellWord.argument(target.name.name))"
     }
@@ -83,7 +87,8 @@ struct KeyPage {
     private static func phones(_ tokens: [TokenReport]) -> [TokenReport] {
         var rows: [TokenReport] = tokens.filter(\.isSubscriber)
         for token in tokens where !token.isSubscriber {
-            let (user, device) = (token.holder.user, token.holder.device)
+            let user = token.holder.user
+            let device = token.holder.device
             // An app may register its update token without naming the user.
             let isListed = rows.contains { (row: TokenReport) -> Bool in
                 row.holder.device == device && (row.holder.user.isEmpty || row.holder.user == user)

@@ -23,11 +23,13 @@ struct LogFilter: Sendable, Hashable {
 
     /// Reads the parameters of the page's address; nil if one is invalid.
     init?(_ value: (String) -> String) {
-        (kind, hours) = (value("kind"), Int64(value("hours")) ?? 24)
+        kind = value("kind")
+        hours = Int64(value("hours")) ?? 24
         guard Self.kinds.map(\.value).contains(kind), Self.periods.map(\.value).contains(String(hours)),
             Self.texts.allSatisfy({ value($0.name).utf8.count <= Key.nameBytesMax })
         else { return nil }
-        (base.kind, base.wantsFailures) = (LogQuery.Kind(rawValue: kind), kind == "failures")
+        base.kind = LogQuery.Kind(rawValue: kind)
+        base.wantsFailures = kind == "failures"
         base.until = Int64(value("until")).map { max(0, $0) }
         for text in Self.texts { base[keyPath: text.field] = value(text.name) }
     }

@@ -56,7 +56,8 @@ struct NowPage {
     // MARK: Metrics
 
     private var metrics: HTML {
-        var (ack, apns) = (Times(), Times())
+        var ack = Times()
+        var apns = Times()
         for node in data.nodes {
             guard let status = node.status else { continue }
             let before: StatusReport? = data.earlier[node.name]

@@ -11,7 +11,10 @@ struct PhoneStates {
     private let times: [Int64]
 
     init(_ document: KeyPageReport, _ row: KeyListRow, at time: Int64?, now: Int64) {
-        (self.document, self.row, self.time, clock) = (document, row, time, now)
+        self.document = document
+        self.row = row
+        self.time = time
+        clock = now
         times = document.stateTimes
     }
 

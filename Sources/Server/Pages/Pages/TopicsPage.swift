@@ -60,7 +60,9 @@ struct TopicsPage {
     }
 
     private func row(_ topic: TopicReport) -> HTML {
-        let (app, name, count): (String, String, Int64?) = (topic.app, topic.name, topic.followerCount)
+        let app: String = topic.app
+        let name: String = topic.name
+        let count: Int64? = topic.followerCount
         let activities: [HTML] = (uses[[app, name]] ?? []).map { $0.activity }.sorted().map {
             .activity($0, app: app)
         }

@@ -27,7 +27,8 @@ struct Undelivered {
             total += (kind == .missed ? report.missedCount : report.tokenlessCount) ?? Int64(keys.count)
             found += keys.map { KeyListRow($0, node: node).listed(in: data) }
         }
-        (self.kind, count) = (kind, total)
+        self.kind = kind
+        count = total
         keyCount = max(total, data.sum(\.route[.keys]) ?? 0)
         rows = found.sorted { (Self.isLarge($0) ? 0 : 1, $0.name) < (Self.isLarge($1) ? 0 : 1, $1.name) }
     }

@@ -22,7 +22,8 @@ package struct PhoneForm: Sendable {
             throw Fault(.notAllowed, "The form is not from this node's Phones page. Reload the page and try again")
         }
         let phone: JSONValue = Int64(value("phone")).map { .integer($0) } ?? .null
-        (self.phone, action) = (phone, value("do"))
+        self.phone = phone
+        action = value("do")
         switch value("do") {
         case let event where SampleCard.events.contains(event): command = nil
         case "add":

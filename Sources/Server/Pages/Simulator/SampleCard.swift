@@ -18,7 +18,8 @@ struct SampleCard {
     func payload(_ event: String) -> JSONValue {
         // The start and each update have an alert, so the alerts count the steps.
         let step: Int64 = event == "start" ? 0 : max(1, running?.alertCount ?? 0) - (event == "end" ? 1 : 0)
-        let (type, isStart): (ActivitySchema?, Bool) = (app?.linter?.schemas?.types.first, event == "start")
+        let type: ActivitySchema? = app?.linter?.schemas?.types.first
+        let isStart: Bool = event == "start"
         let score: JSONValue = ["home": .integer(step), "away": 0]
         let attributes: JSONValue = type.map { value(.structure($0.attributes), 1) } ?? ["title": "Reds v Blues"]
         let title: String = type != nil ? "Sample \(event)" : isStart ? "Kick-off" : "Goal!"
@@ -47,7 +48,10 @@ struct SampleCard {
             let target = Target(app: app.name, kind: .activity, name: name)
         else { return nil }
         var publish = Publish(target: target, id: id, payload: Array(payload(event).line.utf8))
-        if event == "start" { (publish.user, publish.replace) = (phone.user, true) }
+        if event == "start" {
+            publish.user = phone.user
+            publish.replace = true
+        }
         if event == "start", publish.user.isEmpty { publish.device = phone.holder }
         return publish
     }

@@ -10,7 +10,10 @@ package struct SimulatedPhones: Sendable {
         /// The linter for sample cards; nil if the console may not publish them.
         let linter: PayloadLinter?
 
-        package init(name: String, linter: PayloadLinter?) { (self.name, self.linter) = (name, linter) }
+        package init(name: String, linter: PayloadLinter?) {
+            self.name = name
+            self.linter = linter
+        }
     }
 
     /// The most phones that the Phones page shows: those that were added last.
@@ -27,5 +30,8 @@ package struct SimulatedPhones: Sendable {
 
     var shown: [SimulatedPhoneReport] { (try? listing?.get()).map { SimulatedPhoneList(json: $0).phones } ?? [] }
 
-    package init(apps: [App], formKey: String) { (self.apps, self.formKey) = (apps, formKey) }
+    package init(apps: [App], formKey: String) {
+        self.apps = apps
+        self.formKey = formKey
+    }
 }

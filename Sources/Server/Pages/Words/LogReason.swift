@@ -4,7 +4,8 @@ package struct LogReason: Equatable {
     package let action: String
 
     private init(_ meaning: String, _ action: String = "No action is needed.") {
-        (self.meaning, self.action) = (meaning, action)
+        self.meaning = meaning
+        self.action = action
     }
 
     /// Nil if neither Carillon, APNs nor FCM is known to give this reason.

@@ -23,7 +23,8 @@ public struct DescriptorUsage: Sendable, Hashable {
     /// kernel always assigns the lowest free number.
     static func estimate(below limit: Int, isOpen: (Int32) -> Bool) -> Int {
         let end = min(limit, Int(Int32.max))
-        var (number, count) = (0, 0)
+        var number = 0
+        var count = 0
         while number < end {
             let step = min(1 + number / 256, end - number)
             if isOpen(Int32(number)) { count += step }

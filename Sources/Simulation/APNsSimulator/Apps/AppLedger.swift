@@ -126,7 +126,8 @@ extension AppLedger.Entry {
     /// The registration of a running card's token or the removal of a stopped card, if there is one to send.
     func report(environment: String) -> AppRequest? {
         guard card.isKnownToServer else { return nil }
-        let (subject, generation): (String, JSONValue) = ("activity/\(card.activity)", .integer(card.generation))
+        let subject: String = "activity/\(card.activity)"
+        let generation: JSONValue = .integer(card.generation)
         guard status == .running else {
             let reason: JSONValue = status == .dismissed ? "dismissed" : "ended"
             return AppRequest(

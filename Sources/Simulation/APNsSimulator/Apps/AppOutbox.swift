@@ -42,7 +42,10 @@ struct AppOutbox {
         settled[request.subject].flatMap { $0.request == request ? $0.acceptedAt : nil }
     }
 
-    mutating func removeAll() { (pending, problems) = ([], []) }
+    mutating func removeAll() {
+        pending = []
+        problems = []
+    }
 
     /// Returns the request to send now, if any. Call `finish` with its response.
     mutating func begin(now: Int64) -> AppRequest? {

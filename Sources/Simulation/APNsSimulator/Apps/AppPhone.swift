@@ -27,7 +27,11 @@ struct AppPhone {
 
     init(app: String, user: String, deviceID: String, link: NodeLink, kit: Kit, hasKit: Bool) {
         self.hasKit = hasKit
-        (self.app, self.user, self.deviceID, self.link, self.kit) = (app, user, deviceID, link, kit)
+        self.app = app
+        self.user = user
+        self.deviceID = deviceID
+        self.link = link
+        self.kit = kit
     }
 
     func isOnline(_ world: SimulatedAPNs, _ fcm: SimulatedFCM) -> Bool {
@@ -112,7 +116,8 @@ struct AppPhone {
             }
             outbox.put(AppRequest.mute(topic, isMuted: isOn))
         case .signOut:
-            (isSignedIn, topics) = (false, [])
+            isSignedIn = false
+            topics = []
             outbox.removeAll()
             if hasKit { outbox.put(.signOut) }
         case .remove(let field, let value, let isSwipe):

@@ -41,7 +41,9 @@ struct AppPhones {
                 let request: AppRequest = phones[index].outbox.begin(now: now)
             else { continue }
             underWay += 1
-            let (link, user, device) = (phones[index].link, phones[index].user, phones[index].deviceID)
+            let link = phones[index].link
+            let user = phones[index].user
+            let device = phones[index].deviceID
             Task.detached { [finished] in
                 let response: NodeLink.Response = await link.send(request, user: user, device: device)
                 _ = finished.post(Exchange(phone: index, request: request, response: response))

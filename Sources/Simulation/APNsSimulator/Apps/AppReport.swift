@@ -15,15 +15,23 @@ struct AppReport {
         var report = SimulatedPhoneReport()
         if case .ios(let iPhone) = phone.kit { report.deviceIndex = iPhone.device }
         let device: Device? = report.deviceIndex.flatMap(world.device)
-        (report.number, report.platform) = (Int64(number), report.deviceIndex == nil ? "android" : "ios")
-        (report.app, report.user, report.deviceID) = (phone.app, phone.user, phone.deviceID)
-        (report.topics, report.mutedTopics, report.isMuted) = (phone.topics, phone.mutedTopics, phone.isMuted)
-        (report.isOnline, report.isSignedIn) = (phone.isOnline(world, fcm), phone.isSignedIn)
-        (report.pendingCount, report.error) = (Int64(phone.outbox.count), phone.outbox.problem)
+        report.number = Int64(number)
+        report.platform = report.deviceIndex == nil ? "android" : "ios"
+        report.app = phone.app
+        report.user = phone.user
+        report.deviceID = phone.deviceID
+        report.topics = phone.topics
+        report.mutedTopics = phone.mutedTopics
+        report.isMuted = phone.isMuted
+        report.isOnline = phone.isOnline(world, fcm)
+        report.isSignedIn = phone.isSignedIn
+        report.pendingCount = Int64(phone.outbox.count)
+        report.error = phone.outbox.problem
         report.droppedStartCount = Int64(device?.droppedStarts ?? 0)
         report.notification = device?.lastBanner.map { banner in
             var notification = SimulatedPhoneReport.Notification()
-            (notification.alert, notification.time) = (Self.alert(of: banner), banner.acceptedAtMilliseconds)
+            notification.alert = Self.alert(of: banner)
+            notification.time = banner.acceptedAtMilliseconds
             return notification
         }
         report.cards = cards(of: phone)
@@ -52,13 +60,20 @@ struct AppReport {
         let identity: CardIdentity? = CardIdentity(report.attributes)
         let alerted: Message? = world.lastAlert(ofActivity: report.index)
         var card = Card()
-        (card.id, card.activity, card.generation) = ("\(report.index)", identity?.activity, identity?.generation)
-        (card.status, card.isOnChannel) = (report.lifetime.status(at: now).rawValue, report.channelID != nil)
+        card.id = "\(report.index)"
+        card.activity = identity?.activity
+        card.generation = identity?.generation
+        card.status = report.lifetime.status(at: now).rawValue
+        card.isOnChannel = report.channelID != nil
         card.attributes = ControlReport.state(report.attributes?.json ?? [])
-        (card.state, card.shownAt) = (ControlReport.state(report.state), report.shownAtMilliseconds)
+        card.state = ControlReport.state(report.state)
+        card.shownAt = report.shownAtMilliseconds
         card.alertCount = Int64(report.alerts)
         if revealsToken { card.token = report.token }
-        if let alerted { (card.alert, card.alertedAt) = (Self.alert(of: alerted), alerted.acceptedAtMilliseconds) }
+        if let alerted {
+            card.alert = Self.alert(of: alerted)
+            card.alertedAt = alerted.acceptedAtMilliseconds
+        }
         return card
     }
 
@@ -66,11 +81,18 @@ struct AppReport {
         func parsed(_ text: String) -> JSONValue { ControlReport.state(Array(text.utf8)) }
         let own: [AndroidAlert] = alerts.filter { $0.activity == card.activity && $0.instance == card.instance }
         var report = Card()
-        (report.id, report.activity, report.generation) = (card.activity, card.activity, Int64(card.generation))
+        report.id = card.activity
+        report.activity = card.activity
+        report.generation = Int64(card.generation)
         report.status = !card.isOngoing ? "ended" : card.isStale ? "stale" : "active"
-        (report.attributes, report.state) = (parsed(card.attributes), parsed(card.state))
-        (report.alertCount, report.shownAt) = (Int64(own.count), card.timestamp * 1_000)
-        if let last = own.last { (report.alert, report.alertedAt) = (parsed(last.alert), last.timestamp * 1_000) }
+        report.attributes = parsed(card.attributes)
+        report.state = parsed(card.state)
+        report.alertCount = Int64(own.count)
+        report.shownAt = card.timestamp * 1_000
+        if let last = own.last {
+            report.alert = parsed(last.alert)
+            report.alertedAt = last.timestamp * 1_000
+        }
         return report
     }
 

@@ -43,8 +43,10 @@ extension CardIdentity {
             guard let byte = UInt8(piece.prefix(2), radix: 16) else { return nil }
             name += [byte] + piece.utf8.dropFirst(2)
         }
-        (activity, instance) = (String(decoding: name, as: UTF8.self), Int64(fields[1]))
-        (self.generation, isOnChannel) = (generation, fields[3] == "channel")
+        activity = String(decoding: name, as: UTF8.self)
+        instance = Int64(fields[1])
+        self.generation = generation
+        isOnChannel = fields[3] == "channel"
         let time: [Substring] = parts.dropLast().last?.split(separator: "=") ?? []
         sentAt = time.count == 2 && time[0] == "carillon_sent_at_ms" ? Int64(time[1]) : nil
     }

@@ -44,7 +44,8 @@ struct IPhoneKit {
         environment = world.rules.environment.rawValue
         awakeUntil = now + Self.awakeMilliseconds
         var profile = PhoneProfile()
-        (profile.keepsLastLowPriority, profile.hasStartBudget) = (true, true)
+        profile.keepsLastLowPriority = true
+        profile.hasStartBudget = true
         try world.setProfile(profile, device: device, now: now)
         try change.apply(to: device, in: &world, now: now)
         if world.device(device)?.profile.supportsPushToStart == true {

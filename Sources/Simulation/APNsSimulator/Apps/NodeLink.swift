@@ -40,7 +40,8 @@ struct NodeLink: Sendable {
             guard url.hasPrefix("http://") || url.hasPrefix("https://") else {
                 throw Fault(.simulatorCommand, "must be http://HOST:PORT or https://HOST", at: "url")
             }
-            (urls, credential) = ([url.hasSuffix("/") ? String(url.dropLast()) : url], given ?? .anonymous)
+            urls = [url.hasSuffix("/") ? String(url.dropLast()) : url]
+            credential = given ?? .anonymous
         case (nil, .direct(let urls, let file)?):
             self.urls = urls
             // The path is not shown, because a secret may have been written in its place.

@@ -15,6 +15,8 @@ package struct PhoneApp: Sendable {
     package var route: Route?
 
     package init(name: String, bundleID: String, servesAndroid: Bool) {
-        (self.name, self.bundleID, self.servesAndroid) = (name, bundleID, servesAndroid)
+        self.name = name
+        self.bundleID = bundleID
+        self.servesAndroid = servesAndroid
     }
 }

@@ -62,7 +62,9 @@ public struct KnownChannel: Sendable, Hashable {
 
     /// Makes one.
     public init(id: String, bundleID: String, policy: StoragePolicy) {
-        (self.id, self.bundleID, self.policy) = (id, bundleID, policy)
+        self.id = id
+        self.bundleID = bundleID
+        self.policy = policy
     }
 }
 

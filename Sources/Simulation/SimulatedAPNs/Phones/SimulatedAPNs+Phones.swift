@@ -135,7 +135,8 @@ extension SimulatedAPNs {
 
     /// Charges a start to the phone's budget. Returns false if the phone drops it.
     mutating func admitStart(on device: Int, _ now: Int64) -> Bool {
-        let (profile, phones) = (devices[device].profile, rules.phones)
+        let profile = devices[device].profile
+        let phones = rules.phones
         guard profile.activitiesEnabled, profile.supportsPushToStart else { return false }
         guard phones.isRealistic || profile.hasStartBudget else { return true }
         if phones.spend(&devices[device].startBudget, size: phones.startBudget, now: now) { return true }
@@ -148,7 +149,8 @@ extension SimulatedAPNs {
         guard rules.phones.isRealistic, message.event == .update, !message.timing.isLowPriority,
             !activities[index].hasEnded(by: now)
         else { return true }
-        let (device, phones) = (activities[index].device, rules.phones)
+        let device = activities[index].device
+        let phones = rules.phones
         let size = devices[device].profile.frequentUpdates ? phones.updateBudget : phones.reducedUpdateBudget
         if phones.spend(&devices[device].updateBudget, size: size, now: now) { return true }
         counters.overBudget += 1

@@ -82,7 +82,8 @@ extension SimulatedAPNs {
                 counters.missedOffline += 1
                 return
             }
-            let (message, device) = (delivery.message, activities[index].device)
+            let message = delivery.message
+            let device = activities[index].device
             if delivery.isDisplaceable, let last = devices[device].lastLowPriority, last.sequence > message.sequence,
                 last.activity != index
             {

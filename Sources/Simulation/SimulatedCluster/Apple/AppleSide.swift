@@ -172,7 +172,8 @@ struct AppleSide: Sendable {
             guard !excused.contains(index), let report = apns.report(ofActivity: index), report.channelID != nil,
                 report.history.count > 1
             else { return false }
-            let (first, second) = (report.history[0], report.history[1])
+            let first = report.history[0]
+            let second = report.history[1]
             return first.event == .start && second.isStepBack && second.timestampSeconds == first.timestampSeconds
         }
         return found.map { excused.insert($0).inserted } ?? false

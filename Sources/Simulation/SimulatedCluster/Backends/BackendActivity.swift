@@ -69,11 +69,15 @@ final class BackendActivity {
 
     // MARK: Repairs
 
-    func sufferLoss() { (awaitsRecovery, isDamaged) = (true, true) }
+    func sufferLoss() {
+        awaitsRecovery = true
+        isDamaged = true
+    }
 
     func repairLoss() {
         guard context.requests.isIdle else { return }
-        (awaitsRecovery, repair) = (false, Repair(.forget, context))
+        awaitsRecovery = false
+        repair = Repair(.forget, context)
     }
 
     private func beginRepairIfDue(_ dice: inout Dice) {
@@ -88,7 +92,8 @@ final class BackendActivity {
         if kind == .reset || kind == .removal {
             interruptions.recordReset(of: openRuns, removesCards: kind == .removal)
         }
-        (repair, nextRepairAt) = (Repair(kind, context), nil)
+        repair = Repair(kind, context)
+        nextRepairAt = nil
     }
 
     private func carryOn(_ repair: Repair, _ dice: inout Dice) {

@@ -23,7 +23,9 @@ final class BackendAndroid {
     private var arriving: [(at: Int64, screen: Int, data: [String: String])] = []
 
     init(_ place: Int, of activities: [BackendActivity], use: FeatureUse, client: StoryClient) {
-        (self.place, self.use, self.client) = (place, use, client)
+        self.place = place
+        self.use = use
+        self.client = client
         user = activities[0].context.user(place)
         token = "fcm-token-of:\(user)"
         screens = activities.map { Screen(activity: $0) }

@@ -30,8 +30,12 @@ final class BackendPhone {
         _ place: Int, _ kind: PhoneKind, of followed: [BackendActivity], use: FeatureUse, client: StoryClient,
         apple: inout AppleSide
     ) {
-        (self.place, self.kind, self.use, requests) = (place, kind, use, RequestGroup(client: client))
-        (user, startToken) = (followed[0].context.user(place), apple.issueDeviceTokens().start)
+        self.place = place
+        self.kind = kind
+        self.use = use
+        requests = RequestGroup(client: client)
+        user = followed[0].context.user(place)
+        startToken = apple.issueDeviceTokens().start
         activities = followed.map { PhoneCards(of: $0, place: place) }
         for own in activities where !own.activity.style.publishesEvents {
             let source: BackendStyle.Cards = own.activity.style.cards
@@ -115,7 +119,8 @@ final class BackendPhone {
             }
             let isGivenUp: Bool = card.origin == nil && card.number == nil && own.isLeftWaiting(card)
             guard isForgotten || isGivenUp || isRenewed && (card.isOnChannel || kind.app == .kit) else { continue }
-            (card.hasEnded, card.isRemoved) = (true, true)
+            card.hasEnded = true
+            card.isRemoved = true
             if isForgotten, listedAt != nil { needsList = true }
         }
     }
@@ -156,7 +161,8 @@ final class BackendPhone {
     }
 
     private func listCards() {
-        (needsList, listedAt) = (false, requests.now)
+        needsList = false
+        listedAt = requests.now
         let list: [String] = activities.compactMap { own in
             guard let card = own.running.last ?? own.cards.last, card.run >= own.activity.firstRun else { return nil }
             let status: String = card.isRemoved ? "removed" : card.hasEnded ? "ended" : "running"
@@ -211,7 +217,8 @@ final class BackendPhone {
         guard let target = activity.context.target(instance: label?.instance), let token = PushToken(card.address)
         else { return false }
         var registration = Registration(target: target, token: token, user: user, device: "d")
-        (registration.generation, registration.run) = (label?.generation, run)
+        registration.generation = label?.generation
+        registration.run = run
         card.binding = label != nil && card.origin != nil ? .instance : run.isEmpty ? .none : .run
         card.isTokenLate = card.origin != nil && card.run < activity.caller.openedRun
         send(registration, of: card, in: activity)
@@ -219,7 +226,8 @@ final class BackendPhone {
     }
 
     private func send(_ registration: Registration, of card: PhoneCards.Card, in activity: BackendActivity) {
-        var (registration, attempts): (Registration, Int) = (registration, 0)
+        var registration: Registration = registration
+        var attempts: Int = 0
         isRegisteringToken = true
         activity.context.requests.send(expecting: registration.run.isEmpty ? [.ended] : [.upgradeIncomplete]) {
             attempts += 1
@@ -232,7 +240,9 @@ final class BackendPhone {
             // The upgrade is not complete, so the token is registered again without its run.
             case .nack where !registration.run.isEmpty:
                 return _ = registerToken(of: card, in: activity, namesRun: false)
-            case .nack: (card.hasEnded, card.isRemoved) = (true, true)
+            case .nack:
+                card.hasEnded = true
+                card.isRemoved = true
             case .registered(let result) where !registration.run.isEmpty:
                 card.awaitsRun = result.awaitsRun
                 if result.awaitsRun { untimelyTokens.early += 1 }

@@ -39,7 +39,8 @@ struct CallLedger {
         -> String?
     {
         guard let report = ack.put else { return "has an ack without a result" }
-        let (reading, result): (Feed.Reading, PutReport.Result) = (call.reading, report.result)
+        let reading: Feed.Reading = call.reading
+        let result: PutReport.Result = report.result
         let text: String = "is \(result.rawValue) by state \(reading.number) of run \(reading.run)"
         results[result, default: 0] += 1
         revision = max(revision, call.revision)

@@ -21,7 +21,9 @@ final class Eraser {
     private let requests: RequestGroup
 
     init(_ phone: BackendPhone, at dueAt: Int64, use: FeatureUse, client: StoryClient) {
-        (self.phone, self.dueAt, self.use) = (phone, dueAt, use)
+        self.phone = phone
+        self.dueAt = dueAt
+        self.use = use
         requests = RequestGroup(client: client)
     }
 

@@ -56,7 +56,8 @@ final class EventCaller: BackendCaller {
     private func publish(_ kind: EventKind, _ reading: Feed.Reading, alerts: Bool, opens: Bool = false) {
         guard var request = request(kind, reading, alerts: alerts, opens: opens) else { return }
         let number: Int = count
-        (isBusy, sentAt) = (true, context.requests.now)
+        isBusy = true
+        sentAt = context.requests.now
         context.requests.send(expecting: [.ended]) { sequence in
             request.sequence = sequence
             return .publish(request)
@@ -72,7 +73,8 @@ final class EventCaller: BackendCaller {
             context.recordAck(ofCallSentAt: sentAt)
             if kind == .start { instancesByStart[number] = ack.instance }
             instance = kind == .end ? nil : ack.instance
-            (openedRun, acknowledgedNumber) = (reading.run, reading.number)
+            openedRun = reading.run
+            acknowledgedNumber = reading.number
         }
     }
 

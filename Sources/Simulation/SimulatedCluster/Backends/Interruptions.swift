@@ -20,7 +20,10 @@ final class Interruptions {
     private let endsWhenIdle: Bool
     private let client: StoryClient
 
-    init(endsWhenIdle: Bool, client: StoryClient) { (self.endsWhenIdle, self.client) = (endsWhenIdle, client) }
+    init(endsWhenIdle: Bool, client: StoryClient) {
+        self.endsWhenIdle = endsWhenIdle
+        self.client = client
+    }
 
     var wasReset: Bool { !resetRuns.isEmpty }
 

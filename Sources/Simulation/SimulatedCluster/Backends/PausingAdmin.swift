@@ -17,20 +17,26 @@ final class PausingAdmin {
     private let until: Int64
 
     init(seed: UInt64, until: Int64, client: StoryClient) {
-        (self.until, self.client, dice) = (until, client, Dice(seed: seed ^ 0x1f83_d9ab_fb41_bd6b))
+        self.until = until
+        self.client = client
+        dice = Dice(seed: seed ^ 0x1f83_d9ab_fb41_bd6b)
         nextAt = dice.between(3_000, 12_000)
     }
 
     func step() {
         let pauses: Bool = pausedAt == nil
         guard client.now >= nextAt, !pauses || client.now < until else { return }
-        (pausedAt, nextAt) = (nil, .max)
+        pausedAt = nil
+        nextAt = .max
         client.send(isAdmin: true) { sequence in
             var request = PlacementRequest(pauses ? .pauseApp : .resumeApp, app: Story.app)
             request.sequence = sequence
             return .placement(request)
         } completion: { [unowned self] _ in
-            if pauses { (pausedAt, pauseCount) = (client.now, pauseCount + 1) }
+            if pauses {
+                pausedAt = client.now
+                pauseCount = pauseCount + 1
+            }
             nextAt = min(until, client.now + dice.between(1_000, 20_000))
         }
     }

@@ -44,8 +44,12 @@ final class PhoneCards {
         let isOnChannel: Bool
 
         init(address: String, isOnChannel: Bool, origin: Origin?, run: Int, startedAt: Int64) {
-            (self.address, self.isOnChannel, needsRegistration) = (address, isOnChannel, !isOnChannel)
-            (self.origin, self.run, self.startedAt) = (origin, run, startedAt)
+            self.address = address
+            self.isOnChannel = isOnChannel
+            needsRegistration = !isOnChannel
+            self.origin = origin
+            self.run = run
+            self.startedAt = startedAt
         }
     }
 
@@ -74,7 +78,8 @@ final class PhoneCards {
     private let place: Int
 
     init(of activity: BackendActivity, place: Int) {
-        (self.activity, self.place) = (activity, place)
+        self.activity = activity
+        self.place = place
         subject = "\(activity.name) for \(activity.context.user(place))"
     }
 
@@ -112,7 +117,8 @@ final class PhoneCards {
         let card = Card(
             address: address, isOnChannel: push.channel != nil,
             origin: Origin(run: reading.run, label: label, start: push.startNumber), run: reading.run, startedAt: now)
-        (card.number, card.timestamp) = (reading.number, push.timestamp)
+        card.number = reading.number
+        card.timestamp = push.timestamp
         if card.isOnChannel { card.binding = .instance }
         cards.append(card)
         unansweredOffers[reading.run] = nil
@@ -154,7 +160,9 @@ final class PhoneCards {
             if let reading, isPromised(reading), let text = problem(with: reading, on: card) {
                 return text
             }
-            (card.timestamp, card.hasEnded, card.number) = (push.timestamp, push.isEnd, push.number ?? card.number)
+            card.timestamp = push.timestamp
+            card.hasEnded = push.isEnd
+            card.number = push.number ?? card.number
         }
         guard !reached.isEmpty, let reading, isPromised(reading) else { return nil }
         if push.isEnd, !push.isRemoval, !reading.isEnd, features.contains(.idleEnds) {
@@ -219,7 +227,8 @@ final class PhoneCards {
         guard let latest = activity.feed.readings.last else { return "has not begun" }
         let shown: [Card] = withoutPredecessors(
             running.filter { $0.number != nil && !isLeftWaiting($0) && !(latest.isEnd && awaitsNextRun($0)) })
-        let (states, wanted): ([Int], [Int]) = (shown.compactMap(\.number), isOwed ? [latest.number] : [])
+        let states: [Int] = shown.compactMap(\.number)
+        let wanted: [Int] = isOwed ? [latest.number] : []
         guard states != wanted else { return nil }
         if shown.isEmpty, mayLackCard(of: latest.run, mayHaveLostStarts: mayHaveLostStarts) { return nil }
         if Set(states) == Set(wanted), shown.count(where: { !$0.mayBeSurplus }) <= 1 { return nil }

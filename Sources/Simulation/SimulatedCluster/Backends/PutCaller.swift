@@ -53,7 +53,8 @@ final class PutCaller: BackendCaller {
         let sentAt: Int64 = context.requests.now
         ledger.recordSending(call)
         context.requests.send(expecting: call.reading.isEnd ? [] : [.ended, .superseded]) { [unowned self] sequence in
-            (request.sequence, floor) = (sequence, ledger.revision)
+            request.sequence = sequence
+            floor = ledger.revision
             return .publish(request)
         } completion: { [unowned self] response in
             replicas[replica].complete(call)

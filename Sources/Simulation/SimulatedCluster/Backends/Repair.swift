@@ -26,7 +26,10 @@ final class Repair {
     private var phase: Phase = .stopping
     private let context: CallerContext
 
-    init(_ kind: Kind, _ context: CallerContext) { (self.kind, self.context) = (kind, context) }
+    init(_ kind: Kind, _ context: CallerContext) {
+        self.kind = kind
+        self.context = context
+    }
 
     /// Takes the next step, and returns whether the backend may start again.
     func step(_ caller: any BackendCaller, _ feed: Feed) -> Bool {
@@ -52,7 +55,11 @@ final class Repair {
                 ? .forget(Forget(sequence: $0, target: target))
                 : .devices(DeviceRequest(sequence: $0, app: Story.app, .operate(target, reset)))
         } completion: { [unowned self] response in
-            if case .nack = response { return (kind, phase) = (.forget, .stopping) }
+            if case .nack = response {
+                kind = .forget
+                phase = .stopping
+                return
+            }
             context.use.record(kind == .forget ? .forget : .resets)
         }
     }

@@ -18,7 +18,8 @@ final class ChannelLives {
     }
 
     init(seed: UInt64, chaosMilliseconds: Int64, client: StoryClient, apple: inout AppleSide) {
-        (dice, changesUntil) = (Dice(seed: seed ^ 0x7137_4491_23ef_65cd), chaosMilliseconds)
+        dice = Dice(seed: seed ^ 0x7137_4491_23ef_65cd)
+        changesUntil = chaosMilliseconds
         topics = (0..<Self.topicCount).map { TopicRuns($0, client: client, apple: &apple) }
         channels = (Self.topicCount..<Story.activityCount).compactMap {
             OwnChannel($0, makesChannels: Self.makesChannels(seed: seed), client: client)

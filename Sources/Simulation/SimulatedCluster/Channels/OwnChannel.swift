@@ -39,7 +39,10 @@ final class OwnChannel {
 
     init?(_ index: Int, makesChannels: Bool, client: StoryClient) {
         guard let target = Target(app: Story.app, kind: .channel, name: StoryActivity.name(index)) else { return nil }
-        (self.target, self.index, self.makesChannels, self.client) = (target, index, makesChannels, client)
+        self.target = target
+        self.index = index
+        self.makesChannels = makesChannels
+        self.client = client
     }
 
     /// Makes the next call, if it is time for one, and returns it.
@@ -80,7 +83,9 @@ final class OwnChannel {
     private func message(for call: Call, sequence: Int64) -> ProducerMessage? {
         var request = ChannelRequest(sequence: sequence, action: .show, app: Story.app, channel: target.name.name)
         switch call {
-        case .create(let policy): (request.action, request.storage) = (.create, policy)
+        case .create(let policy):
+            request.action = .create
+            request.storage = policy
         case .show: break
         case .delete: request.action = .delete
         case .publish(let kind):

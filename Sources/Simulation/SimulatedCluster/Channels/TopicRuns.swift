@@ -20,7 +20,8 @@ final class TopicRuns {
 
     /// The first topic has enough followers to be split, in the seeds that split audiences.
     init(_ index: Int, client: StoryClient, apple: inout AppleSide) {
-        (self.index, self.client) = (index, client)
+        self.index = index
+        self.client = client
         var lines = JSONLines()
         for place in 0..<(index == 0 ? 8 : 1) {
             let follower = DeviceRegistration(
@@ -76,7 +77,8 @@ final class TopicRuns {
         client.send(isAdmin: true, expecting: [.ended, .upgradeIncomplete]) {
             .devices(DeviceRequest(sequence: $0, app: Story.app, .operate(target, operation)))
         } completion: { [unowned self] _ in
-            (readyAt, repairs) = (client.now + pause, repairs + 1)
+            readyAt = client.now + pause
+            repairs = repairs + 1
         }
     }
 

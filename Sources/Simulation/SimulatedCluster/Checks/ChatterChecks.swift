@@ -8,7 +8,10 @@ struct ChatterChecks {
     private var counts: [Int: Int] = [:]
 
     mutating func sent(by node: Int, at time: Int64) -> Checks.Problem? {
-        if time / 1000 != second { (second, counts) = (time / 1000, [:]) }
+        if time / 1000 != second {
+            second = time / 1000
+            counts = [:]
+        }
         counts[node, default: 0] += 1
         guard counts[node] == Self.perSecondMax else { return nil }
         return (.nodesFallSilent, "it has sent \(Self.perSecondMax) control messages within a second")

@@ -115,7 +115,8 @@ struct PlacementChecks: Sendable {
             twoZonesUntil >= time - Self.graceMilliseconds && state.zones(of: Array(state.members.keys)).count > 2
         let widened: Int = lacksZone && wanted > 1 ? wanted + wanted % 2 : wanted
         for (at, shard) in shards.enumerated() {
-            let (before, now) = (entries[at], state.placement[shard])
+            let before = entries[at]
+            let now = state.placement[shard]
             guard before != now else { continue }
             entries[at] = now
             guard before.epoch > 0 else { continue }

@@ -21,7 +21,8 @@ struct Spending: Sendable {
     private static let overdraft = 2
 
     init(from: Int64 = 0, budgets: AdmissionSettings = AdmissionSettings()) {
-        (self.from, self.budgets) = (from, budgets)
+        self.from = from
+        self.budgets = budgets
     }
 
     /// Counts released requests and checks them against the budgets. A delay between debit and release only lowers the
@@ -48,7 +49,8 @@ struct Spending: Sendable {
 
     /// Counts a request that leaves the node, whatever caused it, and checks `per_second`.
     mutating func sent(app: UInt16, at bootMilliseconds: Int64) -> Checks.Problem? {
-        let (sum, most) = (requests[app, default: 0] + 1, allowed(budgets.app(app), bootMilliseconds))
+        let sum = requests[app, default: 0] + 1
+        let most = allowed(budgets.app(app), bootMilliseconds)
         requests[app] = sum
         guard sum > most else { return nil }
         return (.budgetsHold, "it has sent \(sum) requests of app \(app), whose budget allows \(most)")

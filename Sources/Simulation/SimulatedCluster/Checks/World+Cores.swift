@@ -23,7 +23,8 @@ extension World {
                 return fail(.coordinatorReturns, node, "there is no coordinator that all know")
             }
             // The mark of each data directory is renewed every minute: such entries may be on their way.
-            let (applied, other) = (Int64(node.core.stateIndex), Int64(first.core.stateIndex))
+            let applied = Int64(node.core.stateIndex)
+            let other = Int64(first.core.stateIndex)
             guard abs(applied - other) <= nodes.count else {
                 return fail(.coordinatorReturns, node, "it has applied \(applied) entries, another \(other)")
             }

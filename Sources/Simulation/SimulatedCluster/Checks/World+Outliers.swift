@@ -13,7 +13,8 @@ extension World {
 
     mutating func checkOutlier() {
         guard let index = outlier(among: nodes.count), let leader else { return }
-        let (node, state): (SimulatedNode, ClusterState) = (nodes[index], leader.core.state)
+        let node: SimulatedNode = nodes[index]
+        let state: ClusterState = leader.core.state
         guard leader.index != index else { return fail(.outliersOwnNothing, node, "it differs, and coordinates") }
         for shard in shards where state.placement[shard].owner == node.id && state.placement[shard].replicas.count > 1 {
             return fail(.outliersOwnNothing, node, "it differs, and owns shard \(shard)")

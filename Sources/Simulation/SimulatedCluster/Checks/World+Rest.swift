@@ -10,7 +10,8 @@ extension World {
     mutating func checkReplicas(of mark: EventMark, _ ack: Acknowledgement, mayBeOld: Bool, _ node: SimulatedNode) {
         // The answer to a repeat may wait for its shard until the name's time is over, and the event's rows are gone.
         if ack.isRepeated, checks.deliveries.isForgotten(mark) { return }
-        let (claimed, epoch) = (ack.replicaCount, ack.version.epoch)
+        let claimed = ack.replicaCount
+        let epoch = ack.version.epoch
         let shard = shardNumber(ofProducer: mark.producer)
         let isLost = scheme.lostShards.contains(shard)
         // A shard that lost too many copies restarts with a single one. The placement in the log may already have a

@@ -8,7 +8,8 @@ internal import Wire
 extension World {
     mutating func checkZoneQuorum(_ item: PlacedShard, by coordinator: SimulatedNode) {
         let state: ClusterState = coordinator.core.state
-        let (before, now): ([NodeID], [NodeID]) = (state.placement[item.shard].replicas, item.entry.replicas)
+        let before: [NodeID] = state.placement[item.shard].replicas
+        let now: [NodeID] = item.entry.replicas
         // Smaller sets fill a vacancy wherever they can.
         guard before.count > 2, now.contains(where: { !before.contains($0) }), !scheme.lostShards.contains(item.shard)
         else { return }

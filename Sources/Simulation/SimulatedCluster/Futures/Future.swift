@@ -34,8 +34,13 @@ final class Future {
     var alerted: Set<String> = []
 
     init(_ number: Int, of activity: Int, id: String, carrier: Int, users: [String] = [], sentAt: Int64, dueAt: Int64) {
-        (self.number, self.activity, self.id, self.carrier) = (number, activity, id, carrier)
-        (self.users, self.sentAt, self.dueAt) = (users, sentAt, dueAt)
+        self.number = number
+        self.activity = activity
+        self.id = id
+        self.carrier = carrier
+        self.users = users
+        self.sentAt = sentAt
+        self.dueAt = dueAt
     }
 
     var isStart: Bool { !users.isEmpty }

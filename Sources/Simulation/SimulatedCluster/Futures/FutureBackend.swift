@@ -31,7 +31,11 @@ final class FutureBackend {
     private let ledger: FutureLedger
 
     init(_ index: Int, _ kind: Kind, phones: Int, client: StoryClient, ledger: FutureLedger, apple: inout AppleSide) {
-        (self.index, self.kind, self.client, self.ledger, lastNumber) = (index, kind, client, ledger, index * 10_000)
+        self.index = index
+        self.kind = kind
+        self.client = client
+        self.ledger = ledger
+        lastNumber = index * 10_000
         for number in 0..<phones {
             let token: String =
                 startsPhones ? apple.issueDeviceTokens().start : apple.issueUpdateToken(now: SimulatedClock.start)
@@ -69,7 +73,9 @@ final class FutureBackend {
 
     /// Publishes a lost start again with its old ID.
     func republish(_ future: Future) {
-        (future.dueAt, future.isReportedLost, future.awaitsRevival) = (now + 3_000, false, false)
+        future.dueAt = now + 3_000
+        future.isReportedLost = false
+        future.awaitsRevival = false
         publishStart(future)
     }
 
@@ -88,8 +94,11 @@ final class FutureBackend {
     }
 
     private func publishTimeline(replacing open: [Future], _ dice: inout Dice) {
-        let (carrier, count): (Int, Int) = (takeNumber(), 1 + dice.below(4))
-        var (entries, futures, time): ([TimelineEntry], [Future], Int64) = ([], [], now)
+        let carrier: Int = takeNumber()
+        let count: Int = 1 + dice.below(4)
+        var entries: [TimelineEntry] = []
+        var futures: [Future] = []
+        var time: Int64 = now
         for place in 1...count {
             time += dice.between(1_000, 6_000)
             let future = Future(
@@ -151,7 +160,8 @@ final class FutureBackend {
         guard startCount < (kind == .topicStart ? 1 : users.count), kind == .userStarts || now >= endsFrom else {
             return
         }
-        let (number, names): (Int, [String]) = (takeNumber(), users.map(\.name))
+        let number: Int = takeNumber()
+        let names: [String] = users.map(\.name)
         let future = Future(
             number, of: index, id: "e\(number)", carrier: number,
             users: kind == .topicStart ? names : [names[startCount]], sentAt: now,
@@ -176,7 +186,8 @@ final class FutureBackend {
         let operation: ActivityOperation =
             time.map { .moveStarts(id, toMilliseconds: SimulatedClock.start + $0) } ?? .cancelStarts(id)
         let sentAt: Int64 = now
-        (future.wasChanged, future.movingTo) = (true, time)
+        future.wasChanged = true
+        future.movingTo = time
         send(expected: [.superseded, .unknownKey]) {
             .devices(DeviceRequest(sequence: $0, app: Story.app, .operate(target, operation)))
         } completion: { [unowned self] isAccepted in
@@ -185,7 +196,10 @@ final class FutureBackend {
                 return
             }
             // An earlier attempt of a refused move may have been accepted.
-            if isAccepted { (future.dueAt, future.movingTo) = (time, nil) }
+            if isAccepted {
+                future.dueAt = time
+                future.movingTo = nil
+            }
         }
     }
 

@@ -45,7 +45,8 @@ final class FutureLedger {
             return "\(plan.id) of \(name) is named, and nobody published it"
         }
         guard isLost else {
-            (future.awaitsRevival, future.isRevivedUnnamed) = (false, false)
+            future.awaitsRevival = false
+            future.isRevivedUnnamed = false
             return nil
         }
         future.isReportedLost = true

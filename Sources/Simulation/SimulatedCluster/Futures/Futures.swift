@@ -27,7 +27,8 @@ final class Futures {
     func step() { for backend in backends { backend.step(&dice) } }
 
     func prepareForOutage(at time: Int64) {
-        (backends[3].endsFrom, backends[7].endsFrom) = (time, time)
+        backends[3].endsFrom = time
+        backends[7].endsFrom = time
         for backend in backends { backend.stepNow(&dice) }
     }
 
@@ -53,9 +54,11 @@ final class Futures {
     func returnToBackup(from time: Int64) {
         for future in ledger.futures {
             if future.sentAt > time {
-                (future.isExcused, future.replacement) = (true, nil)
+                future.isExcused = true
+                future.replacement = nil
             } else if future.replacement?.sentAt ?? .min > time {
-                (future.replacement, future.awaitsRevival) = (nil, true)
+                future.replacement = nil
+                future.awaitsRevival = true
             }
         }
     }

@@ -30,7 +30,8 @@ extension World {
         story.isPaused = true
         awaitCalm(story)
         let last: Int64 = futures.ledger.futures.map { max($0.dueAt, $0.movingTo ?? 0) }.max() ?? 0
-        (options.chaosMilliseconds, options.restMilliseconds) = (time, max(0, last - time) + 12_000)
+        options.chaosMilliseconds = time
+        options.restMilliseconds = max(0, last - time) + 12_000
     }
 
     mutating func checkAtRest(_ futures: Futures) {
@@ -82,7 +83,8 @@ extension World {
         }
         destroyReplicas(of: leader.core.owner.shard(of: key), in: leader.core.state.placement)
         noteOutage(of: scheme.lostShards, futures)
-        (options.chaosMilliseconds, options.restMilliseconds) = (time, 120_000)
+        options.chaosMilliseconds = time
+        options.restMilliseconds = 120_000
         plan(.operatorLooks, after: scheme.dice.between(4_000, 10_000))
         advance(to: time + 4_000)
         awaitCalm(story)

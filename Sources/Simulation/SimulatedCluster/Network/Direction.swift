@@ -89,7 +89,9 @@ struct Direction: Sendable {
     mutating func mend(in weather: NetworkWeather, now: Int64, dice: inout Dice) -> [(Int64, Parcel)] {
         bytesMax = nil
         guard let since = heldSince else { return [] }
-        (cutSince, dataCutSince, stuckSince) = (nil, nil, nil)
+        cutSince = nil
+        dataCutSince = nil
+        stuckSince = nil
         guard now - since < SimulatedNetwork.breaksAfterMilliseconds else {
             dropHeld()
             reset(now: now, dice: &dice)

@@ -7,7 +7,8 @@ struct ProducerLines: Sendable {
     /// The default limits of a producer. Those of the gateway and of HTTP do not apply here.
     private static let limits: ListenerLimits = {
         var caller = CallerLimits.unlimited
-        (caller.sessions, caller.requestsPerSecond) = (64, 50_000)
+        caller.sessions = 64
+        caller.requestsPerSecond = 50_000
         return ListenerLimits(caller: caller, connectionsPerMinute: 60, httpRequests: 256, waitingBytes: 64 << 20)
     }()
 
@@ -55,7 +56,8 @@ struct ProducerLines: Sendable {
     /// Says what the tracker still holds against a producer some seconds after `now`, beyond its open connection.
     func leak(of producer: Int, now: Int64) -> String? {
         var later = self
-        let (user, then) = (Seat.user(producer), now + 3_000)
+        let user = Seat.user(producer)
+        let then = now + 3_000
         later.look(now: then)
         let counted = later.quotaTracker.reports.first { $0.name == user }?.connections ?? 0
         let silent = later.quotaTracker.silentCount(of: user, as: Seat.credential(producer))

@@ -81,7 +81,9 @@ struct Seat: Sendable {
         var core = OwnerSettings(apps: apps)
         core.mutant = mutant
         if let splitThreshold {
-            (core.partitions.threshold, core.partitions.countMin, core.partitions.ownersMin) = (splitThreshold, 4, 1)
+            core.partitions.threshold = splitThreshold
+            core.partitions.countMin = 4
+            core.partitions.ownersMin = 1
             core.subscribersPerTurn = splitThreshold
         }
         var settings = NodeCoreSettings(
@@ -98,17 +100,23 @@ struct Seat: Sendable {
         settings.shards.mutant = mutant
         settings.shards.digestMilliseconds = 10_000
         if hasSmallPieces {
-            (settings.shards.chunkBytes, settings.shards.messageBytes) = (300, 200)
-            (settings.shards.longTransferChunks, settings.shards.rowsScannedPerChunk) = (2, 32)
+            settings.shards.chunkBytes = 300
+            settings.shards.messageBytes = 200
+            settings.shards.longTransferChunks = 2
+            settings.shards.rowsScannedPerChunk = 32
             settings.shards.rowsMergedPerTurn = 16
             settings.core.resendingKeysMax = 1
         }
-        if !isPatient { (settings.coordinator.lateLeasesMax, settings.shards.longTransferChunks) = (0, 1 << 20) }
+        if !isPatient {
+            settings.coordinator.lateLeasesMax = 0
+            settings.shards.longTransferChunks = 1 << 20
+        }
         settings.logEntriesKept = 64
         settings.outline = SettingsOutline(["app.shop.bundle_id": isOutlier ? "wrong" : "right"])
         settings.adoptedRowsPerTurn = 8
         settings.adoptedTokensPerTurn = 2
-        (settings.mutant, settings.isRestored) = (mutant, isRestored)
+        settings.mutant = mutant
+        settings.isRestored = isRestored
         adjustToPlan(&settings)
         if let features = scenario.features { apply(features, to: &settings) }
         return settings
@@ -125,13 +133,16 @@ struct Seat: Sendable {
             settings.coordinator.flapMilliseconds = 1_500
             settings.coordinator.brakeMilliseconds = 500
         case .disks: settings.markMilliseconds = Self.markMilliseconds
-        case .budgets: (settings.admission, settings.ceilings) = (Self.tightBudgets, Self.tightCeilings)
+        case .budgets:
+            settings.admission = Self.tightBudgets
+            settings.ceilings = Self.tightCeilings
         case .limits: tightenLimits(&settings.core)
         case .memory: settings.core.activityKeepMilliseconds = World.keepMilliseconds
         case .futures, .polling: break
         case .channels:
             settings.core.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 0)
-            (settings.core.androidApps, settings.core.startsPerDeviceHourMax) = ([0], 1_000)
+            settings.core.androidApps = [0]
+            settings.core.startsPerDeviceHourMax = 1_000
         case _ where plan.isStory:
             settings.core.cardPolicies[0] = CardPolicy(
                 renewAfterMilliseconds: renews ? Story.renewalMilliseconds : plan == .transfer ? 27_000_000 : 0)

@@ -100,7 +100,8 @@ final class SimulatedNode {
 
     /// Whether its lease would be over, had a step of the wall clock not hidden a pause.
     func overstaysUnawares(at time: Int64) -> Bool {
-        let (until, boot) = (lease.untilBootMilliseconds, now(time).boot)
+        let until = lease.untilBootMilliseconds
+        let boot = now(time).boot
         return until > boot && hiddenPause.explains(until - boot, at: time)
     }
 
@@ -114,7 +115,8 @@ final class SimulatedNode {
         clock.wake(at: time)
         let now = now(time)
         pipeline = seat.makePipeline(random: dice.next(), producers: producers)
-        (mailboxCapacity, offerChecks) = (seat.mailboxCapacity, OfferChecks())
+        mailboxCapacity = seat.mailboxCapacity
+        offerChecks = OfferChecks()
         let budgets = core.settings.admission
         loop = SendingLoop(seed: dice.next(), now: now, mutant: seat.mutant, budgets: budgets)
         if seat.scenario.isStory {
@@ -131,7 +133,8 @@ final class SimulatedNode {
         lease = SendingLease(untilBootMilliseconds: .distantPast)
         reach = .idle
         spending = Spending(from: now.boot.milliseconds, budgets: budgets)
-        (connections, partitions) = ([:], [:])
+        connections = [:]
+        partitions = [:]
         managed = 1
     }
 
@@ -148,7 +151,9 @@ final class SimulatedNode {
     func crash() {
         isUp = false
         disk.crash()
-        (inbox, mail, queuedOffers) = (CoreInbox(), [], 0)
+        inbox = CoreInbox()
+        mail = []
+        queuedOffers = 0
         forgetTurns()
     }
 
@@ -162,7 +167,8 @@ final class SimulatedNode {
     var restlessTurns: Int { rest.restlessTurns }
 
     func countTurn(isNextDue: Bool) {
-        let (tokens, waiting): (Int, Int) = (core.owner.status.tokenCount, core.owner.status.waitingCount)
+        let tokens: Int = core.owner.status.tokenCount
+        let waiting: Int = core.owner.status.waitingCount
         rest.countTurn(
             isNextDue: isNextDue, tokens: tokens, waiting: waiting, unread: inbox.requests.count,
             unloaded: core.loadBacklog)
@@ -197,7 +203,8 @@ final class SimulatedNode {
     /// Lets the loop read its mailbox and run.
     func runLoop(at time: Int64) {
         let now: Moment = now(time)
-        (mailReadAt, queuedOffers) = (time, 0)
+        mailReadAt = time
+        queuedOffers = 0
         for letter in mail { loop.handle(letter, now: now) }
         mail.removeAll(keepingCapacity: true)
         loop.run(now: now)

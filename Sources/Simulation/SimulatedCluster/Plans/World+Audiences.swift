@@ -8,7 +8,8 @@ internal import Wire
 extension World {
     mutating func addFans(_ producer: Int) {
         let both: [String] = Fan.topics(of: producer)
-        let (red, blue) = ([both[0]], [both[1]])
+        let red = [both[0]]
+        let blue = [both[1]]
         let kinds: [(os: String, topics: [String], isGuest: Bool)] = [
             ("18.2", both, false), ("17.5", both, false), ("26.0", red, false), ("", blue, false),
             ("18.0", blue, false), ("17.2", red, false), ("18.2", both, false), ("18.2", [], true),
@@ -47,7 +48,8 @@ extension World {
 
     mutating func plotAudiences() {
         let fan = fans[scheme.dice.below(fans.count)]
-        let (producer, index) = (producers[fan.device.producer], fan.device.index)
+        let producer = producers[fan.device.producer]
+        let index = fan.device.index
         let instance = producer.instance
         guard fan.requests[.signOut] == nil, producer.acknowledged[instance] != nil else { return }
         if fan.isGuest, fan.requests[.invite(instance: instance)] == nil {

@@ -25,7 +25,8 @@ extension World {
     }
 
     mutating func clockFate(_ node: Int) -> Fate {
-        let (size, length) = (Self.steps[dice.below(Self.steps.count)], dice.between(50, 6_000))
+        let size = Self.steps[dice.below(Self.steps.count)]
+        let length = dice.between(50, 6_000)
         guard dice.chance(perMille: 700) else { return .suspend(node, milliseconds: length) }
         return .stepClock(node, byMilliseconds: dice.chance(perMille: 600) ? size : -size, milliseconds: length)
     }

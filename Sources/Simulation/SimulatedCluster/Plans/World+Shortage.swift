@@ -34,9 +34,11 @@ extension World {
 
     /// I22: no activity is created while a node is known to be full. Records the room that the request finds.
     mutating func applyWithinMemory(_ input: NodeInput, _ node: SimulatedNode, _ now: Moment) {
-        let (owner, isFull): (OwnerCore, Bool) = (node.core.owner, node.core.memory.room.bytes == 0)
+        let owner: OwnerCore = node.core.owner
+        let isFull: Bool = node.core.memory.room.bytes == 0
         let keys: Int = owner.status.keyCount
-        var (isForActivity, mustGoOn) = (false, !isFull)
+        var isForActivity = false
+        var mustGoOn = !isFull
         switch input {
         case .request(.publish(let event)):
             isForActivity = event.key.kind == .activity

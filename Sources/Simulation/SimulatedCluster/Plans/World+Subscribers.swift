@@ -51,7 +51,8 @@ extension World {
     /// the end of an earlier instance, or a state that stands.
     mutating func watch(_ event: SimulatedEvent) {
         guard event.important else { return }
-        let (mark, producer) = (event.mark, producer(of: event.mark))
+        let mark = event.mark
+        let producer = producer(of: event.mark)
         importants[mark.producer] = nil
         // In these plans a token that was registered may not follow any more.
         guard ![.tokens, .memory, .losses].contains(scheme.plan), mark.instance == 1, !producer.startsByPush,
@@ -113,7 +114,8 @@ extension World {
     /// I32: without faults a token is sent an acknowledged event, or a newer one, within some seconds.
     mutating func checkServed(_ phone: Phone, _ number: Int) {
         guard phone.newestTaken < number else { return }
-        let (name, taken) = (phone.producer, phone.newestTaken)
+        let name = phone.producer
+        let taken = phone.newestTaken
         fail(.subscribersAreServed, nil, "a token of name \(name) has \(taken), 4 s after the ack of \(number)")
     }
 }

@@ -19,7 +19,8 @@ extension World {
         let node: SimulatedNode = nodes[former.node]
         trace(node, "gets its former volume back")
         wipe(node)
-        (node.disk, node.outdated) = (former.disk, former.id)
+        node.disk = former.disk
+        node.outdated = former.id
         guard scheme.dice.chance(perMille: 500) else { return }
         let other: Int = (node.index + 1 + scheme.dice.below(nodes.count - 1)) % nodes.count
         inject(.crash(other, downMilliseconds: scheme.dice.between(5_000, 15_000)))

@@ -38,7 +38,10 @@ final class Fan {
     var signedOutPhones: [Phone] = []
 
     init(_ device: StartDevice, osVersion: String, topics: [String], isGuest: Bool) {
-        (self.device, self.osVersion, self.topics, self.isGuest) = (device, osVersion, topics, isGuest)
+        self.device = device
+        self.osVersion = osVersion
+        self.topics = topics
+        self.isGuest = isGuest
     }
 
     var user: String { String(decoding: device.name.user, as: UTF8.self) }
@@ -62,7 +65,8 @@ final class Fan {
     }
 
     func message(_ request: Request, _ sequence: Int64, of producer: Producer) -> ProducerMessage? {
-        let (app, name) = (producer.key.app, String(decoding: device.name.device, as: UTF8.self))
+        let app = producer.key.app
+        let name = String(decoding: device.name.device, as: UTF8.self)
         func target(_ instance: Int) -> Target? {
             Target(app: app, kind: .activity, name: producer.key.name, instance: UInt32(instance))
         }

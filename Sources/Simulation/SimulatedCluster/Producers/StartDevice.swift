@@ -46,13 +46,15 @@ final class StartDevice {
 
     /// Records that the cluster has confirmed the push-to-start token.
     func register(at time: Int64) {
-        (registeredAt, leftAt) = (time, nil)
+        registeredAt = time
+        leftAt = nil
         settle()
     }
 
     /// Records that the cluster has confirmed the removal of the push-to-start token.
     func leave(at time: Int64) {
-        (registeredAt, leftAt) = (nil, time)
+        registeredAt = nil
+        leftAt = time
         settle()
     }
 

@@ -15,9 +15,8 @@ final class FCMLoop: SimulatedSenderIO {
 
     init(seed: UInt64, now: Moment) {
         clocks = now
-        (sender, dice) = (
-            Sender(lanes: .fcm(lanesMax: 4_096), timeoutMilliseconds: 10_000, seed: seed), Dice(seed: seed)
-        )
+        sender = Sender(lanes: .fcm(lanesMax: 4_096), timeoutMilliseconds: 10_000, seed: seed)
+        dice = Dice(seed: seed)
         sender.addApp(0, pool: PoolSettings(), broadcastsApart: false, now: now)
     }
 

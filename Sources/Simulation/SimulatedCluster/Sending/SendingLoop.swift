@@ -47,10 +47,13 @@ final class SendingLoop: SimulatedSenderIO {
         shrinksAudiences = mutant == nil && seed.isMultiple(of: 4)
         if shrinksAudiences { pool.bulkWindowMin = 1 }
         if mutant == .sickConnectionKept {
-            (pool.failuresMax, pool.failingMilliseconds, pool.lateAfterMilliseconds) = (1 << 40, 1 << 40, 1 << 40)
+            pool.failuresMax = 1 << 40
+            pool.failingMilliseconds = 1 << 40
+            pool.lateAfterMilliseconds = 1 << 40
         }
         sender = Sender(lanes: lanes, timeoutMilliseconds: Sender.usualTimeoutMilliseconds, seed: seed)
-        (budget, self.seed) = (UnlockedSendBudget(budgets), seed)
+        budget = UnlockedSendBudget(budgets)
+        self.seed = seed
         sender.charge(to: budget, loop: 0)
         for app in Seat.apps.indices { sender.addApp(UInt16(app), pool: pool, broadcastsApart: false, now: now) }
         ignoresLease = mutant == .sendWithoutLease

@@ -29,7 +29,8 @@ struct BackupChecks {
 
     /// Compares the exports of the old and the new cluster, apart from the progress of delivery.
     func problem(withImportOf old: [JSONValue], exportedAgain new: [JSONValue], resumes: Bool) -> String? {
-        let (before, after) = (Set(Self.lasting(old).map(Self.essence)), Set(Self.lasting(new).map(Self.essence)))
+        let before = Set(Self.lasting(old).map(Self.essence))
+        let after = Set(Self.lasting(new).map(Self.essence))
         if let lost = before.subtracting(after).min() { return "the import has lost \(lost)" }
         // A resumed activity renews its cards at once, and a muted one may be the first to need the muted channel.
         let muted: [JSONValue] = new.filter { resumes && $0["channel"]?.string?.hasSuffix("/muted") == true }

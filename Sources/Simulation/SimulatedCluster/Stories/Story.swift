@@ -41,7 +41,9 @@ final class Story {
     private var dice: Dice
 
     init(_ plan: NemesisPlan, seed: UInt64, chaosMilliseconds chaos: Int64, apple: inout AppleSide) {
-        (self.plan, chaosMilliseconds, dice) = (plan, chaos, Dice(seed: seed ^ 0x3c6e_f372_fe94_f82b))
+        self.plan = plan
+        chaosMilliseconds = chaos
+        dice = Dice(seed: seed ^ 0x3c6e_f372_fe94_f82b)
         backupAt = dice.between(chaos / 5, chaos / 2)
         otherEnvironmentOutage = dice.between(chaos / 8, chaos / 2)..<dice.between(chaos / 2, chaos)
         // Importing an old backup brings back what was dismissed since, so nobody dismisses beside erasures.
@@ -57,7 +59,8 @@ final class Story {
                     user: "person-" + String(index, radix: 16), role, osVersion: version, apple: &apple, client: client)
             )
         }
-        let (followers, listed) = (Audience(topics: [Self.topic]), Audience(users: phones.map(\.user)))
+        let followers = Audience(topics: [Self.topic])
+        let listed = Audience(users: phones.map(\.user))
         var casts: [(StoryActivity.Course, Audience)] = [
             (.continues, followers), (.continues, listed), (.continues, Audience(users: [phones[0].user])),
             (.ends, followers), (.isAbandoned, listed),

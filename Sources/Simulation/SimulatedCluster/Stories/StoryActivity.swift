@@ -35,8 +35,11 @@ final class StoryActivity {
     private var nextAt: Int64 = 0
 
     init(index: Int, _ course: Course, at stopsAt: Int64, audience: Audience, client: StoryClient) {
-        (self.index, self.course, self.stopsAt) = (index, course, course == .continues ? .max : stopsAt)
-        (self.audience, self.client) = (audience, client)
+        self.index = index
+        self.course = course
+        self.stopsAt = course == .continues ? .max : stopsAt
+        self.audience = audience
+        self.client = client
     }
 
     static func name(_ index: Int) -> String { "story\(index)" }
@@ -77,7 +80,8 @@ final class StoryActivity {
 
     private func publish(_ number: Int) {
         guard let target = Self.target(index), let id = EventID(bytes: Self.id(number)) else { return }
-        let (event, payload) = (events[number], payload(number))
+        let event = events[number]
+        let payload = payload(number)
         let notBefore: Int64? = number == 0 && dueAt > 0 ? SimulatedClock.start + dueAt + 3_600_000 : nil
         client.send(expected: course == .isAbandoned ? .ended : nil) { [audience] sequence in
             .publish(

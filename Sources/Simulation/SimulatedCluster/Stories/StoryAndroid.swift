@@ -23,8 +23,11 @@ final class StoryAndroid {
     private var actedAt: Int64?
 
     init(_ role: Role, actsAt: Int64, client: StoryClient) {
-        (self.role, self.actsAt, self.client) = (role, actsAt, client)
-        (user, token) = ("droid-\(role)", "first-token-of:\(role)")
+        self.role = role
+        self.actsAt = actsAt
+        self.client = client
+        user = "droid-\(role)"
+        token = "first-token-of:\(role)"
         update(#""fcm_token":"\#(token)","topics":["\#(Story.topic)"]"#) { [unowned self] in isRegistered = true }
     }
 
@@ -58,7 +61,8 @@ final class StoryAndroid {
     func problemAtRest(with activity: StoryActivity) -> String? {
         let alerts: [String] = phone.alerts.filter { $0.activity == activity.name }.map(\.alert)
         if Set(alerts).count < alerts.count { return "has sounded an alert twice" }
-        let (card, settled): (AndroidCard?, Int64) = (card(activity.name), client.now - Story.latencyMilliseconds)
+        let card: AndroidCard? = card(activity.name)
+        let settled: Int64 = client.now - Story.latencyMilliseconds
         let hasEnded: Bool = activity.events.last.map { $0.kind == .end && $0.acknowledgedAt ?? .max < settled } == true
         let hasLeft: Bool = actsAt == .max && (role == .signsOut || role == .dismisses && activity.index == 0)
         guard !activity.audience.topics.isEmpty, !hasEnded, !hasLeft else {

@@ -14,7 +14,8 @@ final class StoryBackup {
 
     /// Begins the export. It skips all but `shards`, because most worlds place only a few.
     init(of shards: [UInt16], client: StoryClient) {
-        (self.client, beganAt) = (client, client.now)
+        self.client = client
+        beganAt = client.now
         export(from: ExportCursor(), Set(shards))
     }
 
@@ -43,7 +44,8 @@ final class StoryBackup {
     func restore(resumes: Bool, opensAudiences: Bool = false) {
         isImporting = true
         var options = ImportOptions()
-        (options.resumes, options.exportedAt) = (resumes, SimulatedClock.start + beganAt)
+        options.resumes = resumes
+        options.exportedAt = SimulatedClock.start + beganAt
         adopt(records(of: "channel")[...]) { [unowned self] in
             restore(records(of: "split", "token", "state", "audience", "start", "activity_channel"), options) {
                 [unowned self] in

@@ -6,7 +6,10 @@ struct StoryChecks {
     var expectsSilence: Bool = false
     var idlePhones = IdlePhoneChecks()
 
-    init(story: Story) { (self.story, lifecycle) = (story, LifecycleChecks(story: story)) }
+    init(story: Story) {
+        self.story = story
+        lifecycle = LifecycleChecks(story: story)
+    }
 
     /// Call it before the phones get the push.
     mutating func problem(with push: StoryPush) -> Checks.Problem? {

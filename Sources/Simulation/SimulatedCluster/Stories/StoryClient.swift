@@ -48,10 +48,12 @@ final class StoryClient {
     /// Gives each request that is due a new sequence number, and returns those. With `batches`, the producer's requests
     /// travel together, and only the first one's number is returned.
     func takeDue(batches: Bool) -> [Int64] {
-        var (single, together): ([Int64], [Int64]) = ([], [])
+        var single: [Int64] = []
+        var together: [Int64] = []
         for index in calls.indices where calls[index].retryAt <= now {
             lastSequence += 1
-            (calls[index].sequence, calls[index].retryAt) = (lastSequence, now + World.waitsMilliseconds)
+            calls[index].sequence = lastSequence
+            calls[index].retryAt = now + World.waitsMilliseconds
             if batches, !calls[index].isAdmin { together.append(lastSequence) } else { single.append(lastSequence) }
         }
         guard let first = together.first else { return single }
@@ -62,7 +64,8 @@ final class StoryClient {
     /// The messages that travel under a number from `takeDue`, without the attempts that have timed out.
     func requests(_ sequence: Int64) -> [(message: ProducerMessage, isAdmin: Bool)] {
         guard let bundle = bundles.removeValue(forKey: sequence) else { return request(sequence).map { [$0] } ?? [] }
-        var (items, others): ([ProducerMessage], [ProducerMessage]) = ([], [])
+        var items: [ProducerMessage] = []
+        var others: [ProducerMessage] = []
         for message in bundle.compactMap({ request($0)?.message }) {
             switch message {
             case .publish, .register: items.append(message)

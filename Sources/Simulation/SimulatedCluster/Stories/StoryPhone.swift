@@ -78,7 +78,10 @@ final class StoryPhone {
     private var idleSince: Int64? = 0
 
     init(user: String, _ role: Role, osVersion: String, apple: inout AppleSide, client: StoryClient) {
-        (self.user, self.role, self.osVersion, self.client) = (user, role, osVersion, client)
+        self.user = user
+        self.role = role
+        self.osVersion = osVersion
+        self.client = client
         (startToken, ordinaryToken) = apple.issueDeviceTokens()
     }
 
@@ -130,7 +133,10 @@ final class StoryPhone {
         if role == .missesStarts, missed.insert(activity).inserted { return }
         // iOS drops a sixth start. Only a phone with the kit tells Carillon that it is full.
         if hasKit, Set(cards.filter { !$0.hasEnded }.map(\.activity)).count >= 5 { return }
-        if push.hasAlert { (alertedAt, heardStarts) = (client.now, heardStarts.union([activity])) }
+        if push.hasAlert {
+            alertedAt = client.now
+            heardStarts = heardStarts.union([activity])
+        }
         cards.append(
             Card(
                 activity: activity, generation: push.generation,
@@ -145,7 +151,8 @@ final class StoryPhone {
     func update(_ push: StoryPush) {
         for index in cards.indices where !cards[index].hasEnded && cards[index].address == push.address {
             guard push.timestamp >= cards[index].timestamp else { continue }
-            (cards[index].timestamp, cards[index].hasEnded) = (push.timestamp, push.isEnd)
+            cards[index].timestamp = push.timestamp
+            cards[index].hasEnded = push.isEnd
             cards[index].number = push.number ?? cards[index].number
             if push.hasAlert { alertedAt = client.now }
         }
@@ -164,7 +171,8 @@ final class StoryPhone {
             !cards[$0].hasEnded && (!isActing || hasKit || !losesAccount && cards[$0].activity > 0)
         }
         if let old = open.first(where: { isEndedByApp(cards[$0]) }) {
-            (cards[old].hasEnded, cards[old].isRemoved) = (true, true)
+            cards[old].hasEnded = true
+            cards[old].isRemoved = true
             report(.ended, activity: cards[old].activity, generation: cards[old].generation) {}
         } else if let new = open.first(where: { !cards[$0].isOnChannel && cards[$0].registeredAt == nil }) {
             registerToken(of: new)
@@ -190,7 +198,8 @@ final class StoryPhone {
             user: user, device: device, osVersion: osVersion, language: "de", topics: [Story.topic],
             startToken: role == .lacksStartToken ? nil : PushToken(startToken), ordinaryToken: PushToken(ordinaryToken),
             environment: environment)
-        (profile.activitiesEnabled, profile.frequentUpdates) = (role != .hasActivitiesOff, role == .plain)
+        profile.activitiesEnabled = role != .hasActivitiesOff
+        profile.frequentUpdates = role == .plain
         var line: [UInt8] = profile.line
         if role == .isFull {
             // In one update, so that every node which knows the token knows the list.
@@ -205,7 +214,8 @@ final class StoryPhone {
         let card: Card = cards[index]
         guard let target = StoryActivity.target(card.activity), let token = PushToken(card.address) else { return }
         var registration = Registration(target: target, token: token, user: user, device: device)
-        (registration.generation, registration.environment) = (card.generation, environment)
+        registration.generation = card.generation
+        registration.environment = environment
         send { sequence in
             registration.sequence = sequence
             return .register(registration)
@@ -215,7 +225,8 @@ final class StoryPhone {
     }
 
     private func listCards() {
-        (listedAt, firstListedAt) = (client.now, firstListedAt ?? client.now)
+        listedAt = client.now
+        firstListedAt = firstListedAt ?? client.now
         // As in CarillonKit, each attempt has the current list. An outdated one would report a new card as lost.
         let message: StoryClient.Message = { [unowned self] sequence in
             var lines = JSONLines()
@@ -246,7 +257,10 @@ final class StoryPhone {
 
     private func check(_ index: Int) {
         operate(.checkCard(generation: cards[index].generation), on: cards[index].activity) { [unowned self] response in
-            if response?["keep"]?.bool == false { (cards[index].hasEnded, cards[index].isRemoved) = (true, true) }
+            if response?["keep"]?.bool == false {
+                cards[index].hasEnded = true
+                cards[index].isRemoved = true
+            }
         }
     }
 
@@ -259,7 +273,9 @@ final class StoryPhone {
         case .isRestarted, .isEnded: operate(role == .isEnded ? .endCards : .restartCards, on: 0) { _ in done() }
         case .reinstalls:
             for index in cards.indices { cards[index].hasEnded = true }
-            (device, firstCard, unchecked) = ("e", cards.count, [])
+            device = "e"
+            firstCard = cards.count
+            unchecked = []
             update(fields: #""start_token":"\#(startToken)""#, completion: done)
         case .signsOut, .isErased:
             send(DeviceRequest(app: Story.app, role == .isErased ? .erase : .remove(ends: true), user: user), done)

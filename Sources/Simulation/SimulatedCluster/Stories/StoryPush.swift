@@ -8,7 +8,8 @@ struct StoryPush {
     private let aps: JSONValue
 
     init(to address: String, body: [UInt8], expirationSeconds: Int64 = 0) {
-        (self.address, self.expirationSeconds) = (address, expirationSeconds)
+        self.address = address
+        self.expirationSeconds = expirationSeconds
         aps = (try? JSONValue(parsing: body.span))?["aps"] ?? .null
     }
 

@@ -14,7 +14,8 @@ extension World {
         var own = Dice(seed: seed ^ 0x510e_527f_ade6_82d1)
         let hasOwnPhones: Bool = NemesisPlan.stories.contains(scheme.plan)
         if hasOwnPhones, options.hasAndroid ?? own.chance(perMille: 400) { story.addAndroids(&own) }
-        (self.story, storyChecks) = (story, hasOwnPhones ? StoryChecks(story: story) : nil)
+        self.story = story
+        storyChecks = hasOwnPhones ? StoryChecks(story: story) : nil
         story.quietActivities = makeQuietActivities(client: story.client)
         if scheme.plan == .futures {
             story.futures = Futures(
@@ -105,7 +106,8 @@ extension World {
     }
 
     mutating func deliver(_ accepted: PushUnderWay, to story: Story) {
-        let (node, address) = (nodes[accepted.node], String(decoding: accepted.destination.address, as: UTF8.self))
+        let node = nodes[accepted.node]
+        let address = String(decoding: accepted.destination.address, as: UTF8.self)
         let push = StoryPush(to: address, body: accepted.body, expirationSeconds: accepted.item.expirationSeconds)
         var user: String { story.owner(of: address)?.user ?? "channel" }
         trace(node, "pushes to \(user) \(address.prefix(8)) \(Self.text(of: [accepted.body]))")
@@ -213,7 +215,8 @@ extension World {
     mutating func replaceCluster(for backup: StoryBackup) {
         trace(nil, "a new cluster replaces the old one")
         var shorter: SimulationOptions = options
-        (shorter.plan, shorter.chaosMilliseconds) = (scheme.plan, min(options.chaosMilliseconds, 20_000))
+        shorter.plan = scheme.plan
+        shorter.chaosMilliseconds = min(options.chaosMilliseconds, 20_000)
         shorter.features = scheme.scenario.features
         shorter.splitThreshold = splitThreshold ?? .max
         // An export is imported by its own release or a later one.
@@ -221,8 +224,13 @@ extension World {
         var next = World(seed: ~seed, options: shorter, imported: backup.partitionShards)
         next.agenda.postpone(by: time)
         next.options.chaosMilliseconds += time
-        (next.seed, next.time, next.hash, next.report) = (seed, time, hash, report)
-        (next.story, next.storyChecks, next.apple) = (story, storyChecks, apple)
+        next.seed = seed
+        next.time = time
+        next.hash = hash
+        next.report = report
+        next.story = story
+        next.storyChecks = storyChecks
+        next.apple = apple
         next.scheme.channels = scheme.channels
         self = next
     }

@@ -76,7 +76,8 @@ extension World {
 
     private mutating func respondToPush(_ push: PushUnderWay, _ effect: AppleEffect) {
         let back = appleWeather.latency(&dice)
-        let (node, run) = (nodes[push.node], push.run)
+        let node = nodes[push.node]
+        let run = push.run
         switch effect {
         case .response(_, _, let response):
             hash.mix(response.status)
@@ -161,8 +162,12 @@ extension World {
         let kind: ManagementUnderWay.Kind
         switch operation {
         case .create(let policy): kind = .create(stored: policy == .mostRecent)
-        case .read(let id): (kind, channelID) = (.read, id)
-        case .delete(let id): (kind, channelID) = (.delete, id)
+        case .read(let id):
+            kind = .read
+            channelID = id
+        case .delete(let id):
+            kind = .delete
+            channelID = id
         case .list: kind = .list
         }
         let request = ManagementUnderWay(
@@ -173,7 +178,8 @@ extension World {
     }
 
     mutating func arrive(_ request: ManagementUnderWay) {
-        let (node, run) = (nodes[request.node], request.run)
+        let node = nodes[request.node]
+        let run = request.run
         guard appleWeather.isReached(by: node.index, at: time) else {
             return plan(
                 .managed(node.index, run: run, intent: request.intent, nil, kind: request.kind),

@@ -68,7 +68,8 @@ extension World {
     }
 
     private mutating func linkFate(_ node: Int) -> Fate {
-        let (pairs, length) = (someCut(node), dice.between(300, 20_000))
+        let pairs = someCut(node)
+        let length = dice.between(300, 20_000)
         guard dice.chance(perMille: 400) else { return .cutData(pairs, milliseconds: length) }
         return .narrow(pairs, bytesMax: 100 * Int(dice.between(2, 14)), milliseconds: length)
     }

@@ -230,7 +230,8 @@ extension World {
             return fail(.responsesAreTrue, node, "\(node.gateway.requestCount) requests are never answered")
         }
         for owed in checks.receipts.owed {
-            let (entry, owner) = (nodes[owed.entry], nodes[owed.owner])
+            let entry = nodes[owed.entry]
+            let owner = nodes[owed.owner]
             guard owed.at > options.chaosMilliseconds || !owed.isForwarded,
                 owed.at < time - Self.receiptMilliseconds,
                 entry.isUp, entry.lines[producer(of: owed.mark).source] == owed.line, owner.isRunning(owed.ownerRun),

@@ -45,7 +45,8 @@ extension World {
     /// new channel from its first broadcast on, as if their apps had asked for its ID in time.
     mutating func noteBroadcast(_ push: PushUnderWay) {
         guard faults.contains(.lostChannels), let mark = EventMark(in: push.item.payload) else { return }
-        let (producer, id) = (producer(of: mark), push.destination.address)
+        let producer = producer(of: mark)
+        let id = push.destination.address
         guard !producer.startsByTopic, id != producer.channelID, id != lostChannels[producer.index]?.replacement else {
             return
         }

@@ -71,7 +71,10 @@ extension World {
     }
 
     private mutating func write(_ node: SimulatedNode, _ request: PushRequest) {
-        let (id, connection, place, item) = (request.id, request.link, request.destination, request.item)
+        let id = request.id
+        let connection = request.link
+        let place = request.destination
+        let item = request.item
         report.sends += 1
         hash.mix(parts: [place.address, request.body, [item.priority]])
         hash.mix(item.expirationSeconds)

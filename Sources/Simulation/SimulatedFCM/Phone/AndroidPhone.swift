@@ -57,7 +57,11 @@ package struct AndroidPhone: Hashable, Sendable {
         guard var record: PhoneCardRecord = record(card.activity, at: now), record.instance == card.instance else {
             return
         }
-        if let began, record.precedes(began: began) { return (entries[card.activity], owesListing) = (nil, true) }
+        if let began, record.precedes(began: began) {
+            entries[card.activity] = nil
+            owesListing = true
+            return
+        }
         if check == .remove, record.awaitsCheck, record.listing(card.activity)?.generation == card.generation {
             return entries[card.activity] = nil
         }
@@ -77,7 +81,10 @@ package struct AndroidPhone: Hashable, Sendable {
 
     /// Removes all cards and ignores messages until `signIn`. For a day, new cards show only after a check.
     package mutating func signOut(at now: Int64) {
-        (entries, isSignedIn, owesListing, attributesDueAt) = ([:], false, false, nil)
+        entries = [:]
+        isSignedIn = false
+        owesListing = false
+        attributesDueAt = nil
         checksNewCardsUntil = now + Self.dayMilliseconds
     }
 

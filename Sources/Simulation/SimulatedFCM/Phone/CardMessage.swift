@@ -27,11 +27,17 @@ struct CardMessage {
             data["state"] != nil || kind == .end || kind == .remove,
             ["stale_date", "dismissal_date"].allSatisfy({ data[$0] == nil || number($0) ?? Int64(-1) >= 0 })
         else { return nil }
-        (self.kind, self.activity, self.instance) = (kind, activity, instance)
-        (self.timestamp, self.generation) = (timestamp, generation)
+        self.kind = kind
+        self.activity = activity
+        self.instance = instance
+        self.timestamp = timestamp
+        self.generation = generation
         began = number("began")
         floor = number("floor") ?? 0
-        (type, attributes, state, alert) = (data["type"], data["attributes"], data["state"], data["alert"])
+        type = data["type"]
+        attributes = data["attributes"]
+        state = data["state"]
+        alert = data["alert"]
         staleDate = number("stale_date")
         dismissalDate = number("dismissal_date")
     }

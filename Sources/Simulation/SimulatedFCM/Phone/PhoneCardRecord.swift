@@ -65,7 +65,10 @@ struct PhoneCardRecord: Hashable, Sendable {
             return false
         }
         generation = max(generation, message.generation)
-        if attributes == nil { (type, attributes) = (message.type, message.attributes) }
+        if attributes == nil {
+            type = message.type
+            attributes = message.attributes
+        }
         if let state: String = message.state { show(state, message.timestamp, message.staleDate) }
         let hasFreshAlert: Bool = message.alert != nil && now / 1_000 - message.timestamp <= Self.alertDelaySecondsMax
         if message.kind == .end, leavesAt == nil {
@@ -94,12 +97,15 @@ struct PhoneCardRecord: Hashable, Sendable {
 
     private mutating func show(_ state: String, _ timestamp: Int64, _ staleDate: Int64?) {
         guard timestamp > self.timestamp, leavesAt == nil else { return }
-        (self.state, self.timestamp, self.staleDate) = (state, timestamp, staleDate)
+        self.state = state
+        self.timestamp = timestamp
+        self.staleDate = staleDate
     }
 
     private mutating func remove(generation removed: Int) {
         guard removed >= generation else { return }
-        (generation, removedGeneration) = (removed, removed)
+        generation = removed
+        removedGeneration = removed
         if leavesAt != nil { leavesAt = .min }
     }
 

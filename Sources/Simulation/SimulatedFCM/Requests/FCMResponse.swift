@@ -11,6 +11,8 @@ package struct FCMResponse: Hashable, Sendable {
     init(status: Int, _ value: JSONValue, retryAfterSeconds: Int? = nil) {
         var writer = JSONWriter()
         writer.value(value)
-        (self.status, body, self.retryAfterSeconds) = (status, writer.bytes, retryAfterSeconds)
+        self.status = status
+        body = writer.bytes
+        self.retryAfterSeconds = retryAfterSeconds
     }
 }

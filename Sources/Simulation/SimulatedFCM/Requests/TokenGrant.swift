@@ -10,7 +10,9 @@ package struct FCMAccount: Hashable, Sendable {
     package var hasSecondKey: Bool = false
 
     package init(project: String, email: String, keyID: String) {
-        (self.project, self.email, self.keyID) = (project, email, keyID)
+        self.project = project
+        self.email = email
+        self.keyID = keyID
     }
 }
 
@@ -51,7 +53,9 @@ struct TokenGrant {
         guard parts.count == 3, decoded.count == 3, let header: JSONValue = Self.parsed(decoded[0]),
             let claims: JSONValue = Self.parsed(decoded[1])
         else { throw GrantError(code: "invalid_request", description: "The assertion is not a JWT.") }
-        (self.header, self.claims, signature) = (header, claims, decoded[2])
+        self.header = header
+        self.claims = claims
+        signature = decoded[2]
         signedBytes = Array(assertion[..<parts[1].endIndex])
     }
 

@@ -23,8 +23,12 @@ package struct FCMFault: Hashable, Sendable {
         status: Int? = nil, error: String? = nil, quota: Quota = .project, retryAfterSeconds: Int? = nil,
         delayMilliseconds: Int = 0, count: Int? = nil
     ) {
-        (self.status, self.error, self.quota, self.count) = (status, error, quota, count)
-        (self.retryAfterSeconds, self.delayMilliseconds) = (retryAfterSeconds, delayMilliseconds)
+        self.status = status
+        self.error = error
+        self.quota = quota
+        self.count = count
+        self.retryAfterSeconds = retryAfterSeconds
+        self.delayMilliseconds = delayMilliseconds
     }
 
     var sendError: SendError? {

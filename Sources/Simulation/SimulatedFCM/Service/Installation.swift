@@ -19,8 +19,10 @@ package struct Installation: Sendable {
     private var inbox: [AndroidDelivery] = []
 
     init(token: String, isOnline: Bool, isOfOtherProject: Bool, keepsMessages: Bool) {
-        (self.token, self.isOnline) = (token, isOnline)
-        (self.isOfOtherProject, self.keepsMessages) = (isOfOtherProject, keepsMessages)
+        self.token = token
+        self.isOnline = isOnline
+        self.isOfOtherProject = isOfOtherProject
+        self.keepsMessages = keepsMessages
     }
 
     /// Delivers a message, or stores it if the phone is offline.
@@ -35,7 +37,8 @@ package struct Installation: Sendable {
         dropExpired(at: now, counters: &counters)
         guard stored.count > Self.storedMax else { return }
         counters.discarded += stored.count
-        (stored, hasDiscarded) = ([], true)
+        stored = []
+        hasDiscarded = true
     }
 
     mutating func disconnect() { isOnline = false }
@@ -44,7 +47,11 @@ package struct Installation: Sendable {
     mutating func connect(at now: Int64, counters: inout FCMCounters) -> [FCMDataMessage] {
         if hasDiscarded { keep(.deletedMessages) }
         dropExpired(at: now, counters: &counters)
-        defer { (stored, hasDiscarded, isOnline) = ([], false, true) }
+        defer {
+            stored = []
+            hasDiscarded = false
+            isOnline = true
+        }
         return stored.map(\.message)
     }
 
@@ -57,7 +64,13 @@ package struct Installation: Sendable {
 
     mutating func replaceToken(with token: String) { self.token = token }
 
-    mutating func uninstall() { (token, phone, stored, hasDiscarded, inbox) = (nil, AndroidPhone(), [], false, []) }
+    mutating func uninstall() {
+        token = nil
+        phone = AndroidPhone()
+        stored = []
+        hasDiscarded = false
+        inbox = []
+    }
 
     private mutating func dropExpired(at now: Int64, counters: inout FCMCounters) {
         let before: Int = stored.count

@@ -16,7 +16,8 @@ struct Usage {
         }
 
         func times(after start: Int64) -> ArraySlice<Int64> {
-            var (low, high): (Int, Int) = (0, times.count)
+            var low: Int = 0
+            var high: Int = times.count
             while low < high {
                 let middle: Int = (low + high) / 2
                 if times[middle] > start { high = middle } else { low = middle + 1 }

@@ -11,7 +11,9 @@ struct DemoDiagram {
     let paint: Painter
 
     var lines: [String] {
-        let (backend, nodes, phone): ([String], [String], [String]) = (backend, nodes, phone)
+        let backend: [String] = backend
+        let nodes: [String] = nodes
+        let phone: [String] = phone
         let ownerRow: Int? = ownerRow
         return (0..<Self.rows).map { row in
             let parts: [String] = [

@@ -6,7 +6,8 @@ struct DemoOutput {
     private let paint: Painter
 
     init(_ screen: Screen, painter: Painter) {
-        (self.screen, paint) = (screen, Painter(isOn: painter.isOn && screen.isLive))
+        self.screen = screen
+        paint = Painter(isOn: painter.isOn && screen.isLive)
     }
 
     var isLive: Bool { screen.isLive }

@@ -25,13 +25,21 @@ final class DemoView {
         _ output: DemoOutput, _ scene: DemoScene, _ control: SimulatorControl, channelID: String,
         _ commentary: Commentary, _ watch: NodeWatch, _ failover: DemoFailover
     ) {
-        (self.output, self.scene, self.control, self.channelID) = (output, scene, control, channelID)
-        (self.commentary, self.watch, self.failover) = (commentary, watch, failover)
+        self.output = output
+        self.scene = scene
+        self.control = control
+        self.channelID = channelID
+        self.commentary = commentary
+        self.watch = watch
+        self.failover = failover
     }
 
     /// Moves the match's clock, and prints the plain line when it is time again.
     func advance(to elapsed: Int64, isOnBreak: Bool) throws(Fault) {
-        if isOnBreak != scene.isOnBreak { (scene.isOnBreak, drawnAt) = (isOnBreak, 0) }
+        if isOnBreak != scene.isOnBreak {
+            scene.isOnBreak = isOnBreak
+            drawnAt = 0
+        }
         scene.progress = Double(elapsed) / Double(scene.seconds * 1000)
         guard !output.isLive, elapsed - loggedAt >= 5000 else { return }
         loggedAt = elapsed
@@ -57,7 +65,8 @@ final class DemoView {
             guard error.code == .simulatorWait else { throw error }
         }
         // The console ends with the demo.
-        (scene.progress, scene.console) = (1, nil)
+        scene.progress = 1
+        scene.console = nil
         try draw(board)
     }
 
@@ -68,8 +77,11 @@ final class DemoView {
         scene.fans = DemoScene.Fans(
             card: card, online: shown.online, withCard: shown.currentOnline,
             behindMilliseconds: commentary.ageMilliseconds(ofBall: card.ball + 1))
-        (scene.board, scene.owner, scene.outage) = (board, failover.owner, failover.outage)
-        (scene.responding, scene.isHealthy) = (watch.responding, watch.health.isHealthy)
+        scene.board = board
+        scene.owner = failover.owner
+        scene.outage = failover.outage
+        scene.responding = watch.responding
+        scene.isHealthy = watch.health.isHealthy
         output.draw(scene)
         drawnAt = Clock.bootMilliseconds()
     }

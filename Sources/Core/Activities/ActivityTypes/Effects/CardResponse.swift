@@ -8,7 +8,8 @@ package enum CardResponse: Hashable, Sendable {
         package let timestampSeconds: Int64
 
         package init(payload: [UInt8], timestampSeconds: Int64) {
-            (self.payload, self.timestampSeconds) = (payload, timestampSeconds)
+            self.payload = payload
+            self.timestampSeconds = timestampSeconds
         }
     }
 

@@ -23,7 +23,9 @@ package struct DeviceRefusal: Hashable, Sendable {
     package var isSkip: Bool
 
     package init(index: Int, fault: Fault, isSkip: Bool = false) {
-        (self.index, self.fault, self.isSkip) = (index, fault, isSkip)
+        self.index = index
+        self.fault = fault
+        self.isSkip = isSkip
     }
 }
 

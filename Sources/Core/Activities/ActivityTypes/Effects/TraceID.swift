@@ -7,7 +7,10 @@ package struct TraceID: Hashable, Sendable {
     /// A hash of the key without its instance. It is the same on all nodes.
     package let key: UInt64
 
-    package init(event: UInt64, key: UInt64) { (self.event, self.key) = (event, key) }
+    package init(event: UInt64, key: UInt64) {
+        self.event = event
+        self.key = key
+    }
 
     /// Hashes an event ID and a key.
     package init(_ eventID: [UInt8], _ key: Key) {

@@ -7,7 +7,10 @@ package struct DataLoss: Sendable {
     private let cutoff: WallTime
     private let now: WallTime
 
-    package init(before cutoff: WallTime, now: WallTime) { (self.cutoff, self.now) = (cutoff, now) }
+    package init(before cutoff: WallTime, now: WallTime) {
+        self.cutoff = cutoff
+        self.now = now
+    }
 
     /// Whether what happened after `time` may be missing.
     package func follows(_ time: WallTime) -> Bool { time < cutoff }

@@ -9,6 +9,9 @@ package struct AdminEndInput: Sendable {
     package let removesCards: Bool
 
     package init(origin: UInt64, key: Key, admin: [UInt8], removesCards: Bool) {
-        (self.origin, self.key, self.admin, self.removesCards) = (origin, key, admin, removesCards)
+        self.origin = origin
+        self.key = key
+        self.admin = admin
+        self.removesCards = removesCards
     }
 }

@@ -23,6 +23,10 @@ package struct CardInput: Hashable, Sendable {
     package var producer: [UInt8] = []
 
     package init(origin: UInt64, _ operation: Operation, key: Key, instance: UInt32? = nil, name: DeviceName) {
-        (self.origin, self.operation, self.key, self.instance, self.name) = (origin, operation, key, instance, name)
+        self.origin = origin
+        self.operation = operation
+        self.key = key
+        self.instance = instance
+        self.name = name
     }
 }

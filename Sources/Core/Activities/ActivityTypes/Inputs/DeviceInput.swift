@@ -34,7 +34,10 @@ package struct DeviceInput: Hashable, Sendable {
     /// replaces only imported tokens. The CSV import sets this, because its file may be outdated.
     package var keepsOwners: Bool = false
 
-    package init(origin: UInt64, _ operation: Operation) { (self.origin, self.operation) = (origin, operation) }
+    package init(origin: UInt64, _ operation: Operation) {
+        self.origin = origin
+        self.operation = operation
+    }
 }
 
 /// Changes to one device. A nil field stays as it is, and an empty one is cleared.
@@ -47,7 +50,8 @@ package struct DeviceUpdate: Hashable, Sendable {
         package var attributesType: [UInt8]
 
         package init(_ destination: Destination, attributesType: [UInt8] = []) {
-            (self.destination, self.attributesType) = (destination, attributesType)
+            self.destination = destination
+            self.attributesType = attributesType
         }
     }
 

@@ -21,7 +21,9 @@ package struct PublishInput: Hashable, Sendable {
         package var channels: Int
 
         package init(keys: Int, starts: Int, channels: Int) {
-            (self.keys, self.starts, self.channels) = (keys, starts, channels)
+            self.keys = keys
+            self.starts = starts
+            self.channels = channels
         }
     }
 
@@ -93,18 +95,35 @@ package struct PublishInput: Hashable, Sendable {
         conflates: Bool, isUnstored: Bool, wantsFallback: Bool, isEntry: Bool, lifecycle: LifecycleOptions,
         storedLifecycle: StoredLifecycle?, timeline: [TimelineEntry]?, limits: Limits
     ) {
-        (self.origin, self.producer, self.app, self.key) = (origin, producer, app, key)
-        (self.instance, self.begins, self.replaces) = (instance, begins, replaces)
-        (self.eventID, self.event, self.important, self.revision) = (eventID, event, important, revision)
+        self.origin = origin
+        self.producer = producer
+        self.app = app
+        self.key = key
+        self.instance = instance
+        self.begins = begins
+        self.replaces = replaces
+        self.eventID = eventID
+        self.event = event
+        self.important = important
+        self.revision = revision
         self.priority =
             priority ?? DefaultPriority.of(event, isImportant: important, alerts: layout.hasAlert && !conflates)
         self.notBeforeMilliseconds = notBeforeMilliseconds
         self.expiresAtMilliseconds = expiresAtMilliseconds
         self.acceptedAtMilliseconds = acceptedAtMilliseconds
-        (self.audience, self.targets, self.payload, self.layout) = (audience, targets, payload, layout)
-        (self.wantsReceipts, self.conflates, self.isUnstored) = (wantsReceipts, conflates, isUnstored)
-        (self.wantsFallback, self.isEntry, self.limits) = (wantsFallback, isEntry, limits)
-        (self.lifecycle, self.storedLifecycle, self.timeline) = (lifecycle, storedLifecycle, timeline)
+        self.audience = audience
+        self.targets = targets
+        self.payload = payload
+        self.layout = layout
+        self.wantsReceipts = wantsReceipts
+        self.conflates = conflates
+        self.isUnstored = isUnstored
+        self.wantsFallback = wantsFallback
+        self.isEntry = isEntry
+        self.limits = limits
+        self.lifecycle = lifecycle
+        self.storedLifecycle = storedLifecycle
+        self.timeline = timeline
     }
 }
 

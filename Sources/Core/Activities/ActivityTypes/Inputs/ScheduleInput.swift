@@ -22,6 +22,9 @@ package struct ScheduleInput: Hashable, Sendable {
     package var producer: [UInt8] = []
 
     package init(origin: UInt64, _ operation: Operation, key: Key, eventID: [UInt8]? = nil) {
-        (self.origin, self.operation, self.key, self.eventID) = (origin, operation, key, eventID)
+        self.origin = origin
+        self.operation = operation
+        self.key = key
+        self.eventID = eventID
     }
 }

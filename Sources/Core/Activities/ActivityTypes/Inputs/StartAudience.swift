@@ -62,6 +62,8 @@ package struct StartAudience: Hashable, Sendable {
         var flags: UInt8 = (fallback ? 1 : 0) | (isLasting ? 2 : 0) | (isStaleFromEvent ? 4 : 0)
         coder.field(&flags)
         coder.require(flags < 8)
-        (fallback, isLasting, isStaleFromEvent) = (flags & 1 != 0, flags & 2 != 0, flags & 4 != 0)
+        fallback = flags & 1 != 0
+        isLasting = flags & 2 != 0
+        isStaleFromEvent = flags & 4 != 0
     }
 }

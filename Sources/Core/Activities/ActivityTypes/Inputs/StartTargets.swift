@@ -9,7 +9,10 @@ package struct StartTargets: Hashable, Sendable {
         package var user: [UInt8]
         package var device: [UInt8]
 
-        package init(user: [UInt8], device: [UInt8] = []) { (self.user, self.device) = (user, device) }
+        package init(user: [UInt8], device: [UInt8] = []) {
+            self.user = user
+            self.device = device
+        }
     }
 
     /// The value of `aps.alert`, as JSON, for devices with this language.
@@ -17,7 +20,10 @@ package struct StartTargets: Hashable, Sendable {
         package var language: [UInt8]
         package var json: [UInt8]
 
-        package init(language: [UInt8], json: [UInt8]) { (self.language, self.json) = (language, json) }
+        package init(language: [UInt8], json: [UInt8]) {
+            self.language = language
+            self.json = json
+        }
     }
 
     package var topics: [[UInt8]]
@@ -27,7 +33,8 @@ package struct StartTargets: Hashable, Sendable {
     package var channelStorage: StoragePolicy = .mostRecent
 
     package init(topics: [[UInt8]] = [], recipients: [Recipient] = []) {
-        (self.topics, self.recipients) = (topics, recipients)
+        self.topics = topics
+        self.recipients = recipients
     }
 
     package init(_ single: StartAudience) {

@@ -12,7 +12,9 @@ package struct TransferInput: Sendable {
     package let operation: Operation
 
     package init(origin: UInt64, shard: UInt16, _ operation: Operation) {
-        (self.origin, self.shard, self.operation) = (origin, shard, operation)
+        self.origin = origin
+        self.shard = shard
+        self.operation = operation
     }
 }
 

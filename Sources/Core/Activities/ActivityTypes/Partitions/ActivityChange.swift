@@ -33,15 +33,22 @@ package struct ActivityChange: Hashable, Sendable {
         _ kind: Kind = .event, _ record: EventRecord, targets: StartTargets? = nil, channelsMax: Int = .max,
         startsMax: Int = .max
     ) {
-        var (record, none): (EventRecord, RecentEvents) = (record, RecentEvents())
+        var record: EventRecord = record
+        var none = RecentEvents()
         recordBytes = record.moveIntoRow(.record, key: [], recent: &none).bytes
-        (self.kind, self.targets) = (kind, targets)
-        (self.channelsMax, self.startsMax) = (Int64(channelsMax), Int64(startsMax))
+        self.kind = kind
+        self.targets = targets
+        self.channelsMax = Int64(channelsMax)
+        self.startsMax = Int64(startsMax)
     }
 
     package init(_ input: ScheduleInput) {
-        (kind, eventID) = (.cancellation, input.eventID ?? [])
-        if case .move(let time) = input.operation { (kind, notBeforeMilliseconds) = (.move, time) }
+        kind = .cancellation
+        eventID = input.eventID ?? []
+        if case .move(let time) = input.operation {
+            kind = .move
+            notBeforeMilliseconds = time
+        }
     }
 
     /// Makes a `revocation` for the users of `devices`. One device is enough to identify each user.

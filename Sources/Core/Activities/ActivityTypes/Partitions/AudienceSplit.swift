@@ -21,7 +21,9 @@ package struct AudienceSplit: Hashable, Sendable {
 
     package init(id: Int64 = 0, shards: [UInt16] = [], residents: Set<UInt32> = []) {
         assert(Set(shards).count == shards.count, "a split has a shard twice")
-        (self.id, self.shards, self.residents) = (id, shards, residents.sorted())
+        self.id = id
+        self.shards = shards
+        self.residents = residents.sorted()
     }
 
     /// All parts of the split: first nil, for the activity itself, and then the shard of each partition.
@@ -39,7 +41,8 @@ package struct AudienceSplit: Hashable, Sendable {
     private func shard(of home: UInt32) -> UInt16 { shards[Int(home % UInt32(shards.count))] }
 
     private func isResident(_ home: UInt32) -> Bool {
-        var (low, high): (Int, Int) = (0, residents.count)
+        var low: Int = 0
+        var high: Int = residents.count
         while low < high {
             let middle: Int = (low + high) / 2
             if residents[middle] < home { low = middle + 1 } else { high = middle }

@@ -11,7 +11,9 @@ package struct AudienceTotals: Hashable, Sendable {
         package fileprivate(set) var count: Int
 
         package init(state: StartState, reason: String, count: Int) {
-            (self.state, self.reason, self.count) = (state, reason, count)
+            self.state = state
+            self.reason = reason
+            self.count = count
         }
 
         /// Cards that no push reaches have their cause as the reason.
@@ -61,9 +63,12 @@ package struct AudienceTotals: Hashable, Sendable {
         funnel.add(other.funnel)
         hasLostChannel = hasLostChannel || other.hasLostChannel
         if other.unsentSeconds ?? -1 > unsentSeconds ?? -1 {
-            (unsentSeconds, delay, deferral) = (other.unsentSeconds, other.delay, other.deferral)
+            unsentSeconds = other.unsentSeconds
+            delay = other.delay
+            deferral = other.deferral
         }
-        (miss, isInUse) = (miss ?? other.miss, isInUse || other.isInUse)
+        miss = miss ?? other.miss
+        isInUse = isInUse || other.isInUse
         waitingCards = waitingCards?.merged(with: other.waitingCards) ?? other.waitingCards
     }
 

@@ -6,7 +6,10 @@ package struct EventReference: Hashable, Sendable {
     package private(set) var mark: UInt64
     package private(set) var instance: UInt32
 
-    package init(mark: UInt64 = 0, instance: UInt32 = 0) { (self.mark, self.instance) = (mark, instance) }
+    package init(mark: UInt64 = 0, instance: UInt32 = 0) {
+        self.mark = mark
+        self.instance = instance
+    }
 
     package init(_ record: EventRecord) { self.init(mark: record.eventMark, instance: record.instance) }
 
@@ -37,7 +40,9 @@ package struct EventResult: Hashable, Sendable {
     package var isDemoted: Bool = false
 
     package init(_ standing: Standing = .active, _ outcome: EventOutcome = .accepted, _ tally: Tally = Tally()) {
-        (self.standing, self.outcome, self.tally) = (standing, outcome, tally)
+        self.standing = standing
+        self.outcome = outcome
+        self.tally = tally
     }
 
     /// Combines the results of a split activity and all its partitions, by the same rules that combine the results of
@@ -95,7 +100,8 @@ extension Tally {
 
 extension EventOutcome {
     mutating func code(_ coder: inout Coder) {
-        let (kind, limit): (UInt8, Int) = (coder.coded(code), RecentEvents.reasonBytesMax)
+        let kind: UInt8 = coder.coded(code)
+        let limit: Int = RecentEvents.reasonBytesMax
         let text: [UInt8] = coder.coded(Array(reason.utf8.prefix(limit)), limit: limit)
         if let known = EventOutcome(code: kind, reason: text) { self = known } else { coder.refuse() }
     }

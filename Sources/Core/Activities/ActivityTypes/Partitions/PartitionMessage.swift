@@ -58,11 +58,16 @@ package struct PartitionMessage: Hashable, Sendable {
     package private(set) var report: Report?
 
     package init(for key: Key, splitID: Int64, isRelayed: Bool = false, feed: Feed? = nil, report: Report? = nil) {
-        (self.key, self.splitID, self.isRelayed, self.feed, self.report) = (key, splitID, isRelayed, feed, report)
+        self.key = key
+        self.splitID = splitID
+        self.isRelayed = isRelayed
+        self.feed = feed
+        self.report = report
     }
 
     package init?(_ bytes: [UInt8]) {
-        var (name, message): ([UInt8], PartitionMessage?) = ([], nil)
+        var name: [UInt8] = []
+        var message: PartitionMessage? = nil
         let isValid: Bool = Coder.decode(bytes) { coder in
             Self.codeHead(&name, &coder)
             message = Key(nameBytes: name).map { PartitionMessage(for: $0, splitID: 0) }
@@ -73,7 +78,8 @@ package struct PartitionMessage: Hashable, Sendable {
     }
 
     package var bytes: [UInt8] {
-        var (name, copy): ([UInt8], PartitionMessage) = (Array(key.nameBytes), self)
+        var name: [UInt8] = Array(key.nameBytes)
+        var copy: PartitionMessage = self
         return Coder.encode { coder in
             Self.codeHead(&name, &coder)
             copy.code(&coder)
@@ -100,7 +106,9 @@ package struct PartitionMessage: Hashable, Sendable {
             var flags: UInt8 = (feed.isOver ? 1 : 0) | (feed.hasPendingEntry ? 2 : 0) | (feed.usesPut ? 4 : 0)
             coder.field(&flags)
             coder.require(flags < 8)
-            (feed.isOver, feed.hasPendingEntry, feed.usesPut) = (flags & 1 != 0, flags & 2 != 0, flags & 4 != 0)
+            feed.isOver = flags & 1 != 0
+            feed.hasPendingEntry = flags & 2 != 0
+            feed.usesPut = flags & 4 != 0
         }
         coder.optional(&report, blank: Report()) { report, coder in
             coder.optional(&report.position, blank: .zero) { $0.code(&$1) }

@@ -23,7 +23,8 @@ package struct KnownRuns: Hashable, Sendable {
     package private(set) var finished: [UInt64]
 
     package init(latest: Latest = .unnamed, finished: [UInt64] = []) {
-        (self.latest, self.finished) = (latest, finished)
+        self.latest = latest
+        self.finished = finished
     }
 
     package init(_ memory: RunMemory, hasLapsed: Bool) {

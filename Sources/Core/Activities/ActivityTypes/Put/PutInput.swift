@@ -14,8 +14,11 @@ package struct PutInput: Sendable {
     package let call: PutCall
 
     package init(event: PublishInput, priority: UInt8?, audience: StartTargets?, wantsFallback: Bool, call: PutCall) {
-        (self.event, self.priority, self.audience) = (event, priority, audience)
-        (self.wantsFallback, self.call) = (wantsFallback, call)
+        self.event = event
+        self.priority = priority
+        self.audience = audience
+        self.wantsFallback = wantsFallback
+        self.call = call
     }
 
     /// The event without its alert.
@@ -23,7 +26,9 @@ package struct PutInput: Sendable {
         var silent: PublishInput = event
         let alert = Int(event.layout.alertOffset)
         silent.payload.removeSubrange(alert..<alert + Int(event.layout.alertLength))
-        (silent.layout.alertOffset, silent.layout.alertLength, silent.wantsFallback) = (0, 0, false)
+        silent.layout.alertOffset = 0
+        silent.layout.alertLength = 0
+        silent.wantsFallback = false
         silent.priority = priority ?? DefaultPriority.of(event.event, isImportant: false, alerts: false)
         return silent
     }
@@ -49,7 +54,10 @@ package struct PutResponse: Hashable, Sendable {
     package var isWatched: Bool = false
     package var warnings: [Fault] = []
 
-    package init(event: Acknowledgement, result: PutReport.Result) { (self.event, self.result) = (event, result) }
+    package init(event: Acknowledgement, result: PutReport.Result) {
+        self.event = event
+        self.result = result
+    }
 }
 
 extension PublishInput {

@@ -7,7 +7,10 @@ package struct PutRefusal: Error, Equatable {
     /// What the name remembers against the call; nil if the call itself or the node is at fault.
     package let cause: Dispute.Cause?
 
-    package init(_ fault: Fault, _ cause: Dispute.Cause?) { (self.fault, self.cause) = (fault, cause) }
+    package init(_ fault: Fault, _ cause: Dispute.Cause?) {
+        self.fault = fault
+        self.cause = cause
+    }
 
     /// The refusal of one of the events that carry out the call.
     package init(ofEvent fault: Fault) {

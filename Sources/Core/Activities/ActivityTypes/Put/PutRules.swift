@@ -56,7 +56,11 @@ package struct PutRules {
 
     package init(call: PutDigest, revision: Int64?, memory: RunMemory, phase: RunPhase, now: WallTime) {
         assert(phase.admits(memory.closure), "the phase contradicts the memory")
-        (self.call, self.revision, self.memory, self.phase, self.now) = (call, revision, memory, phase, now)
+        self.call = call
+        self.revision = revision
+        self.memory = memory
+        self.phase = phase
+        self.now = now
     }
 
     /// Whether the call names another run than the latest.

@@ -11,7 +11,8 @@ extension RunMemory {
     /// The memory with which another run begins in `instance`.
     package func forNextRun(in instance: UInt32) -> RunMemory {
         var next = RunMemory(instance: instance)
-        (next.pastRuns, next.replacedRuns) = (pastRuns, replacedRuns)
+        next.pastRuns = pastRuns
+        next.replacedRuns = replacedRuns
         next.addPastRun(run)
         return next
     }
@@ -20,9 +21,13 @@ extension RunMemory {
     /// its users have had its alerts.
     package func forResumedRun(in instance: UInt32) -> RunMemory {
         var next = RunMemory(instance: instance)
-        (next.run, next.revision) = (run, revision)
-        (next.pastRuns, next.replacedRuns) = (pastRuns, replacedRuns)
-        (next.alert, next.recentAlerts, next.alertIDs) = (alert, recentAlerts, alertIDs)
+        next.run = run
+        next.revision = revision
+        next.pastRuns = pastRuns
+        next.replacedRuns = replacedRuns
+        next.alert = alert
+        next.recentAlerts = recentAlerts
+        next.alertIDs = alertIDs
         return next
     }
 
@@ -39,9 +44,13 @@ extension RunMemory {
     /// the earlier runs that their backend has ended stay refused.
     package mutating func reset(hasEnded: Bool, keepsEndedRuns: Bool) {
         pastRuns = keepsEndedRuns ? pastRuns.filter { !replacedRuns.contains($0) } : []
-        (revision, replacedRuns) = (nil, [])
+        revision = nil
+        replacedRuns = []
         guard hasEnded else { return }
-        if run != 0 { (resetRun, run) = (run, 0) }
+        if run != 0 {
+            resetRun = run
+            run = 0
+        }
         closure = .waived
     }
 
@@ -81,7 +90,9 @@ extension RunMemory {
     /// Lets the latest alert ring again, because an admin's end has dropped it unsent. If it had no `alert_id`, this
     /// frees that of an earlier alert, which the backend has stopped sending.
     package mutating func forgetLastAlert() {
-        (alert, recentAlerts, alertIDs) = (0, recentAlerts.dropLast(), alertIDs.dropLast())
+        alert = 0
+        recentAlerts = recentAlerts.dropLast()
+        alertIDs = alertIDs.dropLast()
     }
 
     /// Records an `alert_id`. Returns whether the run has not had it yet.

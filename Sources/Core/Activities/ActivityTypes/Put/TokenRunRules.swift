@@ -44,7 +44,10 @@ package struct TokenRunRules {
 
     /// `instance` is the newest. `endingInstance` is an earlier one whose end is still being delivered.
     package init(runs: KnownRuns, instance: UInt32, isOpen: Bool, endingInstance: UInt32?) {
-        (self.runs, self.instance, self.isOpen, self.endingInstance) = (runs, instance, isOpen, endingInstance)
+        self.runs = runs
+        self.instance = instance
+        self.isOpen = isOpen
+        self.endingInstance = endingInstance
     }
 
     package func place(tokenOf run: UInt64, _ origin: Origin) -> TokenPlacement {

@@ -13,7 +13,9 @@ package struct WaitingCardTimes: Hashable, Sendable {
     private var last: WallTime
 
     package init(instance: UInt32, first: WallTime, last: WallTime) {
-        (self.instance, self.first, self.last) = (instance, first, last)
+        self.instance = instance
+        self.first = first
+        self.last = last
     }
 
     /// When the cards get the last run's end after all. A later card gets its full time too, but a stream of cards does

@@ -166,7 +166,8 @@ extension EventRecord {
     /// Reads a record and its key's recent events from a row, without copying the bytes. Returns nil if the row is
     /// malformed.
     package static func decode(_ row: RowContent) -> (record: EventRecord, recent: RecentEvents)? {
-        var (fields, position) = (EventRecordFields(), 0..<0)
+        var fields = EventRecordFields()
+        var position = 0..<0
         guard Coder.decode(part: row.bytes[row.keyCount...], { position = fields.code(&$0) }) else { return nil }
         let tailCount = UInt16(row.bytes.count - row.keyCount - position.upperBound)
         let record = EventRecord(bytes: row.bytes, start: UInt16(row.keyCount), tailCount: tailCount)
@@ -184,7 +185,8 @@ extension EventRecord {
         bytes.withUnsafeBytes { row += UnsafeRawBufferPointer(rebasing: $0[head]) }
         row += recent.stored
         if tailCount > 0 { row += bytes[tailRange] }
-        (bytes, start) = (row, UInt16(key.count))
+        bytes = row
+        start = UInt16(key.count)
         recent = self.recent
         return RowContent(kind: kind.rawValue, bytes: row, keyCount: key.count)
     }

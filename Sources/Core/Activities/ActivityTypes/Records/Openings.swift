@@ -56,7 +56,10 @@ package struct Openings: Equatable, Sendable {
 extension InstanceOpening {
     package init(_ record: EventRecord) {
         self.init()
-        (idHash, payloadHash) = (record.eventMark, record.publishedHash)
-        (instance, version, dueAt) = (record.instance, record.version.sequence, record.dueAtMilliseconds.milliseconds)
+        idHash = record.eventMark
+        payloadHash = record.publishedHash
+        instance = record.instance
+        version = record.version.sequence
+        dueAt = record.dueAtMilliseconds.milliseconds
     }
 }

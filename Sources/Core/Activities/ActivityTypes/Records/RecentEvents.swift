@@ -75,7 +75,9 @@ package struct RecentEvents: Equatable, Sendable {
     /// Wraps the encoded list at `part` of `row` without validating it. It must have passed `check`, or be a copy of
     /// `stored`.
     package init(checked part: Range<Int>, of row: [UInt8]) {
-        (bytes, fromEnd, length) = (row, UInt16(row.count - part.lowerBound), UInt16(part.count))
+        bytes = row
+        fromEnd = UInt16(row.count - part.lowerBound)
+        length = UInt16(part.count)
     }
 
     private init(_ list: [UInt8]) { self.init(checked: list.indices, of: list) }
@@ -125,7 +127,8 @@ package struct RecentEvents: Equatable, Sendable {
     /// A fast, non-cryptographic hash of `bytes`. It takes eight bytes at a time, because it runs for every event.
     static func mix(_ seed: UInt64, _ bytes: Slice<UnsafeRawBufferPointer>) -> UInt64 {
         var hash = seed ^ UInt64(bytes.count)
-        let (start, whole) = (bytes.startIndex, bytes.count & ~7)
+        let start = bytes.startIndex
+        let whole = bytes.count & ~7
         func add(_ word: UInt64) {
             hash = (hash ^ word) &* 0xD6E8_FEB8_6659_FD93
             hash ^= hash >> 32
@@ -227,10 +230,12 @@ package struct RecentEvents: Equatable, Sendable {
             self = patched
             return true
         }
-        var (items, reasons) = (items, stored)
+        var items = items
+        var reasons = stored
         guard let index = items.lastIndex(where: { $0.sequence == sequence }) else { return false }
         if case .failed(let reason) = outcome { reasons += reason.utf8.prefix(Self.reasonBytesMax) }
-        (items[index].code, items[index].reason) = (outcome.code, Int(length)..<reasons.count)
+        items[index].code = outcome.code
+        items[index].reason = Int(length)..<reasons.count
         store(items, reasons: reasons)
         return true
     }

@@ -66,7 +66,8 @@ extension RecentEvents {
             item.code | (item.reason.isEmpty ? 0 : hasReason) | (item.instance == head.instance ? 0 : hasInstance)
         if item.isEntry { flags |= isEntry | hasInstance }
         coder.field(&flags)
-        (item.code, item.isEntry) = (flags & ~(hasReason | hasInstance | isEntry), flags & isEntry != 0)
+        item.code = flags & ~(hasReason | hasInstance | isEntry)
+        item.isEntry = flags & isEntry != 0
         coder.require(!item.isEntry || flags & hasInstance != 0)
         var distance = head.sequence - item.sequence
         coder.scaled(&distance)
@@ -129,7 +130,8 @@ extension RecentEvents {
             guard item.instance == instance, item.sequence > highest,
                 kept.allSatisfy({ item.sequence - self[$0].sequence < 0x80 })
             else { return nil }
-            var (head, item) = (Head(count: kept.count + 1, sequence: item.sequence, instance: instance), item)
+            var head = Head(count: kept.count + 1, sequence: item.sequence, instance: instance)
+            var item = item
             var list = Coder.encode { coder in
                 head.code(&coder)
                 coder.write(UnsafeRawBufferPointer(rebasing: bytes[offset(kept.lowerBound)...]))

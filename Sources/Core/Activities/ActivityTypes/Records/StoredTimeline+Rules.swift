@@ -47,8 +47,11 @@ extension StoredTimeline {
         let entry: TimelineEntry = pending.removeFirst()
         let summary: TimelinePayload.Summary = entry.summary
         var handled = Past()
-        (handled.at, handled.handledAt, handled.result) = (entry.atMilliseconds, now.milliseconds, result)
-        (handled.isEnd, handled.hasAlert) = (summary.event == .end, summary.hasAlert)
+        handled.at = entry.atMilliseconds
+        handled.handledAt = now.milliseconds
+        handled.result = result
+        handled.isEnd = summary.event == .end
+        handled.hasAlert = summary.hasAlert
         past.append(handled)
     }
 

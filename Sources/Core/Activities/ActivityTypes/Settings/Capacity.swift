@@ -75,7 +75,10 @@ package struct CapacityUsage: Hashable, Sendable {
     package let followsMemory: Bool
 
     package init(_ capacity: Capacity, of holder: String = "", count: Int, most: Int, followsMemory: Bool = false) {
-        (self.capacity, self.holder, self.count, self.most) = (capacity, holder, count, most)
+        self.capacity = capacity
+        self.holder = holder
+        self.count = count
+        self.most = most
         self.followsMemory = followsMemory
     }
 
@@ -90,6 +93,7 @@ package struct ProducerQuota: Hashable, Sendable {
     package var followingMemory: Set<Capacity>
 
     package init(_ limits: [Capacity: Int], followingMemory: Set<Capacity> = []) {
-        (self.limits, self.followingMemory) = (limits, followingMemory)
+        self.limits = limits
+        self.followingMemory = followingMemory
     }
 }

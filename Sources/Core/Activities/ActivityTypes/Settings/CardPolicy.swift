@@ -11,7 +11,8 @@ package struct CardPolicy: Hashable, Sendable {
     package let attribute: String?
 
     package init(renewAfterMilliseconds: Int64, attribute: String? = nil) {
-        (self.renewAfterMilliseconds, self.attribute) = (renewAfterMilliseconds, attribute)
+        self.renewAfterMilliseconds = renewAfterMilliseconds
+        self.attribute = attribute
     }
 
     package var renews: Bool { renewAfterMilliseconds > 0 }

@@ -13,7 +13,10 @@ package struct MemoryRoom: Hashable, Sendable {
     /// which leaves room for the work within those limits.
     private let spareBytes: Int
 
-    package init(bytes: Int, spareBytes: Int = 0) { (self.bytes, self.spareBytes) = (bytes, spareBytes) }
+    package init(bytes: Int, spareBytes: Int = 0) {
+        self.bytes = bytes
+        self.spareBytes = spareBytes
+    }
 
     /// How many more items an app that has `count` may add beyond a default limit of `most`. It may have half of that
     /// limit whatever others have, and otherwise three times what is still spare. So no app takes all, and busy apps

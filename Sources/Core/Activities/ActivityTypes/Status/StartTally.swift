@@ -71,7 +71,8 @@ package struct StartTally: Hashable, Sendable {
         let hour = now.boot.milliseconds / 3_600_000
         guard hour != entry.hour else { return }
         entry.before = hour == entry.hour + 1 ? entry.now : Counts()
-        (entry.hour, entry.now) = (hour, Counts())
+        entry.hour = hour
+        entry.now = Counts()
     }
 
     /// Kinds for which over a third of the starts in this hour and the previous one got no update token, with their

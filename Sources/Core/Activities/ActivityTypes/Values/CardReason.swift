@@ -67,5 +67,8 @@ package struct CardExplanation: Hashable, Sendable {
     /// Nil unless no push reaches the card.
     package var frozenBy: FrozenCards.Cause?
 
-    package init(_ reason: CardReason, nextAt: WallTime? = nil) { (self.reason, self.nextAt) = (reason, nextAt) }
+    package init(_ reason: CardReason, nextAt: WallTime? = nil) {
+        self.reason = reason
+        self.nextAt = nextAt
+    }
 }

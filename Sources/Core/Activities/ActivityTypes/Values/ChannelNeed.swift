@@ -7,7 +7,10 @@ package struct ChannelNeed: Hashable, Sendable {
     package let followers: Int
     package let isDue: Bool
 
-    package init(followers: Int, isDue: Bool) { (self.followers, self.isDue) = (followers, isDue) }
+    package init(followers: Int, isDue: Bool) {
+        self.followers = followers
+        self.isDue = isDue
+    }
 
     package var isLarge: Bool { followers >= Self.largeAudienceMin }
 

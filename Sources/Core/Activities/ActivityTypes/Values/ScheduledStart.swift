@@ -8,6 +8,9 @@ package struct ScheduledStart: Hashable, Sendable {
     package let targets: StartTargets
 
     package init(eventID: [UInt8], dueAt: WallTime, expiresAt: WallTime?, targets: StartTargets) {
-        (self.eventID, self.dueAt, self.expiresAt, self.targets) = (eventID, dueAt, expiresAt, targets)
+        self.eventID = eventID
+        self.dueAt = dueAt
+        self.expiresAt = expiresAt
+        self.targets = targets
     }
 }

@@ -22,7 +22,8 @@ package struct AppReports {
     package func noteToken(_ token: TokenEntry, of instance: UInt32, _ input: RegisterInput) {
         guard input.deviceName.isNamed else { return }
         let isPlaced: Bool = input.instance != nil || input.run != nil
-        let (plan, isCertain) = (records[token.keyState], isPlaced || instance == 1)
+        let plan = records[token.keyState]
+        let isCertain = isPlaced || instance == 1
         if isPlaced, instance > 1 { token.markForestallingStart() }
         guard let plan, plan.instance == instance, let ordinal = plan.holders.record(namedBy: input.deviceName) else {
             return

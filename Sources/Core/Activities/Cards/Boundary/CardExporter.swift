@@ -27,7 +27,8 @@ package struct CardExporter {
 
     private func planSections(of keyState: KeyState, instance: UInt32, firstID: UInt64) -> [ExportSection] {
         guard let plan = records[keyState], plan.instance == instance else { return [] }
-        let (key, rules): (Key, FreezeRules) = (keyState.key, frozen.rules(for: plan))
+        let key: Key = keyState.key
+        let rules: FreezeRules = frozen.rules(for: plan)
         return [
             ExportSection(id: firstID, count: 1) { _ in plan.anchor.map { TransferRecord($0) } },
             ExportSection(id: firstID + 1, count: plan.requests.count) { index in
@@ -44,16 +45,20 @@ package struct CardExporter {
 extension TransferRecord {
     fileprivate init(_ request: StartRequest) {
         var record = TransferRecord.Audience()
-        (record.key, record.event) = (request.keyState.key, Event(request.storedEvent.record, request.outcome))
-        (record.topics, record.channelStorage) = (request.targets.topics, request.targets.channelStorage)
+        record.key = request.keyState.key
+        record.event = Event(request.storedEvent.record, request.outcome)
+        record.topics = request.targets.topics
+        record.channelStorage = request.targets.channelStorage
         record.recipients = request.targets.recipients.map { recipient in
             var entry = Recipient()
-            (entry.user, entry.device) = (recipient.user, recipient.device)
+            entry.user = recipient.user
+            entry.device = recipient.device
             return entry
         }
         record.alerts = request.targets.alerts.map { alert in
             var entry = Alert()
-            (entry.language, entry.json) = (alert.language, alert.json)
+            entry.language = alert.language
+            entry.json = alert.json
             return entry
         }
         self = .audience(record)
@@ -75,13 +80,18 @@ extension TransferRecord {
 
     fileprivate init?(startAt ordinal: Int, in plan: StartPlan, of key: Key, _ rules: FreezeRules) {
         let ledger: StartLedger = plan.ledger
-        let (device, status) = (ledger.device(at: ordinal), ledger.status(at: ordinal))
+        let device = ledger.device(at: ordinal)
+        let status = ledger.status(at: ordinal)
         guard device.isNamed else { return nil }
         var record = Start()
-        (record.key, record.instance, record.user, record.device) = (key, ledger.instance, device.user, device.device)
+        record.key = key
+        record.instance = ledger.instance
+        record.user = device.user
+        record.device = device.device
         record.state = status.state.name
         record.reason = status.state.hasFailed ? status.reason : rules.exportedLabel(of: status).text
-        (record.since, record.marks) = (status.since.milliseconds, status.marks.rawValue)
+        record.since = status.since.milliseconds
+        record.marks = status.marks.rawValue
         record.card = ledger.storedCard(at: ordinal).flatMap {
             $0.exported(startID: plan.requests[$0.card.request]?.storedEvent.record.eventID)
         }

@@ -121,7 +121,9 @@ package struct CardImporter {
     }
 
     private func install(_ request: StartRequest, replacing known: StartRequest?) {
-        let (keyState, plan, event) = (request.keyState, request.plan, request.storedEvent)
+        let keyState = request.keyState
+        let plan = request.plan
+        let event = request.storedEvent
         if let known { reconciler.stop(known, as: .expired) }
         if let anchor = plan.anchor, anchor !== known {
             if !anchor.hasOwnRow { records.store(anchor) }

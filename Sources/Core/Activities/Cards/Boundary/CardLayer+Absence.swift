@@ -103,9 +103,8 @@ extension CardLayer {
 
     /// The rules may know more than the record, which is corrected only when the device is next reviewed.
     private func reason(at ordinal: Int, in plan: StartPlan) -> CardAbsence.Reason? {
-        let (status, device): (StoredStatus, DeviceName) = (
-            plan.ledger.status(at: ordinal), plan.ledger.device(at: ordinal)
-        )
+        let status: StoredStatus = plan.ledger.status(at: ordinal)
+        let device: DeviceName = plan.ledger.device(at: ordinal)
         let recorded = CardAbsence.Reason(status.state, status.failureReason)
         guard device.isNamed, recorded != .dismissed else { return recorded }
         let facts: CardFacts = queries.collector.facts(of: device, in: plan)

@@ -68,7 +68,8 @@ extension CardLayer {
         let remedy: String = "send an update, or begin a new run with `replace`"
         let running = Fault(.superseded, "the activity is already running; \(remedy)")
         guard let audience = event.audience else { return running }
-        let (targets, plan) = (event.targets ?? StartTargets(audience), records[keyState])
+        let targets = event.targets ?? StartTargets(audience)
+        let plan = records[keyState]
         let former: StartRequest? = schedules.request(replacedBy: event, keyState)
         if let fault = former.flatMap({ schedules.refusal(toReplace: $0, with: event) }) { return fault }
         if former != nil || plan.map({ $0.lostStarts.replaced(by: event, in: $0).isEmpty }) == false

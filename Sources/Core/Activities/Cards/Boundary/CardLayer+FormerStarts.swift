@@ -113,7 +113,8 @@ extension CardLayer {
     /// Runs `forget`, which erases an activity. The former starts of users who are not erased pass to an activity of
     /// the same name that has had no event, which is returned.
     package func keepOthersFormerStarts(of keyState: KeyState, during forget: () -> Void) -> KeyState? {
-        let (rowKey, shard): ([UInt8], UInt16) = (keyState.rowKey, keyState.shard)
+        let rowKey: [UInt8] = keyState.rowKey
+        let shard: UInt16 = keyState.shard
         let kept: [FormerStart] = records.formerStarts.detach(from: keyState) {
             !erasure.covers($0) && !$0.isOutdated(now: context.now)
         }

@@ -46,7 +46,9 @@ package final class CardLayer {
     private let overdue: OverdueStarts
 
     package init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer) {
-        (self.context, self.registry, self.events) = (context, registry, events)
+        self.context = context
+        self.registry = registry
+        self.events = events
         let tokens: UpdateTokens = events.tokens
         records = StartRecords(context: context)
         audiences = Audiences(

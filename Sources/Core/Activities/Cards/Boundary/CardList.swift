@@ -9,7 +9,9 @@ package struct CardList: Sendable {
     package let reportedAt: WallTime
 
     package init(device: DeviceName, cards: [ReportedCard], reportedAt: WallTime) {
-        (self.device, self.cards, self.reportedAt) = (device, cards, reportedAt)
+        self.device = device
+        self.cards = cards
+        self.reportedAt = reportedAt
     }
 
     /// Whether the list is complete, and shows only running cards that were started by push, one for each activity.

@@ -87,7 +87,8 @@ package struct CardQueries {
         var result = CardExplanation(limit == nil ? decision.reason : .refused)
         result.limit = limit
         if case .wait(let time) = decision.action, decision.reason != .starting { result.nextAt = time }
-        (result.generation, result.isMuted) = (facts.sent.card?.generation ?? 0, facts.wanted.isMuted)
+        result.generation = facts.sent.card?.generation ?? 0
+        result.isMuted = facts.wanted.isMuted
         result.isOnChannel = facts.sent.isOnChannel
         if let card = facts.sent.card, card.wasSent { result.startedAt = card.sentAt }
         result.frozenBy = frozen.rules(for: plan).cause(of: facts.sent.storedStatus)
@@ -98,7 +99,8 @@ package struct CardQueries {
     /// Whether the device's `CardRecord` shows that a card which its phone listed as running has since stopped.
     package func hasStopped(_ card: RunningCard, on device: DeviceName, in key: KeyState, now: WallTime) -> Bool {
         guard let plan = records[key], let own = plan.holders.holder(ofCardOn: device).ordinal else { return false }
-        let (began, loaded): (WallTime, WallTime) = (plan.anchor?.dueAt ?? .zero, plan.anchor?.loadedAt ?? .zero)
+        let began: WallTime = plan.anchor?.dueAt ?? .zero
+        let loaded: WallTime = plan.anchor?.loadedAt ?? .zero
         switch card.fate(by: plan.ledger.record(at: own), beganAt: began, loadedAt: loaded, now: now) {
         case .running: return false
         case .stopped: return true

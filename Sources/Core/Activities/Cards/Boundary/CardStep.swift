@@ -23,7 +23,10 @@ package struct CardStep: Hashable, Sendable {
     package let reason: String
 
     package init(_ kind: Kind, on device: DeviceName, at time: WallTime, reason: String = "") {
-        (self.kind, self.device, self.time, self.reason) = (kind, device, time, reason)
+        self.kind = kind
+        self.device = device
+        self.time = time
+        self.reason = reason
     }
 }
 

@@ -182,7 +182,8 @@ package struct ScheduleEditor {
         if let revision = start.revision, let stored = former.storedEvent.record.revision, revision < stored {
             return Fault(.superseded, "revision \(revision) is lower than the scheduled start's revision \(stored)")
         }
-        let (keyState, time): (KeyState, WallTime) = (former.keyState, start.notBeforeMilliseconds ?? now)
+        let keyState: KeyState = former.keyState
+        let time: WallTime = start.notBeforeMilliseconds ?? now
         if let fault = timelineFault(of: keyState, startingAt: time), !replacesState(start, in: keyState) {
             return fault
         }

@@ -18,7 +18,8 @@ package struct StagedCards {
     package mutating func addStartRow(
         _ stored: RowContent, _ kind: StoredKind, in shard: UInt16, apps: [String: UInt16]
     ) -> Bool {
-        let (key, value): ([UInt8], [UInt8]) = (stored.key, stored.value ?? [])
+        let key: [UInt8] = stored.key
+        let value: [UInt8] = stored.value ?? []
         if kind == .start, let row = DeviceStartRows.decodeStart(key: key, value: value) {
             starts.append((shard, row.activity, row.start))
         } else if kind == .startTimes, let row = DeviceStartRows.decodeTimes(shard, key: key, value: value, apps: apps)

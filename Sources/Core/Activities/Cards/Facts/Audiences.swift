@@ -19,7 +19,10 @@ final class Audiences {
     init(
         open: AudienceIndex, context: OwnerContext, registry: DeviceRegistry, events: EventLayer, schedule: CardSchedule
     ) {
-        (self.open, self.context, self.registry, self.events) = (open, context, registry, events)
+        self.open = open
+        self.context = context
+        self.registry = registry
+        self.events = events
         self.schedule = schedule
     }
 

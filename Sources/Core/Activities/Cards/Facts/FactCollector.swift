@@ -32,8 +32,12 @@ final class FactCollector {
         _ context: OwnerContext, _ registry: DeviceRegistry, _ tokens: UpdateTokens, _ audiences: Audiences,
         _ limits: StartLimits, _ conditions: StartConditions
     ) {
-        (self.context, self.registry, self.tokens) = (context, registry, tokens)
-        (self.audiences, self.limits, self.conditions) = (audiences, limits, conditions)
+        self.context = context
+        self.registry = registry
+        self.tokens = tokens
+        self.audiences = audiences
+        self.limits = limits
+        self.conditions = conditions
         projects = ProjectRetests(context: context)
     }
 
@@ -62,10 +66,13 @@ final class FactCollector {
             policy: plan.policy(context.settings),
             lateStartMilliseconds: context.settings.lateStartMilliseconds, stage: .paused, isClosed: true)
         guard let request else { return wanted }
-        (wanted.stage, wanted.dueAt) = (isAhead(request) ? .scheduled : .running, request.dueAt)
-        (wanted.isByTopic, wanted.loadedAt) = (request.hasTopics, request.loadedAt ?? .zero)
+        wanted.stage = isAhead(request) ? .scheduled : .running
+        wanted.dueAt = request.dueAt
+        wanted.isByTopic = request.hasTopics
+        wanted.loadedAt = request.loadedAt ?? .zero
         wanted.isClosed = request.closure != nil || request.storedEvent.isExpired(now: context.now)
-        (wanted.hasFallback, wanted.choosesChannel) = (request.options.fallback, request.wantsChannel)
+        wanted.hasFallback = request.options.fallback
+        wanted.choosesChannel = request.wantsChannel
         if let policy = wanted.policy { wanted.lacksRoomForLabel = !request.hasRoomForLabel(under: policy) }
         return wanted
     }
@@ -169,7 +176,8 @@ final class FactCollector {
         let table: DeviceTable = registry.table
         let device: StartCandidate? = table.candidate(
             name, attributesType: (request ?? plan.anchor)?.options.attributesType ?? [])
-        var (wanted, seen): (Wanted, Seen) = (common, Seen())
+        var wanted: Wanted = common
+        var seen = Seen()
         wanted.activitiesEnabled = device?.activitiesEnabled
         if wanted.isFirstPass, let time = request?.lateSplitAt, let profile = table.profileWithoutTopics(of: name) {
             wanted.joinedDuringSplit = profile.updatedAtMilliseconds > time - Tolerance.splitLag
@@ -233,9 +241,9 @@ final class FactCollector {
     private func addToken(
         of name: DeviceName, _ sent: CardRecord, _ request: StartRequest?, in plan: StartPlan, to draft: inout Draft
     ) {
-        let (keyState, provider, device): (KeyState, PushProvider, StartCandidate?) = (
-            plan.keyState, draft.provider, draft.device
-        )
+        let keyState: KeyState = plan.keyState
+        let provider: PushProvider = draft.provider
+        let device: StartCandidate? = draft.device
         var own: DeviceToken? { device?.token }
         draft.token = keyState.tokenCount > 0 ? tokens.reportedToken(of: name, instance: plan.instance, keyState) : nil
         let wasSubscribed: Bool = draft.token?.provider.subscribesAtStart ?? sent.marks.contains(.subscribedByStart)
@@ -281,9 +289,10 @@ final class FactCollector {
             instance: plan.instance, generation: entry.generation, status: entry.isRunning ? .running : nil)
         seen.contradictsStoredList =
             seen.reportedAt >= sent.since && !seen.cards.contains { $0.generation == entry.generation }
-        (seen.reportedAt, seen.cards, seen.isComplete, seen.mayLackLaterList) = (
-            max(entry.reportedAt, seen.reportedAt), entry.generation > 0 ? [card] : [], true, false
-        )
+        seen.reportedAt = max(entry.reportedAt, seen.reportedAt)
+        seen.cards = entry.generation > 0 ? [card] : []
+        seen.isComplete = true
+        seen.mayLackLaterList = false
     }
 
     /// Which of Carillon's own limits keeps the device from getting a start, given the rules' decision about it.

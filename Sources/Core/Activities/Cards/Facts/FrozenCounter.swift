@@ -35,7 +35,8 @@ struct FrozenCounter {
         if names.isEmpty, !hasEnded, plan.ledger.contains(state: .channel), wantsChannel(plan),
             !someRequests(plan).contains(where: \.options.followsChannel)
         {
-            (rules.alerting, rules.muted) = (.missing, .missing)
+            rules.alerting = .missing
+            rules.muted = .missing
         }
         return rules
     }

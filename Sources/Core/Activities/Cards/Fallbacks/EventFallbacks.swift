@@ -120,9 +120,9 @@ final class EventFallbacks {
             pass.event.storedEvent, of: pass.event.keyState, payload: pass.payload.bytes, layout: pass.payload.layout,
             timestamp: now.wallSeconds, storedSeconds: storedSeconds)
         // Send an end's notification as an update, because in a lane an end would replace the notification before it.
-        (item.event, item.important, item.isBulk) = (
-            .update, true, max(pass.plan.ledger.count, 8 * devices.count) > Self.recordsPerStep
-        )
+        item.event = .update
+        item.important = true
+        item.isBulk = max(pass.plan.ledger.count, 8 * devices.count) > Self.recordsPerStep
         item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? now.wall + storedSeconds * 1000
         var groups = LargeMap<UInt32, [Destination]>()
         let mayTry: Bool = registry.mayTryDevices(pass.plan.ledger.app)

@@ -14,7 +14,9 @@ final class FallbackEvent {
     private(set) var openCount: Int = 0
 
     init(_ event: StoredEvent, of keyState: KeyState, request: StartRequest? = nil) {
-        (self.keyState, self.storedEvent, self.request) = (keyState, event, request)
+        self.keyState = keyState
+        self.storedEvent = event
+        self.request = request
     }
 
     func open() {

@@ -28,7 +28,8 @@ struct BroadcastSchedule: Hashable {
     /// Notes a start on the channel that APNs has accepted, or may have. `isOutdated` means that a newer state than its
     /// own was already broadcast.
     mutating func noteStart(expiresAt: BootTime, isOutdated: Bool, isLate: Bool = false, now: BootTime) {
-        (lastStartAt, startsExpireAt) = (now, max(startsExpireAt, expiresAt))
+        lastStartAt = now
+        startsExpireAt = max(startsExpireAt, expiresAt)
         if !isLate { fanOutUntil = now + Self.arrivalMilliseconds }
         guard isOutdated else { return }
         servesFanOut = servesFanOut || !isLate

@@ -104,8 +104,11 @@ struct Card: Hashable, Sendable {
     /// Returns the card with its own generation and all lower ones retired.
     func retired(as new: Fate) -> Card {
         var card: Card = self
-        (card.fate, card.floor, card.repeats) = (new, min(generation, .max - 1) + 1, 0)
-        (card.hasPredecessor, card.attempts) = (isReplacing, 0)
+        card.fate = new
+        card.floor = min(generation, .max - 1) + 1
+        card.repeats = 0
+        card.hasPredecessor = isReplacing
+        card.attempts = 0
         return card
     }
 
@@ -114,10 +117,12 @@ struct Card: Hashable, Sendable {
     func following(_ former: Card?, for purpose: StartPurpose) -> Card {
         guard let former, purpose != .first else { return beginning(after: former ?? Card()) }
         var card: Card = self
-        (card.floor, card.confirmed) = (former.floor, former.isReplacing ? former.confirmed : former.generation)
+        card.floor = former.floor
+        card.confirmed = former.isReplacing ? former.confirmed : former.generation
         if case .renewal(let attempt) = purpose { card.attempts = attempt } else { card.hasPredecessor = true }
         if purpose == .repeated {
-            (card.repeats, card.attempts) = (min(former.repeats, .max - 1) + 1, min(former.attempts, 1))
+            card.repeats = min(former.repeats, .max - 1) + 1
+            card.attempts = min(former.attempts, 1)
         }
         let triesAgain: Bool = purpose == .repeated || card.attempts > 1
         if let old = triesAgain ? former.predecessor : (Int(former.generation), former.sentAt) {
@@ -139,20 +144,26 @@ struct Card: Hashable, Sendable {
     /// that it replaces stays until this one's update token arrives, unless this one is on a channel.
     func listed() -> Card {
         var card: Card = self
-        (card.hasPredecessor, card.attempts, card.repeats) = (isReplacing, 0, 0)
+        card.hasPredecessor = isReplacing
+        card.attempts = 0
+        card.repeats = 0
         if isOnChannel || !isReplacing { card.confirm(generation) } else { card.notes.insert(.listed) }
         return card
     }
 
     func redated(to time: WallTime) -> Card {
         var card: Card = self
-        (card.sentAt, card.expiresAt) = (time, time + max(0, expiresAt - sentAt))
+        card.sentAt = time
+        card.expiresAt = time + max(0, expiresAt - sentAt)
         return card
     }
 
     /// Notes that the card of a generation has reached the phone.
     mutating func confirm(_ arrived: UInt16) {
         confirmed = max(confirmed, min(arrived, generation))
-        if confirmed == generation { (attempts, hasPredecessor) = (0, false) }
+        if confirmed == generation {
+            attempts = 0
+            hasPredecessor = false
+        }
     }
 }

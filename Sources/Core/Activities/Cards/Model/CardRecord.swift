@@ -25,7 +25,11 @@ struct CardRecord: Hashable {
         _ phase: CardPhase = .waiting, marks: CardMarks = [], since: WallTime = .zero, card: Card? = nil,
         channel: ChannelLabel = .first
     ) {
-        (self.phase, self.marks, self.since, self.card, self.channel) = (phase, marks, since, card, channel)
+        self.phase = phase
+        self.marks = marks
+        self.since = since
+        self.card = card
+        self.channel = channel
         withdrawIfRetired()
     }
 
@@ -109,7 +113,9 @@ struct CardRecord: Hashable {
     // MARK: Steps
 
     private mutating func enter(_ next: CardPhase, adding added: CardMarks = [], now: WallTime) -> CardEffects {
-        (phase, marks, since) = (next, marks.union(added), now)
+        phase = next
+        marks = marks.union(added)
+        since = now
         return .store
     }
 
@@ -210,16 +216,22 @@ struct CardRecord: Hashable {
         switch answer {
         case .accepted:
             marks.insert(.accepted)
-            (next, effects) = (marks.contains(.onChannel) ? .showing(.channel) : .sent(.accepted), [])
-        case .unknown: (next, effects) = (.sent(.unknown), [])
+            next = marks.contains(.onChannel) ? .showing(.channel) : .sent(.accepted)
+            effects = []
+        case .unknown:
+            next = .sent(.unknown)
+            effects = []
         case .refused(let reason):
-            (next, effects) = (.failed(.refused(reason: reason)), .considerFallback.when(phase == .sending))
+            next = .failed(.refused(reason: reason))
+            effects = .considerFallback.when(phase == .sending)
         case .expired(let reason), .givenBack(_, let reason?):
             marks.subtract([.sent, .onChannel])
-            (next, effects) = (.failed(.refused(reason: reason)), [])
+            next = .failed(.refused(reason: reason))
+            effects = []
         case .givenBack:
             marks.subtract([.sent, .onChannel])
-            (next, effects) = (.waiting, [])
+            next = .waiting
+            effects = []
         }
         // The app may have reported a token or a dismissal before the provider responded.
         return [enter(phase == .sending ? next : phase, now: now), effects, .flush.when(phase == .waiting)]
@@ -290,7 +302,8 @@ struct CardRecord: Hashable {
         var (next, inherited): (CardPhase, Card?) = inheritance(from: former, keepsCard)
         // Without its marks, a confirmed first card counts as having no token.
         if former.marks.contains(.tokenReported), inherited?.generation == 1 { inherited?.confirmed = 0 }
-        (marks, channel) = (former.marks.intersection([.ofTopic, .onChannel]), former.channel)
+        marks = former.marks.intersection([.ofTopic, .onChannel])
+        channel = former.channel
         return [enter(next, now: now), setCard(inherited), .awaitToken, .review.when(inherited != nil)]
     }
 

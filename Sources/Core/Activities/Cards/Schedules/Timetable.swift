@@ -16,7 +16,10 @@ final class Timetable {
     private let context: OwnerContext
     private let events: EventLayer
 
-    init(context: OwnerContext, events: EventLayer) { (self.context, self.events) = (context, events) }
+    init(context: OwnerContext, events: EventLayer) {
+        self.context = context
+        self.events = events
+    }
 
     func activities(atMost count: Int) -> [KeyState] { waiting.last(count).map(\.key) }
 
@@ -60,7 +63,8 @@ final class Timetable {
     /// before the start gets a channel or sends anything. A later owner may safely do it again.
     func beginIfDue(_ request: StartRequest) {
         guard contains(request), !isAhead(request) else { return }
-        let (keyState, time): (KeyState, WallTime) = (request.keyState, request.dueAt)
+        let keyState: KeyState = request.keyState
+        let time: WallTime = request.dueAt
         remove(request)
         request.plan.lastScheduledAt = max(request.plan.lastScheduledAt, time)
         restartTimers(for: request, at: time)

@@ -23,7 +23,11 @@ final class ActivityChannels {
         /// Whether it was made for a start that is not due yet. It gets no broadcasts until then.
         var isAhead: Bool = false
 
-        init(key: Key, shard: UInt16, row: ActivityChannelRow) { (self.key, self.shard, self.row) = (key, shard, row) }
+        init(key: Key, shard: UInt16, row: ActivityChannelRow) {
+            self.key = key
+            self.shard = shard
+            self.row = row
+        }
     }
 
     /// How long a start waits for its channel before it uses tokens, in milliseconds.
@@ -109,7 +113,9 @@ final class ActivityChannels {
 
     private func beginUse(of keyState: KeyState) {
         for binding in current(of: keyState) where binding.isAhead {
-            (binding.isAhead, binding.isRefused, binding.askedAt) = (false, false, nil)
+            binding.isAhead = false
+            binding.isRefused = false
+            binding.askedAt = nil
             binding.row.createdAt = now.wall
             write(binding)
             subscribe(binding, repeats: false)
@@ -199,7 +205,8 @@ final class ActivityChannels {
         guard !linked.isEmpty else { return }
         for binding in linked.removeValue(forKey: keyState) ?? [] where binding.row.instance != 0 {
             // A later activity of the same name must not take the channel for its own.
-            (binding.row.instance, binding.row.end) = (0, nil)
+            binding.row.instance = 0
+            binding.row.end = nil
             let time: WallTime = binding.row.deleteAt ?? now.wall + Self.retryMilliseconds
             delete(binding, at: min(time, now.wall + keepMilliseconds))
         }
@@ -256,7 +263,8 @@ final class ActivityChannels {
     }
 
     private func bind(_ plan: StartPlan, isMuted: Bool) -> Binding? {
-        let (keyState, activity) = (plan.keyState, plan.keyState.key)
+        let keyState = plan.keyState
+        let activity = plan.keyState.key
         var label = activity.name
         while label.utf8.count > 160 { label.unicodeScalars.removeLast() }
         let id =

@@ -22,7 +22,13 @@ struct AudienceWalk {
 
     /// Marks the walk through the audience as done, unless it has begun. Call it if the provider has no devices; any
     /// that register later are queued with `addLatecomer`.
-    mutating func skipPass() { if !hasBegun { (hasBegun, isThrough, topic) = (true, true, .max) } }
+    mutating func skipPass() {
+        if !hasBegun {
+            hasBegun = true
+            isThrough = true
+            topic = .max
+        }
+    }
 
     /// Whether the first walk through the audience has devices left, including retries but not those that joined later.
     var isInPass: Bool { !isThrough || !retries.isEmpty }
@@ -50,7 +56,8 @@ struct AudienceWalk {
     mutating func next(_ count: Int, of targets: StartTargets, for keyState: KeyState, in table: DeviceTable)
         -> [DeviceName]
     {
-        let (app, share): (UInt16, AudienceShare?) = (keyState.account.app, keyState.share)
+        let app: UInt16 = keyState.account.app
+        let share: AudienceShare? = keyState.share
         if share?.isEmpty == true { topic = targets.topics.count }
         hasBegun = true
         guard isInPass else { return Self.dequeue(count, from: &latecomers, targets, table) }
@@ -67,7 +74,8 @@ struct AudienceWalk {
                 following: targets.topics[topic], app: app, cursor: &cursor, atMost: count - found.count,
                 filter: share?.includes, provider: provider)
             guard cursor.isFinished else { break }
-            (topic, cursor) = (topic + 1, TopicCursor())
+            topic = topic + 1
+            cursor = TopicCursor()
         }
         isThrough = recipient == targets.recipients.count && topic == targets.topics.count
         return found

@@ -215,7 +215,9 @@ final class BroadcastRepeater {
             StoredEvent(loaded: end, keyHandle: keyState.keyHandles.current), of: keyState, payload: Array(end.payload),
             layout: end.layout, timestamp: max(end.timestampSeconds, context.now.wallSeconds),
             storedSeconds: context.settings.storedSeconds)
-        (item.offer, item.quiet, item.passesPause) = (Offer(subject: .reminder), true, end.isAdminEnd)
+        item.offer = Offer(subject: .reminder)
+        item.quiet = true
+        item.passesPause = end.isAdminEnd
         if channel.account.scope == .channelUnstored { item.expirationSeconds = 0 }
         context.buffer.afterWrites(keyState.shard, .offer(item, [channel.destination]))
     }
@@ -242,11 +244,11 @@ final class BroadcastRepeater {
     private func lastStart(in plan: StartPlan) -> (sentAt: WallTime, expiresAt: WallTime) {
         let own = Int64(plan.anchor?.storedEvent.record.lifecycle?.startExpirationSeconds ?? 0)
         let stored: Int64 = 1_000 * (own > 0 ? own : context.settings.storedSeconds)
-        var (sentAt, expiresAt): (WallTime, WallTime) = (.zero, .zero)
+        var sentAt: WallTime = .zero
+        var expiresAt: WallTime = .zero
         for ordinal in plan.ledger.indices where plan.ledger.status(at: ordinal).marks.contains(.onChannel) {
-            let (since, card): (WallTime, Card?) = (
-                plan.ledger.status(at: ordinal).since, plan.ledger.card(at: ordinal)
-            )
+            let since: WallTime = plan.ledger.status(at: ordinal).since
+            let card: Card? = plan.ledger.card(at: ordinal)
             sentAt = max(sentAt, since, card?.sentAt ?? .zero)
             expiresAt = max(expiresAt, card?.expiresAt ?? since + stored)
         }

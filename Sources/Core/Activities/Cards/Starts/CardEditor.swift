@@ -16,7 +16,10 @@ final class CardEditor {
     private let records: StartRecords
 
     init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer, records: StartRecords) {
-        (self.context, self.registry, self.events, self.records) = (context, registry, events, records)
+        self.context = context
+        self.registry = registry
+        self.events = events
+        self.records = records
     }
 
     /// Applies an event to the `CardRecord` at `ordinal`, carries out the effects and returns them. `attributesType` is
@@ -60,7 +63,8 @@ final class CardEditor {
         if effects.contains(.review) { records.schedule.check(ordinal, in: plan, at: context.now.wall) }
         if effects.contains(.flush) { records.flushSoon() }
         if effects.contains(.reportDismissal), context.settings.emitsFeedback {
-            let (key, device) = (plan.keyState.key.with(instance: plan.instance), plan.ledger.device(at: ordinal))
+            let key = plan.keyState.key.with(instance: plan.instance)
+            let device = plan.ledger.device(at: ordinal)
             context.outbox.emit(.notice(.feedback(.dismissed(key, device, registry.table.provider(of: device)))))
         }
     }

@@ -49,9 +49,16 @@ final class CardReviewer {
         collector: FactCollector, editor: CardEditor, subscriptions: StartSubscriptions, conditions: StartConditions,
         reconciler: StartReconciler, fallbacks: FallbackSender
     ) {
-        (self.context, self.registry, self.records, self.audiences) = (context, registry, records, audiences)
-        (self.collector, self.editor, self.subscriptions) = (collector, editor, subscriptions)
-        (self.conditions, self.reconciler, self.fallbacks) = (conditions, reconciler, fallbacks)
+        self.context = context
+        self.registry = registry
+        self.records = records
+        self.audiences = audiences
+        self.collector = collector
+        self.editor = editor
+        self.subscriptions = subscriptions
+        self.conditions = conditions
+        self.reconciler = reconciler
+        self.fallbacks = fallbacks
         policies = context.settings.cardPolicies
     }
 
@@ -107,7 +114,8 @@ final class CardReviewer {
         let hasNewSettings: Bool =
             policies != context.settings.cardPolicies || projectChangedAt != context.projectChangedAt
         if wasClockSetBack || hasNewSettings || registryVersion != registry.tableVersion {
-            (policies, registryVersion) = (context.settings.cardPolicies, registry.tableVersion)
+            policies = context.settings.cardPolicies
+            registryVersion = registry.tableVersion
             projectChangedAt = context.projectChangedAt
             for (_, plan) in records.plans.all {
                 records.schedule.checkAll(of: plan, at: now, hasEndedTopics: registry.table.hasEndedTopics)

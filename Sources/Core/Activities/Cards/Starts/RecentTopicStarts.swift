@@ -36,7 +36,9 @@ final class RecentTopicStarts {
     private let audiences: Audiences
 
     init(context: OwnerContext, registry: DeviceRegistry, audiences: Audiences) {
-        (self.context, self.registry, self.audiences) = (context, registry, audiences)
+        self.context = context
+        self.registry = registry
+        self.audiences = audiences
     }
 
     /// How many running activities of a producer have started the device by topic within the hour.
@@ -106,7 +108,8 @@ final class RecentTopicStarts {
         if !awaitsOffer, let card = request.plan.ledger.card(at: ordinal), card.wasSent {
             // A start that named the user is already counted in `StartHistory`.
             if request.plan.requests[card.request]?.hasTopics == false { return nil }
-            (status.since, status.marks) = (card.sentAt, status.marks.union(.sent))
+            status.since = card.sentAt
+            status.marks = status.marks.union(.sent)
         }
         let isRecent: Bool = context.now.isWithin(StartHistory.hour, ofStored: status.since)
         return status.marks.contains(.ofTopic) && isRecent ? status : nil

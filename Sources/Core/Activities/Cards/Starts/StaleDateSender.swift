@@ -48,8 +48,11 @@ final class StaleDateSender {
             start, of: keyState, payload: update.bytes, layout: update.layout,
             timestamp: keyState.startTimestamp(now: context.now), storedSeconds: context.settings.storedSeconds)
         keyState.noteStart(carrying: start.originalSequence, omitting: nil, now: context.now)
-        (item.keyHandle, item.offer) = (keyState.keyHandles.current, Offer(subject: .reminder))
-        (item.event, item.priority, item.important) = (.update, 5, false)
+        item.keyHandle = keyState.keyHandles.current
+        item.offer = Offer(subject: .reminder)
+        item.event = .update
+        item.priority = 5
+        item.important = false
         return item
     }
 

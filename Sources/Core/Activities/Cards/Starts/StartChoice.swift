@@ -19,8 +19,14 @@ final class StartChoice {
         ordinal: Int, device: StartCandidate, token: DeviceToken, purpose: StartPurpose, generation: UInt16,
         isQuiet: Bool, isMuted: Bool, notes: Card.Notes
     ) {
-        (self.ordinal, self.device, self.token, key) = (ordinal, device, token, StartPlan.Token(token.destination))
-        (self.purpose, self.generation, self.isQuiet, self.isMuted) = (purpose, generation, isQuiet, isMuted)
+        self.ordinal = ordinal
+        self.device = device
+        self.token = token
+        key = StartPlan.Token(token.destination)
+        self.purpose = purpose
+        self.generation = generation
+        self.isQuiet = isQuiet
+        self.isMuted = isMuted
         self.notes = notes
     }
 }

@@ -26,7 +26,9 @@ struct StartComposer {
         var floor: UInt16 = 0
 
         mutating func adapt(to choice: StartChoice, after card: Card?, identifies: Bool) {
-            (generation, purpose, isQuiet) = (identifies ? choice.generation : 0, choice.purpose, choice.isQuiet)
+            generation = identifies ? choice.generation : 0
+            purpose = choice.purpose
+            isQuiet = choice.isQuiet
             if isQuiet { alert = nil }
             if provider.deduplicates, let card {
                 floor = Card(generation: generation).following(card, for: purpose).floor
@@ -63,7 +65,9 @@ struct StartComposer {
     init(_ request: StartRequest, update: StoredEvent?, storedSeconds: Int64, cardAttribute: String? = nil, now: Moment)
     {
         let keyState = request.keyState
-        (self.request, self.update, self.storedSeconds) = (request, update, storedSeconds)
+        self.request = request
+        self.update = update
+        self.storedSeconds = storedSeconds
         func channel(isMuted: Bool) -> [UInt8]? {
             guard request.wantsChannel, let own = keyState.channel(of: keyState.instance, isMuted: isMuted) else {
                 return nil
@@ -79,7 +83,8 @@ struct StartComposer {
         channels = (channel(isMuted: false), channel(isMuted: true))
         translations = TranslationChooser(languages: request.targets.alerts.map(\.language))
         timestamp = keyState.startTimestamp(now: now)
-        (self.cardAttribute, self.now) = (cardAttribute, now)
+        self.cardAttribute = cardAttribute
+        self.now = now
     }
 
     /// Chooses a device's alert language, and whether its card gets a channel or an update token. Pass false for
@@ -114,7 +119,8 @@ struct StartComposer {
         let record: EventRecord = request.storedEvent.record
         var item: PushItem = item(Array(record.payload), record.layout, variant)
         if let seconds = storedSeconds(of: variant) {
-            (item.expirationSeconds, item.expiresAtMilliseconds) = (now.wallSeconds + seconds, nil)
+            item.expirationSeconds = now.wallSeconds + seconds
+            item.expiresAtMilliseconds = nil
         }
         // Android shows a card that is stale already, so it gets the true date at once.
         let expiry: WallTime = max(now.wall, WallTime(seconds: item.expirationSeconds))
@@ -123,7 +129,8 @@ struct StartComposer {
         let merged: StartPayload? = update.flatMap { payload(variant, update: $0.record, staleFrom: earliest) }
         let built: StartPayload? = merged ?? payload(variant, update: nil, staleFrom: earliest)
         if let sent = completed(built?.bytes ?? item.payload, variant) ?? built {
-            (item.payload, item.layout) = (sent.bytes, sent.layout)
+            item.payload = sent.bytes
+            item.layout = sent.layout
         }
         // Have the sender strip the alert if the silent payload could not be built. It must not be shown again, even if
         // APNs then refuses the start.
@@ -219,9 +226,9 @@ struct StartComposer {
         var item = PushItem(
             request.storedEvent, of: request.keyState, payload: payload, layout: layout, timestamp: timestamp,
             storedSeconds: storedSeconds)
-        (item.keyHandle, item.registrant, item.important) = (
-            request.keyState.keyHandles.current, variant.registrant, true
-        )
+        item.keyHandle = request.keyState.keyHandles.current
+        item.registrant = variant.registrant
+        item.important = true
         let record: EventRecord = request.storedEvent.record
         if let seconds = record.lifecycle?.startExpirationSeconds, seconds > 0, item.expirationSeconds > 0 {
             let latest: Int64 = record.expiresAtMilliseconds == nil ? .max : item.expirationSeconds

@@ -238,9 +238,8 @@ extension OwnerContext {
     func mayStart(_ start: StartRequest, as caller: [UInt8]? = nil) -> Bool {
         let producer = caller ?? start.storedEvent.record.producer
         guard let rights, !producer.isEmpty else { return true }
-        let (user, app) = (
-            String(decoding: producer, as: UTF8.self), settings.apps[Int(start.keyState.account.app)]
-        )
+        let user = String(decoding: producer, as: UTF8.self)
+        let app = settings.apps[Int(start.keyState.account.app)]
         return mayPublish(start.keyState, producer)
             && start.targets.recipients.allSatisfy { rights.allowsForwarded(user: user, app: app, startsFor: $0.user) }
             && start.targets.topics.allSatisfy { rights.allowsForwarded(user: user, app: app, startsTopic: $0) }

@@ -72,7 +72,8 @@ struct StartHistory {
 
     mutating func remove(of device: DeviceName, where goes: (Int, StartTime) -> Bool) -> [StartTime] {
         guard let all = times[device], all.enumerated().contains(where: goes) else { return [] }
-        var (gone, kept) = ([StartTime](), [StartTime]())
+        var gone = [StartTime]()
+        var kept = [StartTime]()
         for (index, time) in all.enumerated() {
             if goes(index, time) { gone.append(time) } else { kept.append(time) }
         }

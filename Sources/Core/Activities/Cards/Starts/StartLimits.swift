@@ -20,7 +20,9 @@ final class StartLimits {
         context: OwnerContext, records: StartRecords, index: AudienceIndex, registry: DeviceRegistry,
         audiences: Audiences
     ) {
-        (self.context, self.records, self.index) = (context, records, index)
+        self.context = context
+        self.records = records
+        self.index = index
         topicStarts = RecentTopicStarts(context: context, registry: registry, audiences: audiences)
     }
 

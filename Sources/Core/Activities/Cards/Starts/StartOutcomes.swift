@@ -9,13 +9,15 @@ struct StartOutcomes {
     let records: StartRecords
 
     init(events: EventLayer, records: StartRecords) {
-        (self.events, self.records) = (events, records)
+        self.events = events
+        self.records = records
         events.monitor.failureOfStarts = { records.current(of: $0)?.failureOfAllStarts }
     }
 
     /// Gives a start its final outcome and receipt, once it has gone through its audience and has no push in flight.
     func conclude(_ request: StartRequest) {
-        let (event, keyState) = (request.storedEvent, request.keyState)
+        let event = request.storedEvent
+        let keyState = request.keyState
         request.outcome = keyState.allowingForLostResponses(outcome(of: request), of: event)
         records.flush(request.plan)
         records.store(request)

@@ -44,7 +44,10 @@ final class StartPlan {
         private let mark: Int
         let destination: Destination
 
-        init(_ destination: Destination) { (mark, self.destination) = (destination.hashValue, destination) }
+        init(_ destination: Destination) {
+            mark = destination.hashValue
+            self.destination = destination
+        }
 
         var hashValue: Int { mark }
 
@@ -121,7 +124,10 @@ final class StartPlan {
     private let finished: FinishedPlans
 
     init(keyState: KeyState, instance: UInt32, id: UInt64, finished: FinishedPlans = FinishedPlans()) {
-        (self.keyState, self.instance, self.id, self.finished) = (keyState, instance, id, finished)
+        self.keyState = keyState
+        self.instance = instance
+        self.id = id
+        self.finished = finished
         unpacked = Tables(StartLedger(app: keyState.account.app, instance: instance))
     }
 
@@ -184,7 +190,8 @@ final class StartPlan {
 
     func pack() {
         guard let tables = unpacked, tables.areSmall, tables.requests.entry(at: 0).value === anchor else { return }
-        (packed, unpacked) = (tables.ledger.packed, nil)
+        packed = tables.ledger.packed
+        unpacked = nil
     }
 
     private func unpack() -> Tables {
@@ -248,7 +255,8 @@ final class StartPlan {
         if unrecordedCount > 0 { funnel.failed[StartLimit.records.rawValue] = unrecordedCount }
         for (status, count) in ledger.totals where !status.marks.contains(.elsewhere) {
             funnel.targeted += count
-            let (state, marks) = (status.state, status.marks)
+            let state = status.state
+            let marks = status.marks
             // A device may report a dismissal without ever having been in the audience.
             if state == .dismissed, marks.isEmpty { funnel.targeted -= count }
             if marks.contains(.sent) { funnel.sent += count }

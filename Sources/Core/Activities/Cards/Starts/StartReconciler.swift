@@ -65,7 +65,8 @@ final class StartReconciler {
         if let replaced { audiences.unwatch(replaced) }
         guard !request.isCancelled else { return request.closure = .superseded }
         guard !request.options.startsNoCards else {
-            (request.closure, request.plan.notifiesUsers) = (.superseded, true)
+            request.closure = .superseded
+            request.plan.notifiesUsers = true
             return review(request)
         }
         if request.options.isLasting { request.plan.isLasting = true }
@@ -131,7 +132,8 @@ final class StartReconciler {
     func follow(_ new: [DeviceName]) {
         let mayAllHaveChanged: Bool =
             registryVersion != registry.tableVersion || projectChangedAt != context.projectChangedAt
-        (registryVersion, projectChangedAt) = (registry.tableVersion, context.projectChangedAt)
+        registryVersion = registry.tableVersion
+        projectChangedAt = context.projectChangedAt
         guard !index.isEmpty else { return changed = FIFO() }
         for request in mayAllHaveChanged ? index.all : [] {
             request.resetWalks()
@@ -250,7 +252,8 @@ final class StartReconciler {
 
     /// Asks the budget for the next devices that may need a start. Returns how many devices it has looked at.
     private func gather(_ request: StartRequest, _ provider: PushProvider) -> Int {
-        let (plan, app) = (request.plan, request.keyState.account.app)
+        let plan = request.plan
+        let app = request.keyState.account.app
         if !registry.table.hasAndroid { request.walks[.fcm].skipPass() }
         if !request.walks[provider].hasBegun {
             request.windows[provider].fit(
@@ -261,7 +264,8 @@ final class StartReconciler {
         let wasInPass: Bool = request.walks[provider].isInPass
         let isFirstPass = wasInPass && !request.outcome.isFinal
         let room = request.windows[provider].room
-        var (devices, seen): ([DeviceName], Int) = ([], 0)
+        var devices: [DeviceName] = []
+        var seen: Int = 0
         // Keep walking while no device needs a start. After a failover most have had theirs, and skipping only `room`
         // devices in each turn would be slow.
         repeat {

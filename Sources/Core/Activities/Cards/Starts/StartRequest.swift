@@ -29,7 +29,9 @@ final class StartRequest {
         var windows: ByProvider<StartWindow> = ByProvider { _ in StartWindow() }
 
         init(_ event: StoredEvent, _ options: StartAudience, _ targets: StartTargets) {
-            (self.event, self.options, self.targets) = (event, options, targets)
+            self.event = event
+            self.options = options
+            self.targets = targets
         }
     }
 
@@ -100,7 +102,10 @@ final class StartRequest {
     }
 
     /// Call it only if `isFinished`.
-    func pack() { (packedTally, unpacked) = (storedEvent.tally, nil) }
+    func pack() {
+        packedTally = storedEvent.tally
+        unpacked = nil
+    }
 
     private func unpack() -> Details {
         guard let stored = row?.value.flatMap({ StartRequestRow($0) }), let record = stored.record,
@@ -172,7 +177,8 @@ final class StartRequest {
     func narrow(to recipients: [StartTargets.Recipient]) {
         details.targets.recipients = recipients
         resetWalks()
-        (details.options.user, details.options.device) = ([], [])
+        details.options.user = []
+        details.options.device = []
         storedEvent.narrowAudience(to: options)
     }
 

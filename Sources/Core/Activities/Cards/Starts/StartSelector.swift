@@ -19,7 +19,8 @@ struct StartSelector {
 
     /// Whether a start for a running activity could reach a device that earlier starts do not.
     func addsAnybody(_ targets: StartTargets, attributesType: [UInt8], to keyState: KeyState) -> Bool {
-        let (plan, app) = (records[keyState], keyState.account.app)
+        let plan = records[keyState]
+        let app = keyState.account.app
         func open(_ requests: [StartRequest]) -> [StartRequest] {
             requests.filter { $0.plan === plan && !$0.storedEvent.isExpired(now: context.now) }
         }
@@ -96,7 +97,8 @@ struct StartSelector {
     func choose(among devices: [DeviceName], for request: StartRequest, isFirstPass: Bool) -> [StartChoice] {
         let plan: StartPlan = request.plan
         var common: Wanted = collector.wanted(by: request, in: plan)
-        (common.isFirstPass, common.mayTryToken) = (isFirstPass, registry.mayTryDevices(plan.ledger.app))
+        common.isFirstPass = isFirstPass
+        common.mayTryToken = registry.mayTryDevices(plan.ledger.app)
         // Check the producer's limit on start records again, since others may have used it up while this start waited.
         let most = request.storedEvent.startsMax ?? context.settings.startsPerProducerMax
         let isAtLimit = limits.hasReached(

@@ -34,10 +34,14 @@ final class StartSender {
         repeater: BroadcastRepeater
     ) {
         self.repeater = repeater
-        (self.context, self.registry, self.records, self.limits) = (context, registry, records, limits)
-        (self.collector, self.editor, self.fallbacks, self.subscriptions) = (
-            collector, editor, fallbacks, subscriptions
-        )
+        self.context = context
+        self.registry = registry
+        self.records = records
+        self.limits = limits
+        self.collector = collector
+        self.editor = editor
+        self.fallbacks = fallbacks
+        self.subscriptions = subscriptions
     }
 
     private var now: Moment { context.now }
@@ -53,7 +57,9 @@ final class StartSender {
     /// Offers starts for the chosen devices to the lanes, once their `CardRecord`s are committed, so that no start is
     /// sent without its record. `counts` says whether the results count for the start's receipt.
     func send(_ choices: [StartChoice], of request: StartRequest, counts: Bool) {
-        let (plan, keyState, event) = (request.plan, request.keyState, request.storedEvent)
+        let plan = request.plan
+        let keyState = request.keyState
+        let event = request.storedEvent
         let policy: CardPolicy? = records.policy(of: plan)
         let update: StoredEvent? =
             stateToCarry(of: keyState)
@@ -74,7 +80,10 @@ final class StartSender {
             var variant = composer.variant(
                 for: choice.device, token: choice.token, hasChannels: hasChannels, isMuted: choice.isMuted)
             variant.adapt(to: choice, after: plan.ledger.card(at: choice.ordinal), identifies: identifies)
-            if isSilenced { (variant.isQuiet, variant.alert) = (true, nil) }
+            if isSilenced {
+                variant.isQuiet = true
+                variant.alert = nil
+            }
             groups.change(variant, from: []) { $0.append(choice) }
         }
         keyState.numberOffer()
@@ -165,7 +174,9 @@ final class StartSender {
     private func begin(
         _ group: [StartChoice], of request: StartRequest, _ push: StartComposer.Push, offer: Offer, card: CardAddress?
     ) {
-        let (item, state, isOnChannel): (PushItem, UInt64, Bool) = (push.item, push.state, push.isOnChannel)
+        let item: PushItem = push.item
+        let state: UInt64 = push.state
+        let isOnChannel: Bool = push.isOnChannel
         let plan = request.plan
         plan.keyHandle = item.keyHandle
         if push.isPostdated { plan.hasPostdatedStarts = true }
@@ -227,7 +238,8 @@ final class StartSender {
     /// skipped that registration, because this start was still in its lane.
     private func hasNewToken(after report: LaneReport, _ attempt: StartPlan.Attempt) -> Bool {
         let isDead: Bool = if case .gone = report.outcome { true } else { false }
-        let (request, plan): (StartRequest, StartPlan) = (attempt.request, attempt.request.plan)
+        let request: StartRequest = attempt.request
+        let plan: StartPlan = attempt.request.plan
         guard isDead || report.isGivenBack && attempt.isObsolete, attempt.purpose == .first, request.closure == nil,
             plan.isCurrent, plan.ledger.record(at: attempt.ordinal).phase == .sending,
             let token = registry.table.startToken(
@@ -291,12 +303,15 @@ final class StartSender {
             event.removeDestination()
         }
         guard case .failed(let status, let reason) = report.outcome, event.tally.failed == 1 else { return }
-        let (app, provider): (UInt16, PushProvider) = (report.destination.app, report.destination.provider)
+        let app: UInt16 = report.destination.app
+        let provider: PushProvider = report.destination.provider
         context.outbox.emit(.notice(.refused(app: app, status: status, reason: reason, provider: provider)))
     }
 
     private func record(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
-        let (request, plan, ordinal) = (attempt.request, attempt.request.plan, attempt.ordinal)
+        let request = attempt.request
+        let plan = attempt.request.plan
+        let ordinal = attempt.ordinal
         if context.mutant == .startNotPutBack, attempt.purpose == .first, report.outcome == .superseded { return }
         let answer: StartAnswer = answer(to: attempt, report)
         let effects: CardEffects = editor.apply(
@@ -343,7 +358,9 @@ final class StartSender {
     }
 
     private func considerFallback(for attempt: StartPlan.Attempt, isFirstPass: Bool) {
-        let (request, plan, ordinal) = (attempt.request, attempt.request.plan, attempt.ordinal)
+        let request = attempt.request
+        let plan = attempt.request.plan
+        let ordinal = attempt.ordinal
         var wanted: Wanted = collector.wanted(by: request, in: plan)
         wanted.isFirstPass = isFirstPass
         let facts: CardFacts = collector.facts(
@@ -386,7 +403,8 @@ final class StartSender {
     func abandon(_ keyState: KeyState) {
         guard isSending else { return }
         for case let plan? in keyState.keyHandles.all.map({ busy.removeValue(forKey: $0) }) {
-            (plan.attempts, plan.attemptCounts) = (LargeMap(), ByProvider { _ in 0 })
+            plan.attempts = LargeMap()
+            plan.attemptCounts = ByProvider { _ in 0 }
         }
     }
 }

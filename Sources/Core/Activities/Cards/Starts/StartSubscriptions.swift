@@ -145,7 +145,8 @@ struct StartSubscriptions {
         _ address: CardAddress, of device: Destination, at ordinal: Int, in plan: StartPlan, start: StartRequest,
         decidedAt time: WallTime
     ) -> TokenEntry? {
-        let (keyState, name): (KeyState, DeviceName) = (plan.keyState, plan.ledger.device(at: ordinal))
+        let keyState: KeyState = plan.keyState
+        let name: DeviceName = plan.ledger.device(at: ordinal)
         guard name.isNamed else { return nil }
         editor.unsubscribe(at: ordinal, in: plan)
         let destination: Destination = address.subscriber(of: device)

@@ -21,7 +21,9 @@ final class StateResender {
     private let events: EventLayer
 
     init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer) {
-        (self.context, self.registry, self.events) = (context, registry, events)
+        self.context = context
+        self.registry = registry
+        self.events = events
     }
 
     var deadline: BootTime { waiting.first.map { max($0.at, context.now.boot + 1) } ?? .distantFuture }

@@ -51,7 +51,10 @@ struct StartLedger: RandomAccessCollection {
     private var reasons: [String] = [""]
     private var counts: [(code: Code, count: Int)] = []
 
-    init(app: UInt16, instance: UInt32) { (self.app, self.instance) = (app, instance) }
+    init(app: UInt16, instance: UInt32) {
+        self.app = app
+        self.instance = instance
+    }
 
     var startIndex: Int { 0 }
     var endIndex: Int { entries.count }
@@ -86,9 +89,8 @@ struct StartLedger: RandomAccessCollection {
     func storedCard(at ordinal: Int) -> StoredCard? { ordinal < cards.count ? cards[ordinal] : nil }
 
     mutating func setCard(_ card: StoredCard?, at ordinal: Int) {
-        let (old, new): (StoredCard.Fate, StoredCard.Fate) = (
-            storedCard(at: ordinal)?.fate ?? .unchanged, card?.fate ?? .unchanged
-        )
+        let old: StoredCard.Fate = storedCard(at: ordinal)?.fate ?? .unchanged
+        let new: StoredCard.Fate = card?.fate ?? .unchanged
         if old != new {
             let user: [UInt8] = device(at: ordinal).user
             func update(_ index: inout [[UInt8]: [Int]], of fate: StoredCard.Fate) {
@@ -172,7 +174,8 @@ struct StartLedger: RandomAccessCollection {
     mutating func eraseName(at ordinal: Int) {
         setCard(nil, at: ordinal)
         index.remove(hash: withName(at: ordinal, Self.hash), position: ordinal)
-        (entries[ordinal].userLength, entries[ordinal].deviceLength) = (0, 0)
+        entries[ordinal].userLength = 0
+        entries[ordinal].deviceLength = 0
     }
 
     mutating func set(_ status: StoredStatus, at ordinal: Int) {

@@ -74,7 +74,8 @@ struct StartLoader {
     }
 
     func close(_ request: StartRequest, by cause: FutureState.Event) {
-        let (event, keyState) = (request.storedEvent, request.keyState)
+        let event = request.storedEvent
+        let keyState = request.keyState
         event.apply(cause, isSettled: request.outcome.isFinal)
         request.plan.lostStarts.add(request)
         reconciler.stop(request, as: .expired)
@@ -97,7 +98,8 @@ struct StartLoader {
             plan.ledger.setCard(start.card, at: plan.ledger.count - 1)
         }
         let parts = rows.parts.filter { $0.key.plan == plan.id }.sorted { $0.key.number < $1.key.number }
-        let (names, states) = (parts.filter { $0.key.part == .names }, parts.filter { $0.key.part == .states })
+        let names = parts.filter { $0.key.part == .names }
+        let states = parts.filter { $0.key.part == .states }
         var isWhole = names.count == states.count
         for (number, (names, states)) in zip(UInt64(0)..., zip(names, states)) where isWhole {
             isWhole = names.key.number == number && states.key.number == number
@@ -210,7 +212,8 @@ struct StartLoader {
         _ event: StoredEvent, _ targets: StartTargets?, _ outcome: EventOutcome, in plan: StartPlan, isAnchor: Bool
     ) -> StartRequest? {
         guard let options = StartAudience(packed: event.record.audience) else { return nil }
-        let (keyState, request) = (plan.keyState, StartRequest(event, options: options, targets: targets, in: plan))
+        let keyState = plan.keyState
+        let request = StartRequest(event, options: options, targets: targets, in: plan)
         if isAnchor { plan.anchor = request }
         request.loadedAt = context.now.wall
         request.outcome = outcome

@@ -44,7 +44,11 @@ final class StartRecords {
     }
 
     deinit {
-        for (_, plan) in plans.all { (plan.requests, plan.anchor, plan.attempts) = (LargeMap(), nil, LargeMap()) }
+        for (_, plan) in plans.all {
+            plan.requests = LargeMap()
+            plan.anchor = nil
+            plan.attempts = LargeMap()
+        }
         finished.removeAll()
     }
 
@@ -71,7 +75,10 @@ final class StartRecords {
         dirty.removeValue(forKey: plan.keyState)
         count(plan, -1)
         plan.ledger = StartLedger(app: plan.ledger.app, instance: plan.instance)
-        (plan.isCurrent, plan.requests, plan.anchor, plan.pages) = (false, LargeMap(), nil, StartPages())
+        plan.isCurrent = false
+        plan.requests = LargeMap()
+        plan.anchor = nil
+        plan.pages = StartPages()
     }
 
     // MARK: Records

@@ -55,9 +55,12 @@ struct StartRequestRow {
     private(set) var channelsMax: Int = 0
 
     init(_ record: EventRecord, _ targets: StartTargets, _ outcome: EventOutcome, channelsMax: Int) {
-        var (record, none) = (record, RecentEvents())
+        var record = record
+        var none = RecentEvents()
         recordBytes = record.moveIntoRow(.record, key: [], recent: &none).bytes
-        (self.targets, self.outcome, self.channelsMax) = (targets, outcome, channelsMax)
+        self.targets = targets
+        self.outcome = outcome
+        self.channelsMax = channelsMax
     }
 
     init?(_ bytes: [UInt8]) {

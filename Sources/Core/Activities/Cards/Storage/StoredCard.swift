@@ -41,7 +41,8 @@ struct StoredCard: Hashable, Sendable {
     /// The part that exports hold.
     var withoutPredecessor: StoredCard {
         var stored: StoredCard = self
-        (stored.card.predecessorDistance, stored.card.predecessorAge) = (0, 0)
+        stored.card.predecessorDistance = 0
+        stored.card.predecessorAge = 0
         stored.card.notes.formIntersection(.predecessor)
         return stored
     }
@@ -118,8 +119,10 @@ extension StoredCard {
             generation: line.generation, confirmed: line.confirmed, attempts: line.attempts,
             isOnChannel: line.isOnChannel)
         guard let more = line.control else { return }
-        (card.isMuted, card.floor) = (more.isMuted, more.floor)
-        (card.repeats, card.hasPredecessor) = (more.repeats, more.hasPredecessor)
+        card.isMuted = more.isMuted
+        card.floor = more.floor
+        card.repeats = more.repeats
+        card.hasPredecessor = more.hasPredecessor
         fate = Fate.allCases.first { $0.exported == more.fate } ?? .unchanged
     }
 
@@ -128,15 +131,20 @@ extension StoredCard {
     func exported(startID: [UInt8]?) -> TransferRecord.Card? {
         guard startID != nil || card.isRetired else { return nil }
         var line = TransferRecord.Card()
-        (line.startID, line.sentAt, line.expiresAt) = (
-            startID ?? [], card.sentAt.milliseconds, card.expiresAt.milliseconds
-        )
-        (line.generation, line.confirmed) = (card.generation, card.confirmed)
-        (line.attempts, line.isOnChannel) = (card.attempts, card.isOnChannel)
+        line.startID = startID ?? []
+        line.sentAt = card.sentAt.milliseconds
+        line.expiresAt = card.expiresAt.milliseconds
+        line.generation = card.generation
+        line.confirmed = card.confirmed
+        line.attempts = card.attempts
+        line.isOnChannel = card.isOnChannel
         guard withoutPredecessor != basic else { return line }
         var more = TransferRecord.Card.Control()
-        (more.isMuted, more.floor, more.repeats) = (card.isMuted, card.floor, card.repeats)
-        (more.hasPredecessor, more.fate) = (card.hasPredecessor, fate.exported)
+        more.isMuted = card.isMuted
+        more.floor = card.floor
+        more.repeats = card.repeats
+        more.hasPredecessor = card.hasPredecessor
+        more.fate = fate.exported
         line.control = more
         return line
     }

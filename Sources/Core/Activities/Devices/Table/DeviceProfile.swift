@@ -12,7 +12,8 @@ package struct DeviceProfile: Hashable, Sendable {
         package var atMilliseconds: WallTime
 
         package init(name: [UInt8] = [], atMilliseconds: WallTime = .zero) {
-            (self.name, self.atMilliseconds) = (name, atMilliseconds)
+            self.name = name
+            self.atMilliseconds = atMilliseconds
         }
     }
 
@@ -44,8 +45,10 @@ package struct DeviceProfile: Hashable, Sendable {
         traits: DeviceTraits = DeviceTraits(), topics: [[UInt8]] = [], updatedAtMilliseconds: WallTime = .zero,
         laterFields: [UInt8] = []
     ) {
-        (self.traits, self.topics) = (traits, topics)
-        (self.updatedAtMilliseconds, self.laterFields) = (updatedAtMilliseconds, laterFields)
+        self.traits = traits
+        self.topics = topics
+        self.updatedAtMilliseconds = updatedAtMilliseconds
+        self.laterFields = laterFields
     }
 
     /// How many followed, muted and ended topics the profile has in all.
@@ -133,7 +136,8 @@ package struct DeviceProfile: Hashable, Sendable {
         let language = bytes.field(at: version.upperBound)
         let switches: UInt8 = topicsEnd < bytes.count ? bytes[topicsEnd] : 0
         let candidate = StartCandidate()
-        (candidate.osMajor, candidate.language) = (major(of: bytes[version]), Array(bytes[language]))
+        candidate.osMajor = major(of: bytes[version])
+        candidate.language = Array(bytes[language])
         candidate.activitiesEnabled = flag(in: switches)
         candidate.hasCardFields = topicsEnd + 1 < bytes.count
         return candidate
@@ -160,7 +164,8 @@ package struct DeviceProfile: Hashable, Sendable {
         if cardsReportedAt != .zero { switches |= Self.cardsBit }
         guard coder.isReading ? coder.remaining > 0 : switches != 0 || hasAppendix else { return }
         coder.field(&switches)
-        (traits.activitiesEnabled, traits.frequentUpdates) = (Self.flag(in: switches), Self.flag(in: switches >> 2))
+        traits.activitiesEnabled = Self.flag(in: switches)
+        traits.frequentUpdates = Self.flag(in: switches >> 2)
         if switches & Self.cardsBit != 0 {
             coder.time(&cardsReportedAt)
             coder.list(&cards, limit: .max, smallest: 8, blank: ReportedCard()) { card, coder in

@@ -24,8 +24,10 @@ extension DeviceTable {
     ) -> [DeviceName] {
         guard !cursor.isFinished else { return [] }
         let first: Int = cursor.tableVersion == tableVersion ? cursor.nextSlot : 0
-        let (slots, homes): (SlotSet, [UInt32]) = (topics.slots(of: topic, app: app), homes)
-        let (android, wanted): (SlotSet, PushProvider?) = (android, provider == .apns && !hasAndroid ? nil : provider)
+        let slots: SlotSet = topics.slots(of: topic, app: app)
+        let homes: [UInt32] = homes
+        let android: SlotSet = android
+        let wanted: PushProvider? = provider == .apns && !hasAndroid ? nil : provider
         let (found, next): ([Int], Int?) =
             filter == nil && wanted == nil
             ? slots.page(from: first, atMost: atMost)

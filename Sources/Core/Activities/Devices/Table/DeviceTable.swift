@@ -148,7 +148,8 @@ package final class DeviceTable {
     /// unknown.
     @discardableResult func remove(_ destination: Destination) -> RowContent? {
         guard let slot = slot(of: destination) else { return nil }
-        let (entry, device) = (tokenEntries[slot], Int(tokenEntries[slot].device))
+        let entry = tokenEntries[slot]
+        let device = Int(tokenEntries[slot].device)
         let isLastRow = entries[device].profile.isEmpty && entries[device].firstToken == slot && entry.next < 0
         if isLastRow {
             release(device)
@@ -264,9 +265,11 @@ package final class DeviceTable {
     /// unknown.
     package func candidate(_ name: DeviceName, attributesType: [UInt8]) -> StartCandidate? {
         guard let device = slot(of: name) else { return nil }
-        let (row, end) = (entries[device].profile, Int(entries[device].topicsEnd))
+        let row = entries[device].profile
+        let end = Int(entries[device].topicsEnd)
         let candidate = row.isEmpty ? StartCandidate() : DeviceProfile.candidate(inRow: row, topicsEnd: end)
-        (candidate.slot, candidate.token) = (device, startToken(ofDevice: device, attributesType))
+        candidate.slot = device
+        candidate.token = startToken(ofDevice: device, attributesType)
         if case .some = candidate.token { candidate.home = homes[device] }
         return candidate
     }
@@ -274,7 +277,8 @@ package final class DeviceTable {
     /// Reads what a candidate's profile says about its cards; nil if it has no such fields.
     package func cardFields(of candidate: StartCandidate) -> CardFields? {
         guard candidate.hasCardFields else { return nil }
-        let (row, end) = (entries[candidate.slot].profile, Int(entries[candidate.slot].topicsEnd))
+        let row = entries[candidate.slot].profile
+        let end = Int(entries[candidate.slot].topicsEnd)
         var profile = DeviceProfile()
         guard profile.read(afterTopics: row, topicsEnd: end) else { return nil }
         topicsVisited += profile.listedTopicCount + profile.cards.count
@@ -441,7 +445,8 @@ package final class DeviceTable {
     /// or a token before the next lookup.
     private func claimSlot(_ key: RegistryKey, app: UInt16) -> Int {
         if let known = slot(of: key, app: app) { return known }
-        let (user, device) = (key.bytes[key.user], entries.add(Device(app: app)))
+        let user = key.bytes[key.user]
+        let device = entries.add(Device(app: app))
         byName.insert(hash: Self.hash(app, user, key.bytes[key.device]), position: device)
         byApp[app, default: SlotSet()].insert(device)
         while homes.count <= device { homes.append(0) }
@@ -458,7 +463,9 @@ package final class DeviceTable {
     /// Removes a device from the indexes and frees its slot. Call it before dropping the device's last row, from which
     /// its name is read.
     private func release(_ device: Int) {
-        let (key, app, next) = (key(at: device), entries[device].app, entries[device].nextOfUser)
+        let key = key(at: device)
+        let app = entries[device].app
+        let next = entries[device].nextOfUser
         let user = key.bytes[key.user]
         if let previous = userSlots(from: firstSlot(app, user)).first(where: { entries[$0].nextOfUser == device }) {
             entries[previous].nextOfUser = next

@@ -7,7 +7,10 @@ package struct Effort {
     private let table: DeviceTable
     private let before: Int
 
-    package init(in table: DeviceTable) { (self.table, before) = (table, table.topicsVisited) }
+    package init(in table: DeviceTable) {
+        self.table = table
+        before = table.topicsVisited
+    }
 
     /// The work spent on topics since this value was created, expressed as the number of ordinary devices that cost as
     /// much.

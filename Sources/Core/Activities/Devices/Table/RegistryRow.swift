@@ -38,7 +38,9 @@ struct RegistryKey {
 
     /// Builds a row of the device registry whose key is just the app, user and device. `value` encodes the rest.
     static func row(_ kind: StoredKind, _ name: DeviceName, app: String, value: (inout Coder) -> Void) -> RowContent {
-        var (name, app, keyCount) = (name, app, 0)
+        var name = name
+        var app = app
+        var keyCount = 0
         let bytes = Coder.encode { coder in
             coder.text(&app, limit: Key.appBytesMax)
             coder.bytes(&name.user, limit: DeviceName.bytesMax)

@@ -8,7 +8,8 @@ package struct TopicDeparture {
 
     init?(of device: @autoclosure () -> DeviceName, from old: DeviceProfile, to new: DeviceProfile) {
         guard !old.topics.isEmpty && old.topics != new.topics || old.endedTopics != new.endedTopics else { return nil }
-        let (kept, known): (Set<[UInt8]>, Set<DeviceProfile.EndedTopic>) = (Set(new.topics), Set(old.endedTopics))
+        let kept: Set<[UInt8]> = Set(new.topics)
+        let known: Set<DeviceProfile.EndedTopic> = Set(old.endedTopics)
         topics = old.topics.filter { !kept.contains($0) } + new.endedTopics.filter { !known.contains($0) }.map(\.name)
         guard !topics.isEmpty else { return nil }
         self.device = device()

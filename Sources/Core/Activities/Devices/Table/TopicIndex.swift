@@ -9,7 +9,9 @@ package struct TopicCursor: Hashable, Sendable {
     package init() {}
 
     init(isFinished: Bool, nextSlot: Int, tableVersion: Int) {
-        (self.isFinished, self.nextSlot, self.tableVersion) = (isFinished, nextSlot, tableVersion)
+        self.isFinished = isFinished
+        self.nextSlot = nextSlot
+        self.tableVersion = tableVersion
     }
 }
 
@@ -73,7 +75,8 @@ package struct SlotSet {
         runs[run].insert(Int32(slot), at: offset)
         count += 1
         guard runs[run].count == Self.runMax else { return }
-        let (full, half) = (runs[run], Self.runMax / 2)
+        let full = runs[run]
+        let half = Self.runMax / 2
         runs.replaceSubrange(run...run, with: [Array(full[..<half]), Array(full[half...])])
     }
 
@@ -134,7 +137,8 @@ package struct SlotSet {
 /// Binary search: the first number below `end` for which `holds` is true, or else `end`. Once true, `holds` must stay
 /// true for all higher numbers.
 func bisect(_ end: Int, _ holds: (Int) -> Bool) -> Int {
-    var (low, high) = (0, end)
+    var low = 0
+    var high = end
     while low < high {
         let middle = (low + high) / 2
         if holds(middle) { high = middle } else { low = middle + 1 }

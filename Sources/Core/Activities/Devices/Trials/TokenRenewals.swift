@@ -18,7 +18,10 @@ struct TokenRenewals {
     /// this step.
     mutating func takeDue(now: BootTime) -> Destination? {
         guard !waiting.isEmpty else { return nil }
-        if now >= nextStepAt { (left, nextStepAt) = (Self.perStep, now + Self.stepMilliseconds) }
+        if now >= nextStepAt {
+            left = Self.perStep
+            nextStepAt = now + Self.stepMilliseconds
+        }
         guard left > 0 else { return nil }
         left -= 1
         return waiting.removeFirst()

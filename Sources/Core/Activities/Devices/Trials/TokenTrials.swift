@@ -146,7 +146,8 @@ package struct TokenTrials: Sendable {
             if refused > 0 { window.resetSize() }
             nextAt = now + window.backOff()
         }
-        (taken, refused) = (0, 0)
+        taken = 0
+        refused = 0
         var capacity = window.size
         while capacity > 0, let next = hopeful.removeFirst() {
             guard waits(next.destination) else { continue }
@@ -182,7 +183,12 @@ package struct TokenTrials: Sendable {
 
     /// Records that APNs reported an update token dead, or refused a device token.
     package mutating func died(_ destination: Destination, now: BootTime) {
-        if deathsSince == nil { (deathsSince, deaths, served, latest) = (now, 0, 0, []) }
+        if deathsSince == nil {
+            deathsSince = now
+            deaths = 0
+            served = 0
+            latest = []
+        }
         latest.append(destination)
         deaths += 1
         deathsInARow += 1
@@ -191,7 +197,8 @@ package struct TokenTrials: Sendable {
 
     /// Records that APNs accepted a push for any token.
     package mutating func noteServed(now: BootTime) {
-        (deathsInARow, refusedInARow) = (0, 0)
+        deathsInARow = 0
+        refusedInARow = 0
         if let since = deathsSince, now - since < Self.countMilliseconds { served += 1 }
     }
 

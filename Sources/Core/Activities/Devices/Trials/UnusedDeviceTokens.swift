@@ -25,7 +25,9 @@ struct UnusedDeviceTokens {
     init(keepMilliseconds: Int64) { self.keepMilliseconds = keepMilliseconds }
 
     mutating func beginSearch(of table: DeviceTable, now: Moment) {
-        (found, left, searchAt) = ([], table.slotCount, now.boot + Self.searchMilliseconds)
+        found = []
+        left = table.slotCount
+        searchAt = now.boot + Self.searchMilliseconds
     }
 
     /// Whether a search is under way or due, or has found something.
@@ -48,7 +50,8 @@ struct UnusedDeviceTokens {
     /// that are still unused.
     mutating func takeDue(of table: DeviceTable, atMost count: Int, now: Moment) -> [Unused] {
         guard !found.isEmpty, lookAt <= now.boot else { return [] }
-        var (due, left): ([Unused], Int) = ([], count)
+        var due: [Unused] = []
+        var left: Int = count
         while left > 0, let slot = found.popLast() {
             left -= 1
             guard let unused = unused(at: slot, of: table, now: now) else { continue }

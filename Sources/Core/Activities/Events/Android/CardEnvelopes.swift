@@ -38,7 +38,8 @@ package final class CardEnvelopes {
     package static func content(of card: CardAddress, start: StoredEvent, in keyState: KeyState) -> CardEnvelope.Content
     {
         var content: CardEnvelope.Content = bareContent(of: card, instance: start.record.instance, in: keyState)
-        (content.start, content.began) = (Array(start.record.payload), start.record.acceptedAtMilliseconds)
+        content.start = Array(start.record.payload)
+        content.began = start.record.acceptedAtMilliseconds
         return content
     }
 

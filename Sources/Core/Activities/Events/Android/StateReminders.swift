@@ -32,7 +32,10 @@ package final class StateReminders {
     private let context: OwnerContext
     let envelopes: CardEnvelopes
 
-    init(context: OwnerContext, envelopes: CardEnvelopes) { (self.context, self.envelopes) = (context, envelopes) }
+    init(context: OwnerContext, envelopes: CardEnvelopes) {
+        self.context = context
+        self.envelopes = envelopes
+    }
 
     private var now: BootTime { context.now.boot }
 
@@ -94,7 +97,8 @@ package final class StateReminders {
         var item = PushItem(
             state, of: keyState, payload: Array(state.record.payload), layout: state.record.layout,
             timestamp: state.record.timestampSeconds, storedSeconds: context.settings.storedSeconds)
-        (item.offer, item.priority) = (Offer(subject: .reminder), 5)
+        item.offer = Offer(subject: .reminder)
+        item.priority = 5
         for (card, destinations) in cards.all {
             item.envelope = CardEnvelope(envelopes.content(of: card, instance: state.record.instance, in: keyState))
             item.isBulk = destinations.count > OfferBuilder.smallAudienceMax

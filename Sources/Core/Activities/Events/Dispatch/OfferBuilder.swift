@@ -86,7 +86,9 @@ final class OfferBuilder {
         context: OwnerContext, writer: KeyWriter, registry: DeviceRegistry, monitor: DeliveryMonitor,
         scheduler: SendScheduler, mutes: MuteFilter, reminders: StateReminders, repeats: PriorityRepeats
     ) {
-        (self.mutes, self.reminders, self.repeats) = (mutes, reminders, repeats)
+        self.mutes = mutes
+        self.reminders = reminders
+        self.repeats = repeats
         self.context = context
         self.writer = writer
         self.registry = registry
@@ -130,7 +132,8 @@ final class OfferBuilder {
         let isFleeting: Bool = isRelease && groups.hasCards && reminders.noteRelease(of: event, keyState)
         for (treatment, destinations) in groups.all {
             item.envelope = treatment.card.map { envelope(of: $0, for: event, keyState, isFleeting: isFleeting) }
-            (item.quiet, item.registrant) = (treatment.isQuiet, treatment.registrant)
+            item.quiet = treatment.isQuiet
+            item.registrant = treatment.registrant
             item.priority = treatment.priority(of: event)
             item.traceMark = marks[destinations[0].provider]
             marks[destinations[0].provider] = 0
@@ -149,7 +152,8 @@ final class OfferBuilder {
         var flight: Subscriber.Flight?
         let excess: PriorityAllowance.Spending? = scheduler.priorities.excess(
             of: event, keyState, in: registry.table, now: now.boot)
-        let (alerts, isLow): (Bool, Bool) = (event.record.layout.hasAlert, event.record.priority != 10 && !event.isEnd)
+        let alerts: Bool = event.record.layout.hasAlert
+        let isLow: Bool = event.record.priority != 10 && !event.isEnd
         var loweredCount: Int = 0
         let topics: Set<[UInt8]> = alerts ? mutes.topics(of: keyState) : []
         let isSilenced: Bool = alerts && (context.isAppPaused(keyState) || context.silencesAlert(of: event, keyState))

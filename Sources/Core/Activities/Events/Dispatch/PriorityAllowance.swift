@@ -24,7 +24,8 @@ package struct PriorityAllowance {
         /// How many more pushes of priority 10 the token's device may get from the key in this hour; negative if it has
         /// had too many.
         func room(for token: TokenEntry, in table: DeviceTable) -> Int {
-            let (parts, app) = (token.deviceParts, token.destination.app)
+            let parts = token.deviceParts
+            let app = token.destination.app
             let isInfrequent: Bool = table.hasInfrequentDevices && table.isInfrequent(parts, app: app)
             return room(
                 isInfrequent: isInfrequent,
@@ -120,7 +121,8 @@ package struct PriorityAllowance {
         while apps.count <= app { apps.append(App()) }
         hours.set(hour, for: keyState.keyHandles.first)
         guard hour.pushes > apps[app].busiest.pushes || apps[app].busiest.end <= now else { return }
-        (apps[app].busiest, apps[app].use.busiestName) = (hour, keyState.key.name)
+        apps[app].busiest = hour
+        apps[app].use.busiestName = keyState.key.name
     }
 
     mutating func countRepeat(of keyState: KeyState, isCharged: Bool, now: BootTime) {

@@ -50,7 +50,9 @@ package final class PriorityRepeats {
     private let scheduler: SendScheduler
 
     init(context: OwnerContext, registry: DeviceRegistry, scheduler: SendScheduler) {
-        (self.context, self.registry, self.scheduler) = (context, registry, scheduler)
+        self.context = context
+        self.registry = registry
+        self.scheduler = scheduler
     }
 
     private var now: BootTime { context.now.boot }
@@ -144,7 +146,9 @@ package final class PriorityRepeats {
             return false
         }
         let spending: PriorityAllowance.Spending = scheduler.priorities.spending(of: keyState, now: now)
-        var (isComplete, repeats, isCharged): (Bool, Bool, Bool) = (true, false, false)
+        var isComplete: Bool = true
+        var repeats: Bool = false
+        var isCharged: Bool = false
         // All that share the key's allowance get their repeat for one charge.
         lazy var keyHasRoom: Bool = allowance.charge(.key(keyState.keyHandles.first), now: now)
         let followers: FollowerBudgets = keyState.subscribers.channels.isEmpty ? .unknown : followerBudgets(keyState)

@@ -30,7 +30,9 @@ struct RepeatAllowance {
     /// Takes `cost` repeats from the allowance. Returns false, and takes none, unless `reserve` of them would be left.
     mutating func charge(_ payer: Payer, cost: Int64 = 1, reserve: Int64 = 0, now: BootTime) -> Bool {
         if now >= generationEnd {
-            (formerFullAt, fullAt, generationEnd) = (fullAt, LargeMap(), now + Self.generationMilliseconds)
+            formerFullAt = fullAt
+            fullAt = LargeMap()
+            generationEnd = now + Self.generationMilliseconds
         }
         let (burst, refill): (Int64, Int64) = payer.limit
         let next: BootTime = max(fullAt[payer] ?? formerFullAt[payer] ?? now, now) + cost * refill

@@ -36,7 +36,10 @@ package final class LogFeed {
     private let context: OwnerContext
     private let registry: DeviceRegistry
 
-    init(context: OwnerContext, registry: DeviceRegistry) { (self.context, self.registry) = (context, registry) }
+    init(context: OwnerContext, registry: DeviceRegistry) {
+        self.context = context
+        self.registry = registry
+    }
 
     package var hasLosses: Bool { !losses.isEmpty }
     package var hasRecentErasures: Bool { registry.erasures.count > 0 }

@@ -34,7 +34,8 @@ package final class ReportHandler {
     /// large audience's do. Returns the index of the next report, which the caller must pass to `settle`. The last of
     /// a run is always left to that, since it may settle the event.
     package func settleRun(in batch: [LaneReport], from start: Int) -> Int {
-        let (offer, keyHandle): (Offer, UInt64) = (batch[start].offer, batch[start].keyHandle)
+        let offer: Offer = batch[start].offer
+        let keyHandle: UInt64 = batch[start].keyHandle
         func isInRun(_ index: Int) -> Bool {
             guard index < batch.count, batch[index].keyHandle == keyHandle, batch[index].offer == offer else {
                 return false
@@ -87,7 +88,8 @@ package final class ReportHandler {
         }
         let subscriber = subscriber(of: report, token, keyState)
         if keyState.isReplayRecalled(report, from: subscriber, now: now) {
-            (report.outcome, report.mayHaveArrived) = (.superseded, true)
+            report.outcome = .superseded
+            report.mayHaveArrived = true
         }
         if context.mutant == .givenBackForgotten, report.isGivenBack { subscriber?.skip(upTo: report.offer.event) }
         let event = keyState.applyReport(report, from: subscriber, now: now)
@@ -120,7 +122,8 @@ package final class ReportHandler {
         switch report.outcome {
         case .deferred(let reason) where report.offer.counts: settler.noteDeferred(event, reason, keyState)
         case .failed(let status, let reason) where report.offer.counts && event.tally.failed == 1:
-            let (app, provider): (UInt16, PushProvider) = (report.destination.app, report.destination.provider)
+            let app: UInt16 = report.destination.app
+            let provider: PushProvider = report.destination.provider
             context.outbox.emit(.notice(.refused(app: app, status: status, reason: reason, provider: provider)))
         // Count the first success for a token that joined after the release. Otherwise an event whose original tokens
         // were all replaced would seem unsent.

@@ -24,7 +24,8 @@ package final class Settler {
     ) {
         self.logFeed = logFeed
         self.context = context
-        (writer, splits) = (keys.writer, keys.splits)
+        writer = keys.writer
+        splits = keys.splits
         self.tokens = tokens
         self.monitor = monitor
         self.scheduler = scheduler

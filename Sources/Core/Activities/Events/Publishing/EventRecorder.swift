@@ -28,7 +28,8 @@ package final class EventRecorder {
         let isNext = instance != keyState.instance && keyState.newest != nil
         scheduler.holds.endHold(of: keyState)
         settler.settleWhatIsOver(keyState)
-        let (protected, newest) = (keyState.protected.flatMap(ifUrgent), keyState.newest.flatMap(ifUrgent))
+        let protected = keyState.protected.flatMap(ifUrgent)
+        let newest = keyState.newest.flatMap(ifUrgent)
         let rule: KeyTimestamps.Rule = context.effective(conflation.makeWay(keyState, for: event))
         let replacesUrgent =
             protected != nil && protected !== keyState.protected || newest != nil && newest !== keyState.protected

@@ -20,7 +20,9 @@ package final class Timelines {
     private let writer: KeyWriter
 
     init(context: OwnerContext, timers: KeyTimers, writer: KeyWriter) {
-        (self.context, self.timers, self.writer) = (context, timers, writer)
+        self.context = context
+        self.timers = timers
+        self.writer = writer
     }
 
     private var now: WallTime { context.now.wall }
@@ -44,8 +46,10 @@ package final class Timelines {
         guard !event.isEntry, event.timeline != nil || event.event != .update || beginsInstance else { return }
         guard let entries = event.timeline, !entries.isEmpty, event.event != .end else { return clear(keyState) }
         var timeline = StoredTimeline()
-        (timeline.eventID, timeline.producer) = (event.eventID, event.producer)
-        (timeline.acceptedAt, timeline.pending) = (now.milliseconds, entries)
+        timeline.eventID = event.eventID
+        timeline.producer = event.producer
+        timeline.acceptedAt = now.milliseconds
+        timeline.pending = entries
         var hasMovedAlert: Bool = false
         if !beginsInstance, entries.contains(where: { !$0.alertID.isEmpty }), let former = keyState.timeline {
             let sent: [UInt64] = keyState.runMemory.alertIDs
@@ -121,7 +125,8 @@ package final class Timelines {
             nextEntry: nextEntry)
         if case .success(let dated) = policy.apply(to: event) { return dated }
         var undated: PublishInput = event
-        (undated.lifecycle.staleAfterSeconds, undated.lifecycle.dismissAfterSeconds) = (0, -1)
+        undated.lifecycle.staleAfterSeconds = 0
+        undated.lifecycle.dismissAfterSeconds = -1
         return (try? policy.apply(to: undated).get()) ?? event
     }
 }

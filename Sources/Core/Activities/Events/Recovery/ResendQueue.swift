@@ -12,9 +12,9 @@ struct ResendQueue {
         let lastSubscriber: Subscriber?
 
         init(_ keyState: KeyState) {
-            (sequence, tokenCount, lastSubscriber) = (
-                keyState.lastSequence, keyState.tokenCount, keyState.lastSubscriber
-            )
+            sequence = keyState.lastSequence
+            tokenCount = keyState.tokenCount
+            lastSubscriber = keyState.lastSubscriber
         }
 
         func describes(_ keyState: KeyState) -> Bool {

@@ -19,7 +19,10 @@ struct FormerTokens {
     mutating func add(_ added: [UInt32], of owner: TokenOwner) {
         let device: UInt64 = Self.hash(owner)
         let all: [UInt32] = marks(device).filter { !added.contains($0) } + added
-        if recent.count == Self.devicesMin, recent[device] == nil { (older, recent) = (recent, [:]) }
+        if recent.count == Self.devicesMin, recent[device] == nil {
+            older = recent
+            recent = [:]
+        }
         recent[device] = Array(all.suffix(TokenRow.formerTokensMax + 1))
     }
 

@@ -17,7 +17,12 @@ package final class GainedTokens {
 
     /// False while there is no node to ask. Nothing is listed then.
     package var isWatched: Bool = false {
-        didSet { if !isWatched { (added, loadedShards) = (FIFO(), []) } }
+        didSet {
+            if !isWatched {
+                added = FIFO()
+                loadedShards = []
+            }
+        }
     }
     package private(set) var loadedShards: Set<UInt16> = []
     private var added = FIFO<Added>()

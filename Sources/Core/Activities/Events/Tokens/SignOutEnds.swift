@@ -25,7 +25,9 @@ package final class SignOutEnds {
         var notBefore: BootTime = .distantPast
 
         init(token: TokenEntry, adoption: UInt64, item: PushItem) {
-            (self.token, self.adoption, self.item) = (token, adoption, item)
+            self.token = token
+            self.adoption = adoption
+            self.item = item
         }
     }
 
@@ -41,7 +43,8 @@ package final class SignOutEnds {
     private let envelopes: CardEnvelopes
 
     init(context: OwnerContext, envelopes: CardEnvelopes) {
-        (self.context, self.envelopes) = (context, envelopes)
+        self.context = context
+        self.envelopes = envelopes
     }
 
     private var now: Moment { context.now }
@@ -95,7 +98,8 @@ package final class SignOutEnds {
             timestampSeconds: keyState.dismissalTimestamp(now: now), event: .end,
             important: true, quiet: false, priority: 10, expirationSeconds: expiry,
             expiresAtMilliseconds: WallTime(seconds: expiry), payload: payload.bytes, layout: payload.layout)
-        (item.registrant, item.passesPause) = (token.registrant, isSignOut)
+        item.registrant = token.registrant
+        item.passesPause = isSignOut
         item.envelope = CardAddress(token.destination).map {
             CardEnvelope(envelopes.content(of: $0, instance: token.row.instance, in: keyState))
         }

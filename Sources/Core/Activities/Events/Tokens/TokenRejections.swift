@@ -123,7 +123,8 @@ package final class TokenRejections {
 
     /// Schedules the next try of a quarantined token, according to why and how often it was refused.
     private func wait(for destination: Destination, _ rejection: RejectionRecord) {
-        let (boot, age) = (now.boot, now.age(ofStored: rejection.sinceMilliseconds))
+        let boot = now.boot
+        let age = now.age(ofStored: rejection.sinceMilliseconds)
         guard rejection.fault != .environmentUnavailable else { return suspended.add(destination, now: boot) }
         let pause = TokenTrials.pauses.lowerBound
         // A producer that keeps registering one bad token must not fill the five retry queues.
@@ -347,7 +348,8 @@ package final class TokenRejections {
         } else {
             refused(report.destination, .dead)
         }
-        let (app, provider): (UInt16, PushProvider) = (report.destination.app, report.destination.provider)
+        let app: UInt16 = report.destination.app
+        let provider: PushProvider = report.destination.provider
         context.outbox.emit(.notice(.tokenGone(app: app, status: status, reason: reason, provider: provider)))
     }
 

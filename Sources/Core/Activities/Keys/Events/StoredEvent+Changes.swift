@@ -57,7 +57,10 @@ extension StoredEvent {
     /// instance.
     package func settleAddedStart() { isSettled = true }
 
-    package func restoreSettled(_ results: Tally) { (isSettled, tally) = (true, results) }
+    package func restoreSettled(_ results: Tally) {
+        isSettled = true
+        tally = results
+    }
 
     /// The JSON of `aps.alert`; nil if there is none.
     package var alert: [UInt8]? { RawObject(RawObject(Array(record.payload))?["aps"] ?? [])?["alert"] }
@@ -65,7 +68,9 @@ extension StoredEvent {
     /// Gives an unsent start a payload with the alert of `update`, and that alert's age.
     package func adoptAlert(of update: StoredEvent, in payload: StartPayload, options: StartAudience) {
         var fields: EventRecordFields = record.fields
-        (fields.payload, fields.layout, fields.audience) = (payload.bytes, payload.layout, options.packed)
+        fields.payload = payload.bytes
+        fields.layout = payload.layout
+        fields.audience = options.packed
         fields.acceptedAtMilliseconds = update.record.acceptedAtMilliseconds
         record.fields = fields
     }
@@ -84,7 +89,8 @@ extension StoredEvent {
     /// Replaces the not-before time, and the payload whose dates are relative to it. The payload must keep its layout.
     package func redate(to time: WallTime, payload: [UInt8]) {
         var fields: EventRecordFields = record.fields
-        (fields.notBeforeMilliseconds, fields.payload) = (time, payload)
+        fields.notBeforeMilliseconds = time
+        fields.payload = payload
         record.fields = fields
     }
 
@@ -99,7 +105,8 @@ extension StoredEvent {
     package func cancel(at time: WallTime) {
         record.fields.acceptedAtMilliseconds = max(time, record.acceptedAtMilliseconds)
         apply(.cancelled)
-        (dueAtMilliseconds, mayHaveArrived) = (.distantPast, false)
+        dueAtMilliseconds = .distantPast
+        mayHaveArrived = false
     }
 
     // MARK: States

@@ -142,7 +142,8 @@ package final class StoredEvent {
     package func counts(_ subscriber: Subscriber) -> Bool { release.map { subscriber.since < $0 } ?? false }
 
     func markReleased(as number: UInt64, to count: Int) {
-        (release, mayHaveLeft) = (number, true)
+        release = number
+        mayHaveLeft = true
         tally.offered = UInt32(clamping: count)
     }
 
@@ -208,12 +209,16 @@ package final class StoredEvent {
     package internal(set) var tally: Tally {
         get {
             var tally = rare?.tally ?? Tally()
-            (tally.offered, tally.accepted) = (offered, accepted)
+            tally.offered = offered
+            tally.accepted = accepted
             return tally
         }
         set {
             var others = newValue
-            (offered, accepted, others.offered, others.accepted) = (newValue.offered, newValue.accepted, 0, 0)
+            offered = newValue.offered
+            accepted = newValue.accepted
+            others.offered = 0
+            others.accepted = 0
             (others == Tally() ? rare : madeRare())?.tally = others
         }
     }

@@ -25,7 +25,10 @@ package final class AudienceShare {
     /// not be tracking them yet.
     private var settledStarts: [StoredEvent] = []
 
-    init(_ split: AudienceSplit, part: UInt16?) { (self.split, self.part) = (split, part) }
+    init(_ split: AudienceSplit, part: UInt16?) {
+        self.split = split
+        self.part = part
+    }
 
     /// Whether this is the activity itself, and all its devices belong to its partitions.
     package var isEmpty: Bool { part == nil && split.residents.isEmpty }

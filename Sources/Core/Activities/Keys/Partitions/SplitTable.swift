@@ -58,7 +58,10 @@ package final class SplitTable {
         defer { changed = [] }
         return changed.map { keyState in
             guard let share = keyState.share else { return (keyState, false) }
-            defer { (share.hasChanged, share.hasNews) = (false, false) }
+            defer {
+                share.hasChanged = false
+                share.hasNews = false
+            }
             return (keyState, !share.hasNews)
         }
     }

@@ -51,7 +51,8 @@ extension KeyState {
     }
 
     package func takeBackRelease(of event: StoredEvent, now: Moment) {
-        (event.release, event.tally) = (nil, Tally())
+        event.release = nil
+        event.tally = Tally()
         event.isStored = event === protected
         intended = min(intended, event.originalSequence - 1)
         takePendingSubscribers(nil, now: now)

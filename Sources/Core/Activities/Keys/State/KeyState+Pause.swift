@@ -24,7 +24,8 @@ extension KeyState {
         var fields: EventRecordFields = held.record.fields
         let end = DismissalPayload(
             like: admin.payloadCopy, forRunOf: held.record.payloadCopy, nowSeconds: now.wallSeconds)
-        (fields.payload, fields.layout) = (end.bytes, end.layout)
+        fields.payload = end.bytes
+        fields.layout = end.layout
         held.record.fields = fields
         return true
     }

@@ -23,7 +23,8 @@ extension KeyState {
     /// The Android subscribers that get an alert again after it was loaded in a failover. Empty if its timestamp could
     /// take a phone back to an older state.
     package func subscribersToRepeat(_ alert: StoredEvent, now: Moment) -> [Subscriber] {
-        let (timestamp, dueAt): (Int64, WallTime) = (alert.record.timestampSeconds, alert.record.dueAtMilliseconds)
+        let timestamp: Int64 = alert.record.timestampSeconds
+        let dueAt: WallTime = alert.record.dueAtMilliseconds
         guard let newest, !newest.isStart, !newest.record.layout.hasAlert, holdsBack(alert), !alert.stands,
             !alert.isExpired(now: now), timestamp < newest.record.timestampSeconds,
             alert.hasFirstTimestamp || timestamp - dueAt.seconds <= Self.renewalSecondsMax

@@ -42,7 +42,8 @@ extension KeyState {
             return known
         }
         guard !reusesIDs else { return nil }
-        let (openings, hash): (Openings, UInt16) = (openings, RecentEvents.content(of: event.payload, event.layout))
+        let openings: Openings = openings
+        let hash: UInt16 = RecentEvents.content(of: event.payload, event.layout)
         guard namesItsRun || openings.hasOwnID(instance) else { return nil }
         if let known { return known.content == hash ^ event.timelineHash || known.content == callHash ? known : nil }
         guard let start = openings.find(id: event.eventID, instance: event.instance), start.payloadHash == hash else {

@@ -50,7 +50,8 @@ extension KeyState {
 
     /// Loads a start that has a row of its own.
     package func restore(start: StoredEvent, outcome: EventOutcome, mayHaveArrived: Bool) {
-        (start.isSettled, start.mayHaveArrived) = (outcome.isFinal, mayHaveArrived)
+        start.isSettled = outcome.isFinal
+        start.mayHaveArrived = mayHaveArrived
         if !outcome.isFinal, recent.isPending(start.sequence) { unsettled.append(start) }
         lastSequence = max(lastSequence, start.sequence)
     }
@@ -129,7 +130,8 @@ extension KeyState {
     package func resumeEvents(mutant: Mutant? = nil) -> Bool {
         for case let event? in [protected, newest] where !event.isPushToStart {
             if isLoadedSettled(event) {
-                (event.isSettled, event.release) = (true, 0)
+                event.isSettled = true
+                event.release = 0
                 event.isSettledExpired = recent.outcome(ofSequence: event.sequence) == .expired
             } else {
                 // If the intent row covers the record, a former owner may have sent it.

@@ -14,7 +14,10 @@ final class RunState {
     /// When failed starts were last looked for.
     var startsCheckedAt: BootTime?
 
-    init(row: [UInt8], startsCheckedAt: BootTime? = nil) { (self.row, self.startsCheckedAt) = (row, startsCheckedAt) }
+    init(row: [UInt8], startsCheckedAt: BootTime? = nil) {
+        self.row = row
+        self.startsCheckedAt = startsCheckedAt
+    }
 }
 
 /// The run before the latest, and its last payload. It is not stored.
@@ -22,7 +25,10 @@ final class FormerRun {
     let run: UInt64
     let payload: [UInt8]
 
-    init(run: UInt64, payload: [UInt8]) { (self.run, self.payload) = (run, payload) }
+    init(run: UInt64, payload: [UInt8]) {
+        self.run = run
+        self.payload = payload
+    }
 }
 
 /// The runs of a key that `put` serves, and the cards that wait for the next one.
@@ -111,7 +117,8 @@ extension KeyState {
         clearRevision()
         recent.forgetIDs()
         let unappliedEnd: Dispute? = calls?.unappliedEnd
-        (calls, silencedEventID) = (nil, nil)
+        calls = nil
+        silencedEventID = nil
         if let unappliedEnd {
             changeCalls { $0.record(unappliedEnd, now: WallTime(milliseconds: unappliedEnd.lastAt)) }
         }
@@ -142,7 +149,9 @@ extension KeyState {
         // A retry is recognized by the payload as its caller wrote it.
         var lifecycle = StoredLifecycle()
         lifecycle.payloadHash = RecentEvents.content(of: end.payload, end.layout)
-        (end.payload, end.layout, end.storedLifecycle) = (full.bytes, full.layout, end.storedLifecycle ?? lifecycle)
+        end.payload = full.bytes
+        end.layout = full.layout
+        end.storedLifecycle = end.storedLifecycle ?? lifecycle
     }
 
     // MARK: Tokens that name their run

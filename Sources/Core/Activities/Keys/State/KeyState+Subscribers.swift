@@ -78,7 +78,10 @@ extension KeyState {
     /// Detaches all subscribers from a key that this node no longer serves. Returns one list of tokens for each
     /// instance that has any.
     @discardableResult package func leave() -> [[Subscriber]] {
-        defer { (hasLeft, subscribers) = (true, Subscribers()) }
+        defer {
+            hasLeft = true
+            subscribers = Subscribers()
+        }
         return subscribers.tokensByInstance
     }
 

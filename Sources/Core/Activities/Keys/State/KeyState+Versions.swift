@@ -14,7 +14,8 @@ extension KeyState {
             event, instance: instance, epoch: epoch, timestamp: timestamp, priority: priority, now: now)
         let wasOwed = newest?.isReleased == true
         self.instance = instance
-        (newest, silencedEventID) = (stored, nil)
+        newest = stored
+        silencedEventID = nil
         unsettled.append(stored)
         let content = event.storedLifecycle?.payloadHash ?? RecentEvents.content(of: event.payload, event.layout)
         // The end that a start with `replace` causes must not cost the producer one of its IDs.
@@ -62,7 +63,8 @@ extension KeyState {
         let version = Version(epoch: epoch, sequence: nextSequence())
         recent.renumber(event.sequence, to: version.sequence)
         var fields = event.record.fields
-        (fields.version, fields.timestampSeconds) = (version, timestamp)
+        fields.version = version
+        fields.timestampSeconds = timestamp
         event.record.fields = fields
         event.isTooOld = false
     }

@@ -172,11 +172,19 @@ package final class KeyState {
     /// take many turns.
     package func vacate() {
         isUsed = false
-        (newest, protected, unsettled, pendingSubscribers, asked) = (nil, nil, UnsettledEvents(), [], nil)
+        newest = nil
+        protected = nil
+        unsettled = UnsettledEvents()
+        pendingSubscribers = []
+        asked = nil
         // Queues may refer to this key for hours, so stop sharing the row that holds its last payload.
         stem.unshare()
-        (recent, timelineRow, openingsRow, runs) = (RecentEvents(), nil, nil, nil)
-        (unsentSinceMilliseconds, formerRun) = (nil, nil)
+        recent = RecentEvents()
+        timelineRow = nil
+        openingsRow = nil
+        runs = nil
+        unsentSinceMilliseconds = nil
+        formerRun = nil
     }
 
     // MARK: What few keys have

@@ -77,7 +77,8 @@ package struct ChannelWatch: Sendable {
             var problems = found[note.app] ?? ChannelProblems(app: note.app)
             problems.missing += 1
             if problems.firstMissing == nil {
-                (problems.firstMissing, problems.milliseconds) = (key, max(0, now - note.at))
+                problems.firstMissing = key
+                problems.milliseconds = max(0, now - note.at)
             }
             found[note.app] = problems
         }

@@ -25,7 +25,9 @@ package class Subscriber {
         let sentBefore: UInt64
 
         init(storedEvent: StoredEvent, number: UInt64, sentBefore: UInt64) {
-            (self.storedEvent, self.number, self.sentBefore) = (storedEvent, number, sentBefore)
+            self.storedEvent = storedEvent
+            self.number = number
+            self.sentBefore = sentBefore
         }
     }
 
@@ -122,7 +124,8 @@ package class Subscriber {
 
     /// Makes the subscriber lack an event that it has received, so that it gets it again without the alert.
     func rewind(toRepeat event: StoredEvent) {
-        (settledThrough, sent) = (event.originalSequence - 1, event.originalSequence)
+        settledThrough = event.originalSequence - 1
+        sent = event.originalSequence
         notePriority(isLow: false, isRepeat: true)
     }
 

@@ -35,7 +35,10 @@ package final class TokenEntry: Subscriber {
         /// The producer's shared `Notes` that this is a changed copy of; nil if this is the shared one.
         let original: Notes?
 
-        package init(_ fields: Fields, original: Notes? = nil) { (self.fields, self.original) = (fields, original) }
+        package init(_ fields: Fields, original: Notes? = nil) {
+            self.fields = fields
+            self.original = original
+        }
     }
 
     /// The activity that the token subscribes to. The two form a reference cycle, which `TokenTable` breaks.
@@ -96,10 +99,14 @@ package final class TokenEntry: Subscriber {
     package func renew(now: Moment, environment: Destination.Environment?, run: UInt64?, label: TokenRow.Label?) {
         var row = row
         if row.awaitsRun { row.label = run ?? row.run == row.run ? label ?? row.label : label }
-        updateNotes { ($0.followsSinceMilliseconds, $0.disputedSequence) = (followsSinceMilliseconds, 0) }
+        updateNotes {
+            $0.followsSinceMilliseconds = followsSinceMilliseconds
+            $0.disputedSequence = 0
+        }
         if row.source != nil { row.firstRegisteredAt = row.firstRegisteredAt ?? row.registeredAtMilliseconds }
         row.registeredAtMilliseconds = max(row.registeredAtMilliseconds, now.wall)
-        (row.environment, row.run) = (environment ?? row.environment, run ?? row.run)
+        row.environment = environment ?? row.environment
+        row.run = run ?? row.run
         destination = destination.moved(into: row.stored(key: stored.key)).with(row.environment)
     }
 

@@ -17,7 +17,11 @@ package struct AdminEnds {
 
     package init(context: OwnerContext, keys: KeyStore, cards: CardLayer, splits: SplitActivities, publisher: Publisher)
     {
-        (self.context, self.keys, self.cards, self.splits, self.publisher) = (context, keys, cards, splits, publisher)
+        self.context = context
+        self.keys = keys
+        self.cards = cards
+        self.splits = splits
+        self.publisher = publisher
     }
 
     /// Responds with the number of cards, or refuses as `ended` if the activity's end has been sent already.

@@ -14,7 +14,9 @@ package struct ChannelRepairs {
     private let publisher: Publisher
 
     package init(context: OwnerContext, keys: KeyStore, publisher: Publisher) {
-        (self.context, self.keys, self.publisher) = (context, keys, publisher)
+        self.context = context
+        self.keys = keys
+        self.publisher = publisher
     }
 
     /// Refuses as `ended` if the channel's end has been sent already.

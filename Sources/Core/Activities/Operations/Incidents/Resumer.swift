@@ -12,7 +12,9 @@ package struct Resumer {
     private let cards: CardLayer
 
     package init(context: OwnerContext, events: EventLayer, cards: CardLayer) {
-        (self.context, self.events, self.cards) = (context, events, cards)
+        self.context = context
+        self.events = events
+        self.cards = cards
     }
 
     /// When `resumeKeys` next has work; `.distantFuture` if it has none.

@@ -29,7 +29,9 @@ struct ChangeLog {
     private let context: OwnerContext
 
     init(of keyState: KeyState, _ progress: SplitProgress, _ changes: [ActivityChange], context: OwnerContext) {
-        (self.keyState, self.progress, self.context) = (keyState, progress, context)
+        self.keyState = keyState
+        self.progress = progress
+        self.context = context
         self.changes = changes.sorted { $0.position < $1.position }
         self.progress.position = max(progress.position, self.changes.last?.position ?? .zero)
     }

@@ -44,7 +44,8 @@ struct PartInspector {
     func totals(of keyState: KeyState) -> AudienceTotals {
         var totals = AudienceTotals()
         let quarantined = events.tokens.quarantine.destinations(of: keyState)
-        (totals.tokenCount, totals.quarantinedCount) = (keyState.tokenCount, quarantined.count)
+        totals.tokenCount = keyState.tokenCount
+        totals.quarantinedCount = quarantined.count
         for token in quarantined.prefix(Self.faultsMax) {
             guard let row = events.tokens.quarantine[token]?.row, row.instance == keyState.instance,
                 let fault = row.fault, fault != .dead
@@ -52,16 +53,19 @@ struct PartInspector {
             totals.tokenFaults[fault.name, default: 0] += 1
         }
         totals.starts = cards.reportedTotals(of: keyState)
-        (totals.funnel, totals.hasLostChannel) = (cards.counts(of: keyState), cards.hasLostChannel(keyState))
+        totals.funnel = cards.counts(of: keyState)
+        totals.hasLostChannel = cards.hasLostChannel(keyState)
         // The reason travels as a count of zero.
         if let reason = totals.funnel.noChannel {
             totals.starts.append(AudienceTotals.Starts(state: .channel, reason: reason.rawValue, count: 0))
         }
         if let since = keyState.unsentSinceMilliseconds, keyState.newest?.isDue(now: context.now) == true {
             totals.unsentSeconds = max(0, context.now.boot - since) / 1_000
-            (totals.delay, totals.deferral) = (cards.delay(of: keyState), keyState.deferral ?? "")
+            totals.delay = cards.delay(of: keyState)
+            totals.deferral = keyState.deferral ?? ""
         }
-        (totals.miss, totals.isInUse) = (events.monitor.misses[keyState]?.outcome, !retention.isUnused(keyState))
+        totals.miss = events.monitor.misses[keyState]?.outcome
+        totals.isInUse = !retention.isUnused(keyState)
         totals.waitingCards = keyState.waitingCards
         totals.appCardAt = keyState.share?.appCardAt
         totals.successorCount = cards.successorCount(of: keyState)

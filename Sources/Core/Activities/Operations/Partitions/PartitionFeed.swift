@@ -44,7 +44,10 @@ final class PartitionFeed {
     private let cards: CardLayer
 
     init(of keyState: KeyState, _ share: AudienceShare, log: ChangeLog, isNew: Bool, inspector: PartInspector) {
-        (self.keyState, self.share, self.log, context) = (keyState, share, log, inspector.context)
+        self.keyState = keyState
+        self.share = share
+        self.log = log
+        context = inspector.context
         cards = inspector.cards
         events = SummedEvents(of: keyState, inspector: inspector)
         links = share.split.shards.map { PartitionLink(shard: $0, isNew: isNew, inspector.context.settings.partitions) }
@@ -111,8 +114,11 @@ final class PartitionFeed {
             let link: PartitionLink = links[index]
             var feed = PartitionMessage.Feed()
             (feed.base, feed.changes) = log.next(after: link.position)
-            (feed.questions, feed.instance, feed.isOver) = (events.questions, keyState.instance, isOver)
-            (feed.hasPendingEntry, feed.usesPut) = (keyState.hasPendingEntry, keyState.usesPut)
+            feed.questions = events.questions
+            feed.instance = keyState.instance
+            feed.isOver = isOver
+            feed.hasPendingEntry = keyState.hasPendingEntry
+            feed.usesPut = keyState.usesPut
             if keyState.hasRunMemory, feed.lastPosition == position {
                 feed.runs = keyState.knownRuns(now: context.now)
             }

@@ -25,7 +25,10 @@ package final class PartitionLayer {
         context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer, retention: Retention,
         activities: SplitActivities, publisher: Publisher
     ) {
-        (self.context, keys, self.retention, self.activities) = (context, events.keys, retention, activities)
+        self.context = context
+        keys = events.keys
+        self.retention = retention
+        self.activities = activities
         let inspector = PartInspector(context: context, events: events, cards: cards, retention: retention)
         partitions = PartitionReceiver(registry: registry, inspector: inspector, publisher: publisher)
     }

@@ -28,7 +28,9 @@ struct PartitionLink {
     private var wasRelayed: Bool = false
 
     init(shard: UInt16, isNew: Bool, _ settings: PartitionSettings) {
-        (self.shard, isMissing, pauseMax) = (shard, isNew, settings.pollMilliseconds)
+        self.shard = shard
+        isMissing = isNew
+        pauseMax = settings.pollMilliseconds
     }
 
     /// Makes the next message due at once or, if one is in flight, soon after its response.
@@ -42,9 +44,8 @@ struct PartitionLink {
     mutating func noteSent(_ feed: PartitionMessage.Feed, now: BootTime) -> Bool {
         let changesWay: Bool = unanswered >= Self.retriesBeforeRelay && unanswered % 2 == 1
         unanswered += 1
-        (sentUpTo, sendAt) = (
-            feed.changes.last?.position ?? feed.base, now + Self.retryMilliseconds * min(unanswered, 3)
-        )
+        sentUpTo = feed.changes.last?.position ?? feed.base
+        sendAt = now + Self.retryMilliseconds * min(unanswered, 3)
         return (wasRelayed && !feed.changes.isEmpty) != changesWay
     }
 
@@ -58,8 +59,11 @@ struct PartitionLink {
             let isOnlyCounts: Bool = new.position == report?.position && new.results == report?.results
             pause = isOnlyCounts ? Self.countsMilliseconds : Self.pauseMin
         }
-        (report, position, isMissing) = (new, new.position ?? position, new.position == nil)
-        (unanswered, wasRelayed) = (0, isRelayed)
+        report = new
+        position = new.position ?? position
+        isMissing = new.position == nil
+        unanswered = 0
+        wasRelayed = isRelayed
         if position < sentUpTo || isMissing {
             sendAt = now + min(pause, Self.retryMilliseconds)
         } else {

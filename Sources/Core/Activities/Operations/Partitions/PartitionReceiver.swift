@@ -44,7 +44,10 @@ final class PartitionReceiver {
     private let publisher: Publisher
 
     init(registry: DeviceRegistry, inspector: PartInspector, publisher: Publisher) {
-        (context, self.registry, self.inspector, self.publisher) = (inspector.context, registry, inspector, publisher)
+        context = inspector.context
+        self.registry = registry
+        self.inspector = inspector
+        self.publisher = publisher
     }
 
     private var now: BootTime { context.now.boot }
@@ -79,8 +82,11 @@ final class PartitionReceiver {
         else { return reportMissing(message) }
         let position: Version = apply(feed, to: keyState, after: max(partition.position, feed.base))
         if position != partition.position { context.buffer.write(SplitProgress(position: position), of: keyState) }
-        (partition.position, partition.questions) = (position, feed.questions)
-        (partition.isRelayed, partition.heardAt, partition.reportAt) = (message.isRelayed, now, now)
+        partition.position = position
+        partition.questions = feed.questions
+        partition.isRelayed = message.isRelayed
+        partition.heardAt = now
+        partition.reportAt = now
         partitions.updateValue(partition, forKey: keyState)
         keyState.share?.others.tokenCount = feed.otherTokenCount
         keyState.share?.hasPendingEntry = feed.hasPendingEntry
@@ -108,7 +114,10 @@ final class PartitionReceiver {
                 if context.mayExchange(in: keyState.shard) { report(on: keyState, partition) }
                 next = now + silenceMilliseconds
                 let countsDueAt: BootTime = now + PartitionLink.countsMilliseconds
-                partitions.change(keyState) { ($0.reportAt, $0.countsDueAt) = (next, countsDueAt) }
+                partitions.change(keyState) {
+                    $0.reportAt = next
+                    $0.countsDueAt = countsDueAt
+                }
             }
             deadline = min(deadline, next)
         }
@@ -224,7 +233,8 @@ final class PartitionReceiver {
 
     private func report(on keyState: KeyState, _ partition: Partition) {
         var report = PartitionMessage.Report()
-        (report.position, report.instance) = (partition.position, keyState.newest?.record.instance ?? 0)
+        report.position = partition.position
+        report.instance = keyState.newest?.record.instance ?? 0
         report.totals = inspector.totals(of: keyState)
         let results: [EventResult] = inspector.results(of: partition.questions, in: keyState)
         report.results = Dictionary(zip(partition.questions, results)) { first, _ in first }

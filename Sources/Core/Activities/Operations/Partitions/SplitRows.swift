@@ -99,7 +99,9 @@ package struct StagedSplits {
         var key = SplitRowKey()
         guard Coder.decode(row.key, { key.code(&$0) }), let name = Key(nameBytes: key.name), apps[name.app] != nil
         else { return false }
-        var (split, progress, change) = (AudienceSplit(), SplitProgress(), ActivityChange())
+        var split = AudienceSplit()
+        var progress = SplitProgress()
+        var change = ActivityChange()
         let isValid: Bool = Coder.decode(row.value ?? []) { coder in
             coder.version(StoredKind.split.newestLayout)
             switch key.part {

@@ -27,7 +27,8 @@ final class SummedEvents {
         var isSkipped: Bool { ifAbsent.outcome == .superseded }
 
         init(_ reference: EventReference, position: Version, partitionCount: Int) {
-            (self.reference, self.position) = (reference, position)
+            self.reference = reference
+            self.position = position
             partitions = Array(repeating: nil, count: partitionCount)
         }
     }
@@ -41,7 +42,10 @@ final class SummedEvents {
     private let keyState: KeyState
     private let inspector: PartInspector
 
-    init(of keyState: KeyState, inspector: PartInspector) { (self.keyState, self.inspector) = (keyState, inspector) }
+    init(of keyState: KeyState, inspector: PartInspector) {
+        self.keyState = keyState
+        self.inspector = inspector
+    }
 
     private var context: OwnerContext { inspector.context }
 
@@ -54,7 +58,8 @@ final class SummedEvents {
     /// Begins to sum the outcomes of an event that was just added to the `ChangeLog` at `position`.
     func watch(_ event: StoredEvent, at position: Version) {
         let entry: Entry = add(EventReference(event.record), at: position)
-        (entry.awaitingReceipt, entry.ifAbsent) = (event, EventResult(.active, .unknown))
+        entry.awaitingReceipt = event
+        entry.ifAbsent = EventResult(.active, .unknown)
     }
 
     /// Watches the events that the activity had before it was split or loaded.
@@ -99,7 +104,8 @@ final class SummedEvents {
             let others: [EventResult] = entry.partitions.map { result in
                 result?.standing == .absent ? entry.ifAbsent : result ?? EventResult()
             }
-            let (former, sum): (EventOutcome, EventResult) = (entry.sum.outcome, EventResult(sumOf: [own] + others))
+            let former: EventOutcome = entry.sum.outcome
+            let sum = EventResult(sumOf: [own] + others)
             guard !former.isFinal || sum.outcome == .apnsAccepted else { continue }
             // The acknowledgement may still wait for a partition, and no receipt may overtake it.
             if sum.outcome == .deferred, entry.partitions.contains(nil) { continue }
@@ -156,9 +162,12 @@ final class SummedEvents {
 
     private func announce(_ entry: Entry) {
         guard let event = entry.awaitingReceipt else { return }
-        let (outcome, writer): (EventOutcome, KeyWriter) = (entry.sum.outcome, inspector.events.writer)
+        let outcome: EventOutcome = entry.sum.outcome
+        let writer: KeyWriter = inspector.events.writer
         var receipt: Receipt = keyState.receipt(for: event, outcome)
-        (receipt.tally, receipt.isDemoted, receipt.mayHaveArrived) = (entry.sum.tally, entry.sum.isDemoted, true)
+        receipt.tally = entry.sum.tally
+        receipt.isDemoted = entry.sum.isDemoted
+        receipt.mayHaveArrived = true
         if event.wantsReceipts { writer.afterWrites(of: keyState, .receipt(receipt)) }
         guard outcome.isFinal else { return }
         entry.awaitingReceipt = nil

@@ -55,7 +55,8 @@ final class Deduplication {
         {
             return .failure(Fault(.reusedID, "an earlier start with this ID has another audience; use a new ID"))
         }
-        let (epoch, replicaCount) = (context.shards[keyState.shard].epoch, context.shards[keyState.shard].replicaCount)
+        let epoch = context.shards[keyState.shard].epoch
+        let replicaCount = context.shards[keyState.shard].replicaCount
         var ack = Acknowledgement(
             eventID: event.eventID, version: Version(epoch: epoch, sequence: known.sequence),
             instance: known.instance, replicaCount: replicaCount, isRepeated: true, outcome: known.outcome)
@@ -73,8 +74,11 @@ final class Deduplication {
         } else if openings.all.isEmpty, event.event == .start, let known = keyState.recent.find(id: event.eventID) {
             // Nothing says how a first instance without a start began, but this shows that its IDs are used again.
             var opening = InstanceOpening()
-            (opening.idHash, opening.payloadHash) = (EventID.mark(of: event.eventID), known.content)
-            (opening.instance, opening.version, opening.dueAt) = (known.instance, known.sequence, now.wall.milliseconds)
+            opening.idHash = EventID.mark(of: event.eventID)
+            opening.payloadHash = known.content
+            opening.instance = known.instance
+            opening.version = known.sequence
+            opening.dueAt = now.wall.milliseconds
             openings.add(opening)
         }
         return openings

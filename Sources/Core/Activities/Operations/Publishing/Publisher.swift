@@ -135,7 +135,8 @@ package final class Publisher {
     func repeatEvent(_ event: PublishInput, in keyState: KeyState, isReplaced: Bool) -> Bool {
         let instance: UInt32 = event.instance ?? keyState.instance
         if let newest = keyState.newest {
-            let (isNext, isState): (Bool, Bool) = (instance > keyState.instance, event.audience == nil)
+            let isNext: Bool = instance > keyState.instance
+            let isState: Bool = event.audience == nil
             let isFinal: Bool = newest.isEnd && !newest.isRetired && !keyState.isOvertaken(by: event, now: now)
             // Skip an event for an instance that is over in this partition. Only an activity that has lost data sends
             // one.
@@ -304,7 +305,8 @@ package final class Publisher {
         var response = Acknowledgement(
             eventID: event.eventID, version: stored.record.version, instance: instance, replicaCount: replicaCount,
             isRepeated: false, outcome: .accepted)
-        (response.reopensActivity, response.dropsScheduledEvent) = (reopens, dropsSchedule)
+        response.reopensActivity = reopens
+        response.dropsScheduledEvent = dropsSchedule
         response.hasUselessFallback = cards.hasUselessFallback(event, in: keyState)
         response.followsIdleEnd = resumes && event.event == .update
         if event.priority == 10, event.event == .update, !event.waits(now) {

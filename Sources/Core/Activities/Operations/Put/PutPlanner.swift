@@ -73,7 +73,8 @@ struct PutPlanner {
     private func noteAudience(in plan: inout PutPlan) {
         if input.hasFallback, input.audience != nil, !call.startsCards { plan.memory.notifiesUsers = true }
         if call.startsCards, plan.memory.attributesType == 0 {
-            (plan.memory.attributes, plan.memory.attributesType) = (call.attributes, call.attributesType)
+            plan.memory.attributes = call.attributes
+            plan.memory.attributesType = call.attributesType
         }
         if call.startsCards, call.attributes != plan.memory.attributes {
             plan.warnings.append(Fault(.attributesChanged, at: "attributes"))
@@ -91,11 +92,14 @@ struct PutPlanner {
         var plan = PutPlan(result: .opened, memory: memory, keepsCards: succession == .keepsCards)
         plan.memory.grownAt = now
         if plan.keepsCards {
-            (plan.memory.attributes, plan.memory.attributesType) = (former.attributes, former.attributesType)
-            (plan.memory.audience, plan.memory.notifiesUsers) = (former.audience, former.notifiesUsers)
+            plan.memory.attributes = former.attributes
+            plan.memory.attributesType = former.attributesType
+            plan.memory.audience = former.audience
+            plan.memory.notifiesUsers = former.notifiesUsers
         }
         var update: PublishInput = makeUpdate(remembering: &plan.memory)
-        (update.begins, update.replaces) = (true, succession == .replaces)
+        update.begins = true
+        update.replaces = succession == .replaces
         // The start notifies the devices that get no card.
         if call.startsCards { update.wantsFallback = false }
         plan.event = update
@@ -122,7 +126,10 @@ struct PutPlanner {
 
     private func planUpdate(_ memory: RunMemory) throws(PutRefusal) -> PutPlan {
         var plan = PutPlan(result: .updated, memory: memory)
-        if !memory.usesPut { (plan.memory.grownAt, plan.memory.alert) = (now, alertOfNewestEvent) }
+        if !memory.usesPut {
+            plan.memory.grownAt = now
+            plan.memory.alert = alertOfNewestEvent
+        }
         plan.event = makeUpdate(remembering: &plan.memory)
         try serveAudience(in: &plan)
         return plan
@@ -174,14 +181,16 @@ struct PutPlanner {
             keyState.nextEntryMilliseconds ?? .distantFuture > now
         else { return nil }
         var refresh: PublishInput = input.silentEvent
-        (refresh.eventID, refresh.timeline) = (makeID("refresh"), nil)
+        refresh.eventID = makeID("refresh")
+        refresh.timeline = nil
         let (used, allowance): (Int, Int?) = events.scheduler.priorities.use(
             of: keyState, now: context.now.boot)
         refresh.priority = PutRules.refreshPriority(given: input.priority, used: used, allowance: allowance)
         guard keyState.timeline?.past.contains(where: { $0.result.state == .published }) == true else { return refresh }
         guard let shown = TimelinePayload(entry: Self.statelessUpdate, newest: Array(newest.payload), kind: .device)
         else { return nil }
-        (refresh.payload, refresh.layout) = (shown.bytes, shown.layout)
+        refresh.payload = shown.bytes
+        refresh.layout = shown.layout
         return refresh
     }
 
@@ -207,7 +216,8 @@ struct PutPlanner {
     }
 
     private func addStart(for names: StartTargets, alerts: Bool, to plan: inout PutPlan) throws(PutRefusal) {
-        (plan.memory.audience, plan.memory.grownAt) = (.started(call.audience), now)
+        plan.memory.audience = .started(call.audience)
+        plan.memory.grownAt = now
         if !names.isEmpty { plan.start = try makeStart(for: names, alerts: alerts) }
     }
 
@@ -224,9 +234,16 @@ struct PutPlanner {
             fallback: input.wantsFallback && alerts && call.startsCards)
         audience.isLasting = true
         var start: PublishInput = input.event
-        (start.event, start.eventID, start.priority) = (.start, makeID("start"), 10)
-        (start.payload, start.layout, start.audience, start.targets) = (payload.bytes, payload.layout, audience, names)
-        (start.revision, start.timeline, start.wantsFallback) = (nil, nil, false)
+        start.event = .start
+        start.eventID = makeID("start")
+        start.priority = 10
+        start.payload = payload.bytes
+        start.layout = payload.layout
+        start.audience = audience
+        start.targets = names
+        start.revision = nil
+        start.timeline = nil
+        start.wantsFallback = false
         return start
     }
 

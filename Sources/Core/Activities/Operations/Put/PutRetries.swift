@@ -16,8 +16,11 @@ struct PutRetries {
     /// Nil if the call has no `id`, or a new one.
     init?(_ input: PutInput, _ keyState: KeyState, _ rules: PutRules, _ deduplication: Deduplication) {
         guard input.call.digest.hasID, let known = keyState.recent.find(id: input.event.eventID) else { return nil }
-        (self.input, self.keyState, self.rules) = (input, keyState, rules)
-        (self.deduplication, self.known) = (deduplication, known)
+        self.input = input
+        self.keyState = keyState
+        self.rules = rules
+        self.deduplication = deduplication
+        self.known = known
     }
 
     var isOfEarlierRun: Bool { known.instance < keyState.instance || known.sequence < keyState.calls?.runBeganAt ?? 0 }

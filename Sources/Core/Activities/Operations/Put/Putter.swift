@@ -31,8 +31,12 @@ package final class Putter {
         publisher: Publisher, waitingTokens: WaitingTokens
     ) {
         self.waitingTokens = waitingTokens
-        (self.context, self.events, self.cards) = (context, events, cards)
-        (self.retention, self.splits, self.publisher) = (retention, splits, publisher)
+        self.context = context
+        self.events = events
+        self.cards = cards
+        self.retention = retention
+        self.splits = splits
+        self.publisher = publisher
     }
 
     package func serve(_ input: PutInput) {
@@ -128,9 +132,11 @@ package final class Putter {
     }
 
     private func publish(_ plan: PutPlan, _ planner: PutPlanner) throws(Fault) {
-        let (input, known): (PutInput, KeyState?) = (planner.input, planner.keyState)
+        let input: PutInput = planner.input
+        let known: KeyState? = planner.keyState
         let callHash: UInt16? = input.call.digest.hasID ? plan.event?.callHash : nil
-        let (key, origin): (Key, UInt64) = (input.event.key.base, input.event.origin)
+        let key: Key = input.event.key.base
+        let origin: UInt64 = input.event.origin
         var plan: PutPlan = plan
         let instance: UInt32 = try admit(&plan, input, known)
         guard let keyState = known ?? events.keys.makeKeyState(key, app: input.event.app, by: input.event.producer)

@@ -13,7 +13,9 @@ package struct WaitingCards {
     private let signOuts: SignOutEnforcer
 
     package init(context: OwnerContext, events: EventLayer, signOuts: SignOutEnforcer) {
-        (self.context, self.events, self.signOuts) = (context, events, signOuts)
+        self.context = context
+        self.events = events
+        self.signOuts = signOuts
     }
 
     /// Serves a check or an end of such a card. Returns false if the request is about the ended run instead.

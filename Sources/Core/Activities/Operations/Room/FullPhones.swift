@@ -42,7 +42,10 @@ package final class FullPhones {
     private let cards: CardQueries
 
     package init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardQueries) {
-        (self.context, self.registry, self.events, self.cards) = (context, registry, events, cards)
+        self.context = context
+        self.registry = registry
+        self.events = events
+        self.cards = cards
     }
 
     private var now: Moment { context.now }
@@ -62,7 +65,8 @@ package final class FullPhones {
         guard nextStepAt <= now.boot else { return isBehind = true }
         let (names, next) = registry.table.fullPhones(from: nextSlot, atMost: StoppedCards.entriesMax)
         let message = StoppedCards(names.compactMap(stoppedCards))
-        (nextSlot, isBehind) = (next ?? 0, next != nil || !message.entries.isEmpty)
+        nextSlot = next ?? 0
+        isBehind = next != nil || !message.entries.isEmpty
         nextStepAt = now.boot + (next == nil ? Self.pauseMilliseconds : Self.stepMilliseconds)
         guard !message.entries.isEmpty else { return }
         guard !context.shards.owns(Shard.registry) else { return store(message) }
@@ -78,7 +82,8 @@ package final class FullPhones {
 
     private func stoppedCards(of name: DeviceName) -> StoppedCards.Entry? {
         guard let profile = registry.table.profileWithoutTopics(of: name) else { return nil }
-        let (app, listedAt): (String, WallTime) = (context.settings.apps[Int(name.app)], profile.cardsReportedAt)
+        let app: String = context.settings.apps[Int(name.app)]
+        let listedAt: WallTime = profile.cardsReportedAt
         let isOutdated: Bool =
             context.shards.owns(Shard.registry)
             && (now.wall >= listedAt + Self.lifetimeMilliseconds || now.isFarBefore(stored: listedAt))

@@ -18,12 +18,19 @@ package final class Registrar {
         let isLimit: Bool
 
         init(_ code: Code, _ detail: String, at place: String = "") {
-            (fault, isLimit) = (Fault(code, detail, at: place), false)
+            fault = Fault(code, detail, at: place)
+            isLimit = false
         }
 
-        init(_ fault: Fault) { (self.fault, isLimit) = (fault, false) }
+        init(_ fault: Fault) {
+            self.fault = fault
+            isLimit = false
+        }
 
-        init(limit: Fault) { (fault, isLimit) = (limit, true) }
+        init(limit: Fault) {
+            fault = limit
+            isLimit = true
+        }
     }
 
     /// A token that its activity's instance does not have yet.
@@ -122,11 +129,14 @@ package final class Registrar {
 
     /// Lets a token join the instance of the run that it has waited for. It stays as it is if that has no room.
     func move(waiting token: TokenEntry, to instance: UInt32) {
-        let (row, keyState): (TokenRow, KeyState) = (token.row, token.keyState)
+        let row: TokenRow = token.row
+        let keyState: KeyState = token.keyState
         var input = RegisterInput(
             origin: 0, key: keyState.key, instance: instance, destination: token.destination, user: row.user,
             device: row.device)
-        (input.run, input.generation, input.producer) = (row.run, row.label?.generation, row.producer)
+        input.run = row.run
+        input.generation = row.label?.generation
+        input.producer = row.producer
         // Without a label, it may be older than any of the device's cards.
         let role: CardSuccession.Role =
             row.label == nil ? .ordinary : cards.succession.role(of: input, in: keyState, instance: instance)
@@ -211,7 +221,8 @@ package final class Registrar {
 
     /// Evicts the tokens of old instances, and refuses if the activity or the node is still full.
     private func makeRoom(for token: NewToken, _ keyState: KeyState?) throws(Refusal) {
-        let (input, instance): (RegisterInput, UInt32) = (token.input, token.instance)
+        let input: RegisterInput = token.input
+        let instance: UInt32 = token.instance
         if let keyState { retention.evictOldInstances(keyState, for: instance) }
         if events.tokens.hasRoom(for: input.destination, keyState, instance, by: input.producer) { return }
         // A renewed card's token takes the place of its predecessor's.
@@ -272,7 +283,9 @@ package final class Registrar {
     }
 
     private func add(_ new: NewToken, to keyState: KeyState) {
-        let (input, instance, role): (RegisterInput, UInt32, CardSuccession.Role) = (new.input, new.instance, new.role)
+        let input: RegisterInput = new.input
+        let instance: UInt32 = new.instance
+        let role: CardSuccession.Role = new.role
         let destination = input.destination
         let environment: Destination.Environment? =
             destination.environment ?? events.tokens.environment(of: destination)
@@ -298,7 +311,8 @@ package final class Registrar {
             registeredAtMilliseconds: new.waitingRow?.registeredAtMilliseconds
                 ?? registry.timeAfterSignOut(of: input.deviceName),
             user: input.user, device: input.device)
-        (row.producer, row.run) = (input.producer, input.run)
+        row.producer = input.producer
+        row.run = input.run
         if let waitingRow = new.waitingRow {
             row.source = waitingRow.source
             row.firstRegisteredAt = waitingRow.firstRegisteredAt
@@ -328,7 +342,8 @@ package final class Registrar {
 
     /// Ends the card that a renewal has replaced, by each token that its device has for that run.
     private func endRenewedCard(_ old: TokenEntry) {
-        let (row, keyState): (TokenRow, KeyState) = (old.row, old.keyState)
+        let row: TokenRow = old.row
+        let keyState: KeyState = old.keyState
         // A token with a `run` may stand beside one without.
         let named: TokenEntry? = events.tokens.active.tokens(of: old.owner, app: old.destination.app)
             .last { $0.row.run != nil && $0 !== old }
@@ -400,7 +415,8 @@ package final class Registrar {
                 cards.reports.noteSignOutEnd(of: known.owner)
                 replaceToken(of: owner)
             }
-            (row.user, row.device) = (name.user, name.device)
+            row.user = name.user
+            row.device = name.device
             row.registeredAtMilliseconds = max(row.registeredAtMilliseconds, registry.timeAfterSignOut(of: name))
         }
         let token = events.tokens.addToken(known.destination, keyState, row)

@@ -21,7 +21,11 @@ struct TokenPlacer {
     private var placementByStart: TokenPlacement?
 
     init(_ input: RegisterInput, _ keyState: KeyState?, tokens: UpdateTokens, cards: CardLayer, now: Moment) {
-        (self.input, self.keyState, self.tokens, self.cards, self.now) = (input, keyState, tokens, cards, now)
+        self.input = input
+        self.keyState = keyState
+        self.tokens = tokens
+        self.cards = cards
+        self.now = now
         if input.run != nil {
             // Without a generation, the instance may just be a client's default.
             if input.generation ?? 0 == 0 { self.input.instance = nil }

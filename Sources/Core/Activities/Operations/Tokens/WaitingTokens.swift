@@ -27,7 +27,10 @@ package final class WaitingTokens {
     private let registrar: Registrar
 
     package init(context: OwnerContext, events: EventLayer, signOuts: SignOutEnforcer, registrar: Registrar) {
-        (self.context, self.events, self.signOuts, self.registrar) = (context, events, signOuts, registrar)
+        self.context = context
+        self.events = events
+        self.signOuts = signOuts
+        self.registrar = registrar
     }
 
     private var now: Moment { context.now }

@@ -14,7 +14,8 @@ package struct ActivityChannelRow: Hashable {
         fileprivate init() {}
 
         package init(_ record: EventRecord, until: WallTime) {
-            var (record, none): (EventRecord, RecentEvents) = (record, RecentEvents())
+            var record: EventRecord = record
+            var none = RecentEvents()
             recordBytes = record.moveIntoRow(.record, key: [], recent: &none).bytes
             self.until = until
         }

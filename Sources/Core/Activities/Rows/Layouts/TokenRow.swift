@@ -17,7 +17,10 @@ package struct TokenRow: Hashable {
             self.init(instance: instance, generation: generation)
         }
 
-        init(instance: UInt32, generation: UInt16) { (self.instance, self.generation) = (instance, generation) }
+        init(instance: UInt32, generation: UInt16) {
+            self.instance = instance
+            self.generation = generation
+        }
     }
 
     /// Who has registered a token, which decides whether it may take the token from another device.
@@ -72,20 +75,26 @@ package struct TokenRow: Hashable {
 
     /// Encodes the key of a token's row: the token's kind, the app's name and the token itself.
     package static func key(_ destination: Destination, app: String) -> [UInt8] {
-        var (kind, app, address) = (destination.kind, app, destination.address)
+        var kind = destination.kind
+        var app = app
+        var address = destination.address
         return Coder.encode { codeKey(&kind, &app, &address, &$0) }
     }
 
     /// Decodes a row's key; nil if it is invalid or its app is no longer configured.
     package static func destination(key: [UInt8], apps: [String: UInt16]) -> Destination? {
-        var (kind, app, address) = (Destination.Kind.token, "", [UInt8]())
+        var kind = Destination.Kind.token
+        var app = ""
+        var address = [UInt8]()
         guard Coder.decode(key, { codeKey(&kind, &app, &address, &$0) }), let index = apps[app] else { return nil }
         return Destination(kind: kind, app: index, address: address)
     }
 
     /// The app that a row's key names, whether it is configured or not; nil if the key is invalid.
     static func app(key: [UInt8]) -> String? {
-        var (kind, app, address) = (Destination.Kind.token, "", [UInt8]())
+        var kind = Destination.Kind.token
+        var app = ""
+        var address = [UInt8]()
         return Coder.decode(key) { codeKey(&kind, &app, &address, &$0) } ? app : nil
     }
 
@@ -175,7 +184,8 @@ package struct TokenRow: Hashable {
 extension RowContent {
     /// For a row whose key ends with a card of `device`, an equal row that borrows the FCM token from `device.storage`.
     package func borrowingFCMToken(from device: Destination) -> RowContent {
-        let (lender, token): ([UInt8], Range<Int>) = (device.storage.array, device.addressRange)
+        let lender: [UInt8] = device.storage.array
+        let token: Range<Int> = device.addressRange
         let start: Int = keyCount - CardAddress.suffixCount - token.count
         guard start >= 0, !storage.borrows(from: lender), let shared = storage.borrowing(token, of: lender, at: start)
         else { return self }

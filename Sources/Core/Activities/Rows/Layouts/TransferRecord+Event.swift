@@ -6,20 +6,30 @@ import Wire
 extension TransferRecord.Event {
     package init(_ record: EventRecord, _ outcome: EventOutcome) {
         self.init()
-        (id, instance, version) = (record.eventID, record.instance, record.version.sequence)
-        (timestamp, revision, acceptedAt) = (
-            record.timestampSeconds, record.revision, record.acceptedAtMilliseconds.milliseconds
-        )
-        (notBefore, expiresAt) = (
-            record.notBeforeMilliseconds?.milliseconds, record.expiresAtMilliseconds?.milliseconds
-        )
-        (producer, priority, important) = (record.producer, record.priority, record.important)
-        (keepsAlert, isUnstored) = (record.flags.contains(.keepsAlert), record.flags.contains(.unstored))
-        (self.outcome, reason, payload) = (outcome.name, outcome.reason, Array(record.payload))
-        (fallback, lifecycle) = (record.flags.contains(.fallback), record.lifecycle)
+        id = record.eventID
+        instance = record.instance
+        version = record.version.sequence
+        timestamp = record.timestampSeconds
+        revision = record.revision
+        acceptedAt = record.acceptedAtMilliseconds.milliseconds
+        notBefore = record.notBeforeMilliseconds?.milliseconds
+        expiresAt = record.expiresAtMilliseconds?.milliseconds
+        producer = record.producer
+        priority = record.priority
+        important = record.important
+        keepsAlert = record.flags.contains(.keepsAlert)
+        isUnstored = record.flags.contains(.unstored)
+        self.outcome = outcome.name
+        reason = outcome.reason
+        payload = Array(record.payload)
+        fallback = record.flags.contains(.fallback)
+        lifecycle = record.lifecycle
         isOfFormerRun = record.flags.contains(.ofFormerRun)
         guard let options = StartAudience(packed: record.audience) else { return }
-        (user, device, fallback, isLasting) = (options.user, options.device, options.fallback, options.isLasting)
+        user = options.user
+        device = options.device
+        fallback = options.fallback
+        isLasting = options.isLasting
         isStaleFromEvent = options.isStaleFromEvent
     }
 }

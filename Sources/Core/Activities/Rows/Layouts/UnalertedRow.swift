@@ -24,7 +24,8 @@ package struct UnalertedRow: Hashable, Sendable {
 
     package init(_ record: EventRecord, wasServed: Bool, protectedIn epoch: UInt64 = 0) {
         self.epoch = epoch
-        (originalSequence, acceptedAtMilliseconds) = (record.originalSequence, record.acceptedAtMilliseconds)
+        originalSequence = record.originalSequence
+        acceptedAtMilliseconds = record.acceptedAtMilliseconds
         self.wasServed = wasServed
     }
 

@@ -11,7 +11,8 @@ package struct CommitDelay {
     /// Bulk work keeps at least this percentage of its window.
     private static let percentMin: Int = 50
     /// The steps of that percentage after a late and a timely push. They balance when one push in six is late.
-    private static let (percentDown, percentUp): (Int, Int) = (10, 2)
+    private static let percentDown: Int = 10
+    private static let percentUp: Int = 2
     /// Bulk work gets its whole window back after this long without a small push.
     private static let memoryMilliseconds: Int64 = 10_000
     /// The fastest commit is remembered for one to two periods of this length.
@@ -52,9 +53,11 @@ package struct CommitDelay {
 
     package mutating func noteCommit(of shard: UInt16, upTo batch: UInt64, now: BootTime) {
         guard let push = timed, push.shard == shard, push.batch <= batch else { return }
-        (timed, lastMilliseconds) = (nil, now - push.since)
+        timed = nil
+        lastMilliseconds = now - push.since
         if now >= periodEnd {
-            (fastest, periodEnd) = ((Self.patienceMilliseconds, fastest.current), now + Self.periodMilliseconds)
+            fastest = (Self.patienceMilliseconds, fastest.current)
+            periodEnd = now + Self.periodMilliseconds
         }
         fastest.current = min(fastest.current, lastMilliseconds)
         let isLate: Bool = lastMilliseconds > allowedMilliseconds

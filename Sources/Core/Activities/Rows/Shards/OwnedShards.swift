@@ -75,7 +75,8 @@ package import Wire
     /// Sets the epoch and replica count of a shard that this node keeps owning. Nothing is loaded again.
     package func renew(_ shard: UInt16, epoch: UInt64, replicaCount: Int) {
         guard owns(shard) else { return }
-        (states[Int(shard)].epoch, states[Int(shard)].replicaCount) = (epoch, replicaCount)
+        states[Int(shard)].epoch = epoch
+        states[Int(shard)].replicaCount = replicaCount
     }
 
     /// Whether this process has acknowledged the event with this `origin` and `firstBatch`. An uncommitted event is

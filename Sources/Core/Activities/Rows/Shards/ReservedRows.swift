@@ -13,7 +13,9 @@ final class ReservedRows {
         init(_ row: RowContent, _ shard: UInt16) {
             var hasher = Hasher()
             row.withKey { hasher.combine(bytes: $0) }
-            (self.shard, self.row, mark) = (shard, row, hasher.finalize())
+            self.shard = shard
+            self.row = row
+            mark = hasher.finalize()
         }
 
         static func == (left: Self, right: Self) -> Bool {

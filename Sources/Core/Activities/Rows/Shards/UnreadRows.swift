@@ -91,11 +91,18 @@ package final class UnreadRows {
 
     package func countNewerRow(of shard: UInt16) { newerCounts[shard, default: 0] += 1 }
 
-    package func letGo(of shard: UInt16) { (adoptions[shard], shares[shard], newerCounts[shard]) = (nil, nil, nil) }
+    package func letGo(of shard: UInt16) {
+        adoptions[shard] = nil
+        shares[shard] = nil
+        newerCounts[shard] = nil
+    }
 
     /// Removes and returns the kept rows, as one `Adoption` for each shard, sorted by shard.
     package func takeAdoptions() -> [Adoption] {
-        defer { (adoptions, shares) = ([:], [:]) }
+        defer {
+            adoptions = [:]
+            shares = [:]
+        }
         return adoptions.values.sorted { $0.shard < $1.shard }
     }
 
@@ -123,7 +130,10 @@ package final class UnreadRows {
         if let app = tokenApp { deviceCounts[app, default: 0] += devices.count - before }
     }
 
-    package func dropDevices() { (devices, deviceCounts) = ([:], [:]) }
+    package func dropDevices() {
+        devices = [:]
+        deviceCounts = [:]
+    }
 
     /// Removes and returns the kept rows of the device registry, sorted by key.
     package func takeDevices() -> [RowContent] {

@@ -27,7 +27,8 @@ package final class WriteBuffer {
     private let shards: OwnedShards
 
     init(settings: OwnerSettings, outbox: OwnerOutbox, shards: OwnedShards) {
-        (stuckEffectsMax, mutant) = (settings.stuckEffectsMax, settings.mutant)
+        stuckEffectsMax = settings.stuckEffectsMax
+        mutant = settings.mutant
         self.outbox = outbox
         self.shards = shards
     }
@@ -117,7 +118,8 @@ package final class WriteBuffer {
         if shards.isCommitted(second) || first == second { return afterWrites(first, effect) }
         if shards.isCommitted(first) { return afterWrites(second, effect) }
         guard !isLetOutEarly(effect) else { return outbox.emit(effect) }
-        let (batch, adoption) = (shards[second].written, shards[second].adoption)
+        let batch = shards[second].written
+        let adoption = shards[second].adoption
         gate.hold(
             effect, first, until: shards[first].written,
             second: Gate.Second(shard: second, batch: batch, adoption: adoption))
@@ -152,7 +154,8 @@ package final class WriteBuffer {
         for write in writes { shards.noteWrite(to: write.shard, batch: batchNumber) }
         assert(writes.allSatisfy { shards[$0.shard].committed < batchNumber }, "a batch number is used again")
         outbox.emit(.write(writes, batch: batchNumber))
-        (batchNumber, writes) = (batchNumber + 1, [])
+        batchNumber = batchNumber + 1
+        writes = []
     }
 
     package func committed(_ shard: UInt16, upTo batch: UInt64) {

@@ -12,7 +12,8 @@ package struct RewriteSchedule: Sendable {
     private var repeatUntil: BootTime = .zero
 
     package init(intervalMilliseconds: Int64, tombstoneKeepMilliseconds: Int64) {
-        (interval, tombstoneKeep) = (intervalMilliseconds, tombstoneKeepMilliseconds)
+        interval = intervalMilliseconds
+        tombstoneKeep = tombstoneKeepMilliseconds
     }
 
     /// Returns whether to begin a rewrite now. `revision` is `OwnerCore.erasureRevision`.

@@ -88,7 +88,8 @@ package final class UserEraser {
 
     private func scan(now: BootTime) {
         if pass.isEmpty {
-            (scanned, postponed) = (revision, [])
+            scanned = revision
+            postponed = []
             let tables: [Table] = [
                 .signOuts, .cards(cards.erasure.startTimes), .signOutEnds, .quarantine, .tokens,
                 .cards(cards.erasure.activities),

@@ -40,7 +40,8 @@ package struct Exporter {
 
     func page(at cursor: ExportCursor, reading used: inout Set<UInt16>) -> ExportPage {
         let links: Links = links(at: cursor)
-        var (page, visits) = (ExportPage(next: cursor), 0)
+        var page = ExportPage(next: cursor)
+        var visits = 0
         while page.next.phase != .finished, context.shards.releases(page.next.shard) {
             used.insert(page.next.shard)
             guard writePart(to: &page, epoch: context.shards[page.next.shard].epoch, links, &visits) else {
@@ -64,7 +65,8 @@ package struct Exporter {
         context.unread.addSkipped(at: page.next, to: &page.skipped)
         // A row of a configured app that could not be loaded is corrupt, and was reported then.
         page.skipped.apps = page.skipped.apps.filter { context.appIndex[$0] == nil }
-        let (shard, first) = (page.next.shard, page.next.position.item)
+        let shard = page.next.shard
+        let first = page.next.position.item
         let all: [Item] = items(page.next.phase, shard) + (links[shard] ?? []).map { item($0.key, $0.row, shard) }
         let left: [Item] = all.filter { !$0.sortKey.lexicographicallyPrecedes(first) }
         for item in left.sorted(by: { $0.sortKey.lexicographicallyPrecedes($1.sortKey) }) {
@@ -80,11 +82,15 @@ package struct Exporter {
         defer { page.next.position = progress }
         if progress.item != item.sortKey || progress.epoch != epoch {
             progress = ExportCursor.Position()
-            (progress.item, progress.epoch, progress.instance) = (item.sortKey, epoch, item.instance)
+            progress.item = item.sortKey
+            progress.epoch = epoch
+            progress.instance = item.instance
         }
         for section in item.sections(progress.instance) where section.id >= progress.section {
             if section.id > progress.section || section.id == 0 && progress.size == 0 {
-                (progress.section, progress.size, progress.done) = (section.id, UInt32(clamping: section.count), 0)
+                progress.section = section.id
+                progress.size = UInt32(clamping: section.count)
+                progress.done = 0
             }
             while progress.done < progress.size {
                 guard !page.isFull, visits < Self.visitsMax else { return false }
@@ -110,7 +116,8 @@ package struct Exporter {
                 }
             }
         case .devices, .finished:
-            let (table, apps) = (registry.table, context.settings.apps)
+            let table = registry.table
+            let apps = context.settings.apps
             let devices = ExportSection(id: 1, count: table.slotCount, isReadBackward: false) {
                 TransferRecord(deviceAt: $0, in: table, apps: apps)
             }
@@ -138,7 +145,8 @@ package struct Exporter {
     /// The export sections of one key. Its tokens come before its state, so that an unsent event finds all of them when
     /// it is imported.
     private func sections(of keyState: KeyState, instance: UInt32) -> [ExportSection] {
-        let (key, rest) = (keyState.key, UInt64(UInt32.max))
+        let key = keyState.key
+        let rest = UInt64(UInt32.max)
         // The tokens that wait for a run follow all instances, because the split has the ID 0.
         let lists: [(UInt64, [Subscriber])] = keyState.subscribers.tokensByInstance.map {
             ($0[0].instance == TokenPlacement.noInstance ? rest : UInt64($0[0].instance ?? 1), $0)
@@ -170,12 +178,16 @@ package struct Exporter {
             return nil
         }
         var record = TransferRecord.Token()
-        (record.key, record.instance, record.digits) = (key, row.instance, token.address)
-        (record.user, record.device, record.registeredAt) = (
-            row.user, row.device, row.registeredAtMilliseconds.milliseconds
-        )
-        (record.quarantine, record.isBehind) = (row.fault?.name ?? "", isBehind)
-        (record.environment, record.run) = (TokenEnvironment(row.environment), row.run)
+        record.key = key
+        record.instance = row.instance
+        record.digits = token.address
+        record.user = row.user
+        record.device = row.device
+        record.registeredAt = row.registeredAtMilliseconds.milliseconds
+        record.quarantine = row.fault?.name ?? ""
+        record.isBehind = isBehind
+        record.environment = TokenEnvironment(row.environment)
+        record.run = row.run
         record.isFromPhone = row.source.map { $0 == .phone }
         return .token(record)
     }

@@ -64,14 +64,18 @@ struct ErasedRecords {
     private func anonymized(_ event: TransferRecord.Event, of key: Key) -> TransferRecord.Event {
         var event: TransferRecord.Event = event
         if isErased(event.user, device: event.device, since: WallTime(milliseconds: event.acceptedAt), key: key) {
-            (event.user, event.device) = ([], [])
+            event.user = []
+            event.device = []
         }
         return event
     }
 
     private func coversWhole(_ lines: [TransferRecord], of key: Key) -> Bool {
-        var (hasErased, hasStart, tokenCount): (Bool, Bool, Int) = (false, false, 0)
-        var (anonymous, started): ([[UInt8]], Set<[UInt8]>) = ([], [])
+        var hasErased: Bool = false
+        var hasStart: Bool = false
+        var tokenCount: Int = 0
+        var anonymous: [[UInt8]] = []
+        var started: Set<[UInt8]> = []
         for line in lines {
             let users: [[UInt8]]
             let time: WallTime
@@ -79,20 +83,21 @@ struct ErasedRecords {
             case .token(let token):
                 tokenCount += 1
                 if token.user.isEmpty { anonymous.append(token.device) }
-                (users, time) = (token.user.isEmpty ? [] : [token.user], WallTime(milliseconds: token.registeredAt))
+                users = token.user.isEmpty ? [] : [token.user]
+                time = WallTime(milliseconds: token.registeredAt)
             case .state(let state):
-                (users, time) = (
-                    state.newest.user.isEmpty ? [] : [state.newest.user],
-                    WallTime(milliseconds: state.newest.acceptedAt)
-                )
+                users = state.newest.user.isEmpty ? [] : [state.newest.user]
+                time = WallTime(milliseconds: state.newest.acceptedAt)
             case .audience(let audience):
                 guard audience.topics.isEmpty else { return false }
                 let isSingle: Bool = !audience.event.user.isEmpty || !audience.event.device.isEmpty
                 users = audience.recipients.map(\.user) + (isSingle ? [audience.event.user] : [])
-                (time, hasStart) = (WallTime(milliseconds: audience.event.acceptedAt), true)
+                time = WallTime(milliseconds: audience.event.acceptedAt)
+                hasStart = true
             case .start(let start):
                 started.insert(start.device)
-                (users, time) = ([start.user], importer.erasableTime(of: start))
+                users = [start.user]
+                time = importer.erasableTime(of: start)
             default: return false
             }
             guard users.allSatisfy({ isErased($0, since: time, key: key) }) else { return false }

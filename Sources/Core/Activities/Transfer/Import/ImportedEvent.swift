@@ -37,7 +37,8 @@ struct ImportedEvent {
             acceptedAtMilliseconds: WallTime(milliseconds: event.acceptedAt), eventID: event.id,
             producer: event.producer, layout: layout, payload: report.payloadWithoutNulls ?? payload,
             lifecycle: event.lifecycle)
-        (outcome, mayBeSent) = (try EventOutcome(name: event.outcome, reason: event.reason), event.mayBeSent)
+        outcome = try EventOutcome(name: event.outcome, reason: event.reason)
+        mayBeSent = event.mayBeSent
         let record = EventRecord(fields)
         plan = [.lost, .pending].contains(record.state(isSettled: outcome.isFinal)) ? record.plan : nil
         guard kind == .start else { return }
@@ -45,7 +46,8 @@ struct ImportedEvent {
             user: event.user, device: event.device,
             attributesType: Array(report.attributesTypeRange.map { payload[$0] } ?? []),
             followsChannel: report.followsChannel, fallback: event.fallback)
-        (options.isLasting, options.isStaleFromEvent) = (event.isLasting, event.isStaleFromEvent)
+        options.isLasting = event.isLasting
+        options.isStaleFromEvent = event.isStaleFromEvent
         guard key.kind == .activity, options.isShort else {
             throw Fault(.badField, "a start needs an activity and an attributes type of at most 128 bytes")
         }
@@ -96,7 +98,8 @@ extension RecentEvents {
             settle(entry.version, outcome.isFinal ? outcome : .unknown)
         }
         for event in events {
-            let (fields, isNewest) = (event.fields, event.sequence == events.last?.sequence)
+            let fields = event.fields
+            let isNewest = event.sequence == events.last?.sequence
             if outcome(ofSequence: event.sequence) == nil, isNewest || list.isEmpty {
                 let content: UInt16 = fields.lifecycle?.payloadHash ?? Self.content(of: fields.payload, fields.layout)
                 append(id: fields.eventID, content: content, sequence: event.sequence, instance: fields.instance)

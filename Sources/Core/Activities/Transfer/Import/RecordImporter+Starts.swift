@@ -21,7 +21,8 @@ extension RecordImporter {
     }
 
     func add(_ audience: TransferRecord.Audience) throws(Fault) -> Bool {
-        let (key, instance) = (audience.key, audience.event.instance)
+        let key = audience.key
+        let instance = audience.event.instance
         var event = try ImportedEvent(
             audience.event, of: key, epoch: context.shards[context.shards.shard(of: key)].epoch)
         guard let recipient = StartAudience(packed: event.fields.audience) else {

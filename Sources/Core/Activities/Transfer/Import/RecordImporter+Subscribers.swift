@@ -19,11 +19,13 @@ extension RecordImporter {
             registeredAtMilliseconds: WallTime(milliseconds: token.registeredAt), user: token.user, device: token.device
         )
         row.fault = try fault(named: token.quarantine)
-        (row.environment, row.run) = (Destination.Environment(token.environment), token.run)
+        row.environment = Destination.Environment(token.environment)
+        row.run = token.run
         if context.featureLevel.supports(.tokenSources) {
             row.source = token.isFromPhone.map { $0 ? .phone : .backend }
         }
-        let (tokens, known) = (events.tokens, events.keys.states[token.key])
+        let tokens = events.tokens
+        let known = events.keys.states[token.key]
         guard tokens.active[destination] == nil, tokens.quarantine[destination] == nil,
             !registry.hasSignedOut(
                 row.deviceName(app: destination.app), since: WallTime(milliseconds: token.registeredAt))
@@ -157,7 +159,9 @@ extension RecordImporter {
                 fault: try fault(named: entry.quarantine))
         }
         var update = DeviceUpdate(name: name)
-        (update.traits, update.addedTopics, update.mutedTopics) = (device.traits, device.topics, device.mutedTopics)
+        update.traits = device.traits
+        update.addedTopics = device.topics
+        update.mutedTopics = device.mutedTopics
         update.tokens = tokens.map { DeviceUpdate.Token($0.destination, attributesType: $0.attributesType) }
         try update.validate(appCount: context.settings.apps.count)
         for (index, token) in tokens.enumerated() where tokens[..<index].contains(where: token.collides) {
@@ -194,11 +198,13 @@ extension RecordImporter {
     }
 
     private func checkRoom(for name: DeviceName, isNew: Bool, held: Int, added: Int) throws(Fault) {
-        let (table, most) = (registry.table, context.settings.deviceTokensMax)
+        let table = registry.table
+        let most = context.settings.deviceTokensMax
         guard table.load + max(1, held + added) - (isNew ? 0 : max(1, held)) <= most else {
             throw .limit(of: "the cluster", "\(most) device tokens", setting: "device_tokens")
         }
-        let (tokensMax, devicesMax) = (DeviceTable.tokensPerDeviceMax, DeviceTable.devicesPerUserMax)
+        let tokensMax = DeviceTable.tokensPerDeviceMax
+        let devicesMax = DeviceTable.devicesPerUserMax
         guard held + added <= tokensMax, !isNew || table.slots(ofUser: name.user, app: name.app).count < devicesMax
         else { throw Fault(.badField, "a user can have \(devicesMax) devices, with \(tokensMax) tokens each") }
     }

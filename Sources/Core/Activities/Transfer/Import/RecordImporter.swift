@@ -103,7 +103,8 @@ struct RecordImporter {
 
     private func add(_ state: TransferRecord.State) throws(Fault) -> Bool {
         let imported: [ImportedEvent] = try importedEvents(of: state)
-        let (newest, recent) = (imported[imported.count - 1], try RecentEvents(state.recent, with: imported))
+        let newest = imported[imported.count - 1]
+        let recent = try RecentEvents(state.recent, with: imported)
         try checkLayouts(of: [state.newest, state.previous].compactMap(\.self))
         try checkTimeline(of: state, hasEnded: newest.fields.event == .end)
         let known: KeyState? = try find(state.key)

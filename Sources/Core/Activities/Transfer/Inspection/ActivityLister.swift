@@ -20,7 +20,9 @@ package final class ActivityLister {
     private let cards: CardLayer
 
     package init(context: OwnerContext, keys: KeyStore, cards: CardLayer) {
-        (self.context, self.keys, self.cards) = (context, keys, cards)
+        self.context = context
+        self.keys = keys
+        self.cards = cards
     }
 
     package func endTurn() { visitsInTurn = 0 }
@@ -31,7 +33,8 @@ package final class ActivityLister {
         guard visitsInTurn < Self.visitsPerTurn else {
             return context.outbox.refuse(origin, .overloaded, "the node is busy with other lists of activities")
         }
-        let (prefix, topic): ([UInt8], [UInt8]) = (Array(listing.prefix.utf8), Array(listing.topic.utf8))
+        let prefix: [UInt8] = Array(listing.prefix.utf8)
+        let topic: [UInt8] = Array(listing.topic.utf8)
         let part: ActivityListPart = part(of: listing) { keyState in
             guard keyState.account.app == app else { return false }
             let name: ArraySlice<UInt8> = keyState.stem.ownNameBytes
@@ -70,7 +73,8 @@ package final class ActivityLister {
     private func part(of listing: ActivityListing, where isListed: (KeyState) -> Bool) -> ActivityListPart {
         let scheduled: [UInt16: [KeyState]]? = listing.status == .scheduled ? scheduledByShard() : nil
         let visitsMax: Int = visitsInTurn + Self.visitsPerRequest
-        var (part, bytes): (ActivityListPart, Int) = (ActivityListPart(), 0)
+        var part = ActivityListPart()
+        var bytes: Int = 0
         for shard in listing.cursor.shard..<Shard.count where context.shards.serves(shard) {
             guard visitsInTurn < visitsMax else { break }
             let all: [KeyState] = scheduled.map { $0[shard] ?? [] } ?? keys.states(in: shard)
@@ -116,17 +120,20 @@ package final class ActivityLister {
         let status: ActivityListing.Status? = lost.isEmpty ? status(of: keyState) : .lost
         var entry = ActivityList.Entry(
             activity: keyState.key.name, instance: keyState.instance, status: status?.rawValue ?? "none")
-        (entry.lost, entry.lostCount) = (Array(lost.prefix(PlanView.listedMax)), lost.count)
+        entry.lost = Array(lost.prefix(PlanView.listedMax))
+        entry.lostCount = lost.count
         entry.isChannel = keyState.isChannel
         entry.updatedAtMilliseconds = (keyState.newest?.record.acceptedAtMilliseconds ?? .zero).milliseconds
-        (entry.tokenCount, entry.scheduledCount) = (
-            keyState.wholeTokenCount(of: keyState.instance), cards.schedules.count(of: keyState)
-        )
+        entry.tokenCount = keyState.wholeTokenCount(of: keyState.instance)
+        entry.scheduledCount = cards.schedules.count(of: keyState)
         entry.scheduled = cards.schedules.views(of: keyState)
         entry.endsAtMilliseconds = keyState.scheduledEnd(now: context.now)?.milliseconds
-        (entry.cardCount, entry.isCancelled) = (cards.census(of: keyState).cards, cards.isCancelled(keyState))
-        (entry.isHeld, entry.heldStartCount) = (hasHeldEvent(keyState), heldStartCount(of: keyState))
-        (entry.isCutShort, entry.dispute) = (keyState.isCutShort, keyState.dispute)
+        entry.cardCount = cards.census(of: keyState).cards
+        entry.isCancelled = cards.isCancelled(keyState)
+        entry.isHeld = hasHeldEvent(keyState)
+        entry.heldStartCount = heldStartCount(of: keyState)
+        entry.isCutShort = keyState.isCutShort
+        entry.dispute = keyState.dispute
         entry.usesEvents = !keyState.isChannel && keyState.newest != nil && !keyState.usesPut
         return entry
     }

@@ -56,7 +56,8 @@ package final class KeyInspector {
             var late = found[app] ?? LateStates(app: app, example: entry.item.key)
             let age = now.boot &- entry.time
             if age > late.milliseconds {
-                (late.milliseconds, late.example) = (age, entry.item.key)
+                late.milliseconds = age
+                late.example = entry.item.key
                 late.reason = events.monitor.obstacle(entry.item)
                 late.delay = cards.delay(of: entry.item)
             }
@@ -296,16 +297,21 @@ package final class KeyInspector {
             isTokenless: isTokenless(keyState),
             isPartial: events.monitor.misses[keyState]?.isPartial ?? false, deferral: keyState.deferral ?? "",
             newChannelID: isReplaced ? events.keys.channels[keyState.key]?.channelID : nil)
-        (row.tokenCount, row.startsAt) = (keyState.tokenCount, cards.scheduledTime(of: keyState))
-        (row.isCancelled, row.nextEntryAt) = (cards.isCancelled(keyState), keyState.nextEntryMilliseconds)
+        row.tokenCount = keyState.tokenCount
+        row.startsAt = cards.scheduledTime(of: keyState)
+        row.isCancelled = cards.isCancelled(keyState)
+        row.nextEntryAt = keyState.nextEntryMilliseconds
         row.awaited = waits.awaited(by: keyState, delay: row.delay)
         row.endsAt = keyState.scheduledEnd(now: now)
-        (row.lateTokenInstance, row.lateTokenAt) = (keyState.lateTokens?.instance, keyState.lateTokens?.latestAt)
+        row.lateTokenInstance = keyState.lateTokens?.instance
+        row.lateTokenAt = keyState.lateTokens?.latestAt
         row.waitingCardsEndAt = keyState.waitingCards?.endMilliseconds
         row.notifiesUsers = keyState.hasRunMemory && keyState.runMemory.notifiesUsers
         row.isAppPaused = context.holdsEvents(of: keyState)
-        (row.dispute, row.lastCallAt) = (keyState.dispute, keyState.lastCallAt)
-        (row.absence, row.awaitingRunCount) = (cards.absence(of: keyState), keyState.subscribers.awaitingRuns.count)
+        row.dispute = keyState.dispute
+        row.lastCallAt = keyState.lastCallAt
+        row.absence = cards.absence(of: keyState)
+        row.awaitingRunCount = keyState.subscribers.awaitingRuns.count
         row.endedBy = keyState.newest.flatMap { $0.isAdminEnd ? $0.record.producer : nil }
         if row.outcome == .accepted, keyState.startsHaveDeliveredNewest { row.outcome = .apnsAccepted }
         if wasStartedLate(keyState) { row.outcome = .apnsAccepted }
@@ -373,7 +379,8 @@ package final class KeyInspector {
             priorityUse: events.scheduler.priorities.use(of: keyState, now: now.boot))
         found.loweredDeviceCount = events.scheduler.priorities.loweredDeviceCount(of: keyState, now: now.boot)
         found.noChannel = cards.counts(of: keyState).noChannel ?? keyState.share?.others.funnel.noChannel
-        (found.silencedEventID, found.frozen) = (keyState.silencedEventID, cards.frozenCards(of: keyState))
+        found.silencedEventID = keyState.silencedEventID
+        found.frozen = cards.frozenCards(of: keyState)
         found.tokenFaults = keyState.share?.others.tokenFaults ?? [:]
         found.topics = cards.topics(of: keyState).prefix(Self.topicsMax).sorted { $0.lexicographicallyPrecedes($1) }
             .map { topics.row($0, app: keyState.account.app) }
@@ -387,7 +394,8 @@ package final class KeyInspector {
             if state == .refused { found.startRefusals[reason, default: 0] += count }
             if state == .tokenless { found.typeMismatch = found.typeMismatch ?? starts.typeMismatch(in: keyState) }
         }
-        (found.provider, found.timeline) = (onlyProvider(of: keyState), keyState.timeline?.view)
+        found.provider = onlyProvider(of: keyState)
+        found.timeline = keyState.timeline?.view
         if found.provider != .fcm { found.doubts = cards.doubts(about: keyState) }
         return found
     }

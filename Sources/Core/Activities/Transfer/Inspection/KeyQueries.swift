@@ -61,7 +61,8 @@ package final class KeyQueries {
         else { return response }
         let mayReachCard: Bool = response.outcome == .accepted && keyState.wholeTokenCount(of: record.instance) > 0
         if start.outcome == .apnsAccepted || !mayReachCard {
-            (response.outcome, response.tally) = (start.outcome, start.tally)
+            response.outcome = start.outcome
+            response.tally = start.tally
         }
         return response
     }
@@ -73,7 +74,9 @@ package final class KeyQueries {
         else { return nil }
         let event = EventReference(mark: EventID.mark(of: eventID), instance: response.key.instance)
         if let sum = splits.result(of: event, in: keyState) {
-            (response.outcome, response.tally, response.isDemoted) = (sum.outcome, sum.tally, sum.isDemoted)
+            response.outcome = sum.outcome
+            response.tally = sum.tally
+            response.isDemoted = sum.isDemoted
         }
         return response
     }

@@ -6,11 +6,14 @@ extension KeyRow {
         tokenCount += others.tokenCount
         refusedCount += others.quarantinedCount
         if let seconds = others.unsentSeconds, seconds * 1_000 > unsentMilliseconds ?? -1 {
-            (unsentMilliseconds, delay, deferral) = (seconds * 1_000, others.delay, others.deferral)
+            unsentMilliseconds = seconds * 1_000
+            delay = others.delay
+            deferral = others.deferral
             awaited = nil
         }
         guard let miss = others.miss, outcome?.deniesArrival != true else { return }
-        (isPartial, outcome) = (outcome == .apnsAccepted, miss)
+        isPartial = outcome == .apnsAccepted
+        outcome = miss
     }
 }
 

@@ -19,9 +19,8 @@ struct KeyWaits {
     /// Nil if the key waits for both services, or for something else.
     func awaited(by keyState: KeyState, delay: Delay?) -> AwaitedService? {
         guard Self.ofSubscribers.contains(delay) else { return nil }
-        let (tokens, oldest): ([Subscriber], UInt64) = (
-            keyState.tokens, keyState.unsettled.first?.originalSequence ?? .max
-        )
+        let tokens: [Subscriber] = keyState.tokens
+        let oldest: UInt64 = keyState.unsettled.first?.originalSequence ?? .max
         let sample: [Subscriber] = stride(from: 0, to: tokens.count, by: 1 + tokens.count / Self.sampleCount).map {
             tokens[$0]
         }
@@ -54,7 +53,8 @@ struct KeyWaits {
         let isOtherService: Bool = whole.awaited.map { ($0 == .apns) == isAndroid } ?? false
         if isOtherService || monitor.hasOvertakenStragglers(keyState) {
             let age: Int64 = max(0, now.wall - newest.record.acceptedAtMilliseconds)
-            (row.unsentMilliseconds, row.deferral) = (min(unsent, age), "")
+            row.unsentMilliseconds = min(unsent, age)
+            row.deferral = ""
             if row.delay == .apns { row.delay = .response }
         }
         return row
@@ -67,8 +67,14 @@ extension KeyRow {
     /// The row for a device that no longer waits for the newest event, although others do.
     func settled(isAccepted: Bool) -> KeyRow {
         var row: KeyRow = self
-        (row.unsentMilliseconds, row.delay, row.awaited, row.deferral) = (nil, nil, nil, "")
-        if isAccepted { (row.outcome, row.isPartial) = (.apnsAccepted, false) }
+        row.unsentMilliseconds = nil
+        row.delay = nil
+        row.awaited = nil
+        row.deferral = ""
+        if isAccepted {
+            row.outcome = .apnsAccepted
+            row.isPartial = false
+        }
         return row
     }
 }

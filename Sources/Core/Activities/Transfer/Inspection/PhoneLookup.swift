@@ -124,7 +124,8 @@ package final class PhoneLookup {
     private func cardlessPairs(of devices: [DeviceName], among activities: [KeyState]) -> (
         cancellations: [Pair: WallTime], leftToApp: Set<Pair>
     ) {
-        var (cancellations, leftToApp): ([Pair: WallTime], Set<Pair>) = ([:], [])
+        var cancellations: [Pair: WallTime] = [:]
+        var leftToApp: Set<Pair> = []
         for match in inspector.starts.cardlessStarts(for: devices, among: activities) {
             let pair = Pair(keyState: match.keyState, device: match.name)
             if let time = match.cancelledAt {
@@ -179,7 +180,8 @@ package final class PhoneLookup {
     }
 
     private func row(_ pair: Pair, cancelledAt: WallTime?, isLeftToApp: Bool, now: Moment) -> PhoneRow {
-        let (keyState, device): (KeyState, DeviceName) = (pair.keyState, pair.device)
+        let keyState: KeyState = pair.keyState
+        let device: DeviceName = pair.device
         var row = PhoneRow(
             app: device.app, name: inspector.keyRow(keyState, now),
             start: cards.queries.starts(of: keyState).start(on: device))
@@ -204,7 +206,8 @@ package final class PhoneLookup {
 
     /// Describes a device's card for `why`, with the details that belong to `explanation.reason`.
     private func card(_ pair: Pair, explanation: CardExplanation, cancelledAt: WallTime?) -> PhoneRow.Card {
-        let (keyState, device): (KeyState, DeviceName) = (pair.keyState, pair.device)
+        let keyState: KeyState = pair.keyState
+        let device: DeviceName = pair.device
         var card = PhoneRow.Card(
             device: device, explanation: explanation, staleAt: cards.staleTime(of: keyState, on: device))
         switch explanation.reason {

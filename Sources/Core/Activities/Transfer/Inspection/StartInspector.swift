@@ -95,7 +95,8 @@ struct StartInspector {
     private func matches(
         among activities: [KeyState], comparisons: Int, names: (KeyState, CardQueries.Request) -> [DeviceName]
     ) -> [Match] {
-        var (found, left): ([Match], Int) = ([], Self.effortMax)
+        var found: [Match] = []
+        var left: Int = Self.effortMax
         for keyState in activities {
             for start in cards.queries.requests(of: keyState, atMost: max(0, left)) {
                 guard left > 0, found.count < Self.matchesMax else { return found }

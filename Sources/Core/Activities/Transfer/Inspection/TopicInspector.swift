@@ -47,7 +47,8 @@ package struct TopicInspector {
     /// The topics that contain `text` among those of this node's running and scheduled activities, once for each
     /// activity. `isWhole` is false if the list was cut short.
     package func inUse(holding text: [UInt8], atMost most: Int) -> (rows: [TopicRow], isWhole: Bool) {
-        var (rows, effort): ([TopicRow], Int) = ([], 0)
+        var rows: [TopicRow] = []
+        var effort: Int = 0
         for keyState in cards.queries.activities(atMost: Self.lookMax + 1) {
             let topics: Set<[UInt8]> =
                 keyState.hasEnded || keyState.stem.isOfPartition ? [] : cards.topics(of: keyState)
@@ -81,7 +82,8 @@ package struct TopicInspector {
 
     private func called(_ name: [UInt8]) -> [TopicRow] {
         (0..<appCount).compactMap { (app: Int) -> TopicRow? in
-            var (row, cursor): (TopicRow, TopicCursor) = (row(name, app: UInt16(app)), TopicCursor())
+            var row: TopicRow = row(name, app: UInt16(app))
+            var cursor = TopicCursor()
             row.followers = table.devices(following: name, app: row.app, cursor: &cursor, atMost: Self.followersShown)
             return row.followers.isEmpty ? nil : row
         }

@@ -18,10 +18,12 @@ struct TopicSpelling {
     /// Whether the two differ only in case and punctuation, in two swapped letters, or in one letter of a word.
     func isMisspelling(of other: TopicSpelling) -> Bool {
         guard bare != other.bare else { return name != other.name }
-        let (left, right): ([UInt8], [UInt8]) = (lowercased, other.lowercased)
+        let left: [UInt8] = lowercased
+        let right: [UInt8] = other.lowercased
         let head: Int = zip(left, right).prefix { $0 == $1 }.count
         let tail: Int = zip(left[head...].reversed(), right[head...].reversed()).prefix { $0 == $1 }.count
-        let (own, others) = (left[head...].dropLast(tail), right[head...].dropLast(tail))
+        let own = left[head...].dropLast(tail)
+        let others = right[head...].dropLast(tail)
         guard own.allSatisfy(Self.isLetter), others.allSatisfy(Self.isLetter) else { return false }
         if own.count == 2, own.elementsEqual(others.reversed()) { return true }
         let rest: Int =

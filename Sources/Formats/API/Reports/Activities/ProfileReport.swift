@@ -56,7 +56,10 @@ package struct RecipientReport: TypedReport {
 
     package init() {}
 
-    package init(user: String, device: String) { (self.user, self.device) = (user, device) }
+    package init(user: String, device: String) {
+        self.user = user
+        self.device = device
+    }
 
     package mutating func code(_ fields: inout ReportCoder) {
         fields.field("user", &user)

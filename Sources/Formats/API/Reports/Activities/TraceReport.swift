@@ -33,9 +33,9 @@ package struct TraceReport: TypedReport {
         package var byHeader: [String: String] {
             get { ["apns-id": id, "apns-request-id": requestID, "apns-unique-id": uniqueID].compactMapValues(\.self) }
             set {
-                (id, requestID, uniqueID) = (
-                    newValue["apns-id"], newValue["apns-request-id"], newValue["apns-unique-id"]
-                )
+                id = newValue["apns-id"]
+                requestID = newValue["apns-request-id"]
+                uniqueID = newValue["apns-unique-id"]
             }
         }
 

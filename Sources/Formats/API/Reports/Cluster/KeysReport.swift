@@ -8,7 +8,9 @@ package struct KeysReport: TypedReport {
         package init() {}
 
         package init(role: String, publicKey: String, connections: Int) {
-            (self.role, self.publicKey, self.connections) = (role, publicKey, connections)
+            self.role = role
+            self.publicKey = publicKey
+            self.connections = connections
         }
 
         package mutating func code(_ fields: inout ReportCoder) {

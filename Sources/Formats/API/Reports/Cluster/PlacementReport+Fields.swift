@@ -19,7 +19,8 @@ extension PlacementReport.Node: TypedReport {
     package init() { self.init(name: "") }
 
     package mutating func code(_ fields: inout ReportCoder) {
-        var (state, weight): (String, Int) = (state, Int(weight))
+        var state: String = state
+        var weight = Int(weight)
         fields.field("name", &name)
         fields.field("state", &state)
         fields.field("is_alive", &isAlive)
@@ -29,6 +30,7 @@ extension PlacementReport.Node: TypedReport {
         fields.field("replicas", &replicas)
         fields.field("target_owned", &targetOwned)
         fields.field("target_replicas", &targetReplicas)
-        (isDrained, self.weight) = (["draining", "drained"].contains(state), UInt16(clamping: weight))
+        isDrained = ["draining", "drained"].contains(state)
+        self.weight = UInt16(clamping: weight)
     }
 }

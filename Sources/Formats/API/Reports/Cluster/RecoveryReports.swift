@@ -6,7 +6,8 @@ package struct LossReport: TypedReport {
     package init() {}
 
     package init(node: String, accepted: [StuckShards]) {
-        (self.node, self.accepted) = (node, accepted)
+        self.node = node
+        self.accepted = accepted
     }
 
     package mutating func code(_ fields: inout ReportCoder) {
@@ -23,7 +24,8 @@ package struct RemovalReport: TypedReport {
     package init() {}
 
     package init(node: String, removed: String) {
-        (self.node, self.removed) = (node, removed)
+        self.node = node
+        self.removed = removed
     }
 
     package mutating func code(_ fields: inout ReportCoder) {

@@ -35,7 +35,10 @@ package struct ReportedFault: TypedReport {
     package init() {}
 
     package init(_ fault: Fault) {
-        (codeID, slug, place, action) = (fault.code.id, fault.code.slug, fault.place, fault.code.action)
+        codeID = fault.code.id
+        slug = fault.code.slug
+        place = fault.place
+        action = fault.code.action
         text = fault.detail.isEmpty ? fault.code.meaning : fault.detail
     }
 

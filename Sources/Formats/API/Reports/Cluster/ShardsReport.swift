@@ -57,7 +57,9 @@ package struct StuckShards: TypedReport, Equatable {
     package init() {}
 
     package init(shards: [Int64], living: [String], missing: [String]) {
-        (self.living, self.missing, self.shards) = (living, missing, shards)
+        self.living = living
+        self.missing = missing
+        self.shards = shards
     }
 
     package mutating func code(_ fields: inout ReportCoder) {

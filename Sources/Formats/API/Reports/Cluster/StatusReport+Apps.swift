@@ -46,7 +46,9 @@ extension StatusReport {
         package init() {}
 
         package init(status: Int64, reason: String, metrics: MetricValues<RefusalMetric>) {
-            (self.status, self.reason, self.metrics) = (status, reason, metrics)
+            self.status = status
+            self.reason = reason
+            self.metrics = metrics
         }
 
         package mutating func code(_ fields: inout ReportCoder) {
@@ -64,7 +66,9 @@ extension StatusReport {
         package init() {}
 
         package init(connection: Int64, reason: String, atMilliseconds: Int64) {
-            (self.connection, self.reason, self.atMilliseconds) = (connection, reason, atMilliseconds)
+            self.connection = connection
+            self.reason = reason
+            self.atMilliseconds = atMilliseconds
         }
 
         package mutating func code(_ fields: inout ReportCoder) {

@@ -89,7 +89,10 @@ extension StatusReport {
         package init() {}
 
         package init(name: String, id: String?, generation: Int64?, zone: String) {
-            (self.name, self.id, self.generation, self.zone) = (name, id, generation, zone)
+            self.name = name
+            self.id = id
+            self.generation = generation
+            self.zone = zone
         }
 
         package mutating func code(_ fields: inout ReportCoder) {

@@ -38,7 +38,9 @@ extension StatusReport {
         package init() {}
 
         package init(owner: String, mark: String, isUnconfirmed: Bool = false) {
-            (self.owner, self.mark, self.isUnconfirmed) = (owner, mark, isUnconfirmed)
+            self.owner = owner
+            self.mark = mark
+            self.isUnconfirmed = isUnconfirmed
         }
 
         package mutating func code(_ fields: inout ReportCoder) {

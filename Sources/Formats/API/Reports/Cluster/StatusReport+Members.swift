@@ -89,7 +89,9 @@ extension StatusReport {
         package init() {}
 
         package init(node: String, isRemoved: Bool, shards: Int64) {
-            (self.node, self.isRemoved, self.shards) = (node, isRemoved, shards)
+            self.node = node
+            self.isRemoved = isRemoved
+            self.shards = shards
         }
 
         package mutating func code(_ fields: inout ReportCoder) {
@@ -106,7 +108,8 @@ extension StatusReport {
         package init() {}
 
         package init(zone: String, shards: Int64) {
-            (self.zone, self.shards) = (zone, shards)
+            self.zone = zone
+            self.shards = shards
         }
 
         package mutating func code(_ fields: inout ReportCoder) {

@@ -58,7 +58,9 @@ extension StatusReport {
         package init() {}
 
         package init(app: String, type: String, metrics: MetricValues<StartMetric>) {
-            (self.app, self.type, self.metrics) = (app, type, metrics)
+            self.app = app
+            self.type = type
+            self.metrics = metrics
         }
 
         package mutating func code(_ fields: inout ReportCoder) {
@@ -93,7 +95,8 @@ extension StatusReport {
         package init() {}
 
         package init(name: String, metrics: MetricValues<UnreadMetric>) {
-            (self.name, self.metrics) = (name, metrics)
+            self.name = name
+            self.metrics = metrics
         }
 
         package mutating func code(_ fields: inout ReportCoder) {
@@ -110,7 +113,9 @@ extension StatusReport {
         package init() {}
 
         package init(name: String, holder: String, metrics: MetricValues<UnreadMetric>) {
-            (self.name, self.holder, self.metrics) = (name, holder, metrics)
+            self.name = name
+            self.holder = holder
+            self.metrics = metrics
         }
 
         package mutating func code(_ fields: inout ReportCoder) {

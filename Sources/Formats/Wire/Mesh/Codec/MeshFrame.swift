@@ -61,7 +61,8 @@ public enum MeshFrame {
         bytes.withUnsafeBytes { bytes in
             do throws(WireFault) {
                 var (header, coder) = try open(bytes, as: spoken)
-                var (frame, count): (DataFrame, Int) = (DataFrame(header: header), 0)
+                var frame = DataFrame(header: header)
+                var count: Int = 0
                 while coder.remaining > 0 {
                     guard count < messagesMax else { throw WireFault(.tooLarge, "more than \(messagesMax) messages") }
                     count += 1

@@ -10,7 +10,9 @@ struct PhoneState {
     private let now: WallTime
 
     init(_ sent: CardRecord, seen: Seen, renewalAge: Int64?, now: WallTime) {
-        (self.sent, self.seen, self.now) = (sent, seen, now)
+        self.sent = sent
+        self.seen = seen
+        self.now = now
         let reader: ListReader? = sent.card.map { ListReader(card: $0, sent: sent, seen: seen, renewalAge: renewalAge) }
         presence = reader?.presence ?? .unknown
     }

@@ -17,7 +17,9 @@ package struct RunningCard {
     let hasSuccessor: Bool
 
     package init(generation: UInt16, listedAt: WallTime, hasSuccessor: Bool) {
-        (self.generation, self.listedAt, self.hasSuccessor) = (generation, listedAt, hasSuccessor)
+        self.generation = generation
+        self.listedAt = listedAt
+        self.hasSuccessor = hasSuccessor
     }
 
     /// `beganAt` is when the activity's first start was due, and `loadedAt` when this owner loaded the activity.

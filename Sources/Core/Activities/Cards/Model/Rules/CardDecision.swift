@@ -20,7 +20,10 @@ struct CardDecision: Equatable {
     let action: Action
     let reason: CardReason
 
-    init(_ action: Action, _ reason: CardReason) { (self.action, self.reason) = (action, reason) }
+    init(_ action: Action, _ reason: CardReason) {
+        self.action = action
+        self.reason = reason
+    }
 
     static func wait(_ reason: CardReason, until time: WallTime? = nil) -> CardDecision {
         CardDecision(.wait(until: time), reason)
