@@ -11,7 +11,7 @@ import Testing
         "Gateway+Ingest.swift": ("Gateway+Ingest.swift", "settings.access.isReadersExport("),
         "NetworkSettings.swift": ("NetworkSettings.swift", "ignoredVariable.map {"),
         "NodeChecks.swift": ("NodeChecks.swift", "insecureForEveryone"),
-        "PhoneNotes.swift": ("Gateway+Put.swift", "if !settings.repeatsPriority5,"),
+        "PhoneNotes.swift": ("Gateway+Ingest.swift", "if !settings.repeatsPriority5,"),
         "PhoneScreen.swift": ("PhoneScreen.swift", "hasUnidentifiedCards ?"),
         "ProducerCodes.swift": ("PutPlanner.swift", "context.settings.cardPolicies[update.app] == nil"),
         "Words.swift": ("Words.swift", "guard key.hasUnidentifiedCards else"),
