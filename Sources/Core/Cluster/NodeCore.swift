@@ -139,7 +139,7 @@ package final class NodeCore {
         guard case .running(let run) = lifecycle else { return }
         assert(!run.directory.isOver, "a run that has ended handles an input")
         switch input {
-        case .control(_, let header), .replication(_, let header): hearRoom(in: header, now: now)
+        case .control(_, let header), .replication(_, let header): receiveRoom(in: header, now: now)
         default: break
         }
         run.inputs.handle(input, now: now)
@@ -153,9 +153,9 @@ package final class NodeCore {
         owner.memoryRoom = memory.room
     }
 
-    private func hearRoom(in header: MeshHeader, now: Moment) {
+    private func receiveRoom(in header: MeshHeader, now: Moment) {
         guard header.cluster == log.bootstrapConfig?.cluster, log.state.members[header.sender]?.isRemoved == false,
-            memory.hear(header.roomMebibytes, from: header.sender, now: now.boot)
+            memory.receive(header.roomMebibytes, from: header.sender, now: now.boot)
         else { return }
         owner.memoryRoom = memory.room
     }

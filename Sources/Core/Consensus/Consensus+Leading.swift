@@ -195,7 +195,7 @@ extension Consensus {
             return
         }
         // The lease counts from when the heartbeat was sent, so a delayed response cannot extend it.
-        peer.heard(BootTime(milliseconds: Int64(response.round)))
+        peer.noteReceived(BootTime(milliseconds: Int64(response.round)))
         if response.isRejected {
             peer.rejected(hint: response.hint, round: BootTime(milliseconds: Int64(response.round)))
         } else {

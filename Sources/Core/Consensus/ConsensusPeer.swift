@@ -42,7 +42,7 @@ struct ConsensusPeer: Hashable, Sendable {
 
     init(nextIndex: UInt64) { self.nextIndex = nextIndex }
 
-    mutating func heard(_ sentAt: BootTime) { heardAt = max(heardAt ?? sentAt, sentAt) }
+    mutating func noteReceived(_ sentAt: BootTime) { heardAt = max(heardAt ?? sentAt, sentAt) }
 
     /// Records that the member's log matches the leader's up to `index`.
     mutating func agreed(upTo index: UInt64) {

@@ -5,7 +5,7 @@ import Wire
 /// clock, which cannot be set. A delayed request makes its sender's clock look slow, but a delay beyond the clock
 /// tolerance would not yield a useful lease anyway.
 struct ClockWatch: Sendable {
-    enum Judgement: Hashable {
+    enum Judgment: Hashable {
         /// Too few clocks are known to say what is right.
         case unknown
         case right
@@ -66,7 +66,7 @@ struct ClockWatch: Sendable {
     /// known clock could be the wrong one.
     mutating func judge(
         _ node: NodeID, wallMilliseconds: WallTime, isProven: Bool, voters: [NodeID], now: BootTime
-    ) -> Judgement {
+    ) -> Judgment {
         record(node, wallMilliseconds: wallMilliseconds, isProven: isProven, now: now)
         guard voters.count(where: { clocks[$0] != nil }) * 2 > voters.count, let median = median(now: now),
             var clock = clocks[node]

@@ -5,7 +5,7 @@ package import Wire
 package enum ClusterCommand: Hashable, Sendable {
     /// Adds a member and assigns it a member number. Ignored if its ID is known, its name is taken or the cluster is
     /// full.
-    case enrol(Member)
+    case enroll(Member)
     /// Removes a member permanently.
     case remove(NodeID)
     /// A member has restarted with this generation, which raises the epochs of all shards that it owns.
@@ -17,7 +17,7 @@ package enum ClusterCommand: Hashable, Sendable {
     /// Clears the former replicas (`ShardEntry.former`) of these shards, because their owners have finished taking them
     /// over in these epochs.
     case confirm([Progress.ShardEpoch])
-    /// Sets a row of the channel catalogue, or deletes it if `value` is nil.
+    /// Sets a row of the channel catalog, or deletes it if `value` is nil.
     case channel(key: [UInt8], value: [UInt8]?)
     /// Raises the cluster's feature level, once every member supports it. The level is stored as the log entry's first
     /// byte, so a node that is too old for it stops serving.
@@ -37,7 +37,7 @@ package enum ClusterCommand: Hashable, Sendable {
     package static let valueBytesMax = 4096
 
     private enum Tag: UInt8 {
-        case enrol = 1
+        case enroll = 1
         case remove = 2
         case generation = 3
         case describe = 4
@@ -52,7 +52,7 @@ package enum ClusterCommand: Hashable, Sendable {
         /// A placeholder command for the decoder to fill in.
         var blank: ClusterCommand {
             switch self {
-            case .enrol: .enrol(.blank)
+            case .enroll: .enroll(.blank)
             case .remove: .remove(.none)
             case .generation: .generation(.none, 0)
             case .describe: .describe(.blank)
@@ -69,7 +69,7 @@ package enum ClusterCommand: Hashable, Sendable {
 
     private var tag: Tag {
         switch self {
-        case .enrol: .enrol
+        case .enroll: .enroll
         case .remove: .remove
         case .generation: .generation
         case .describe: .describe
@@ -135,7 +135,7 @@ package enum ClusterCommand: Hashable, Sendable {
     /// skip its entry as malformed.
     private var requiredLevel: FeatureLevel {
         switch self {
-        case .enrol, .remove, .generation, .describe, .place, .confirm, .channel: .release02
+        case .enroll, .remove, .generation, .describe, .place, .confirm, .channel: .release02
         case .override, .pause: FeatureLevel.Feature.placementCommands.level
         case .pauseApp: FeatureLevel.Feature.incidentCommands.level
         case .upgrade(let level): max(level, .release03)
@@ -153,9 +153,9 @@ package enum ClusterCommand: Hashable, Sendable {
         var tag = tag
         coder.choice(&tag)
         switch coder.isReading ? tag.blank : self {
-        case .enrol(var member), .describe(var member):
+        case .enroll(var member), .describe(var member):
             member.codeStored(&coder)
-            self = tag == .enrol ? .enrol(member) : .describe(member)
+            self = tag == .enroll ? .enroll(member) : .describe(member)
         case .remove(var node):
             node.code(&coder)
             self = .remove(node)

@@ -1,7 +1,7 @@
 package import CarillonCoreTypes
 package import Wire
 
-/// The state that Raft replicates: the members, the placement and the channel catalogue.
+/// The state that Raft replicates: the members, the placement and the channel catalog.
 ///
 /// Invariants:
 /// - Nodes that have applied the same entries have equal states, because invalid commands are ignored alike everywhere.
@@ -13,18 +13,18 @@ package struct ClusterState: Hashable, Sendable {
     package static let membersMax = 1024
     /// Most removed members that are remembered; those with the lowest member numbers are forgotten first.
     package static let removedMax = 1024
-    /// The most rows in the channel catalogue.
+    /// The most rows in the channel catalog.
     package static let channelsMax = 200_000
-    /// The most bytes in the channel catalogue's rows, so that the state always fits into a Raft snapshot.
+    /// The most bytes in the channel catalog's rows, so that the state always fits into a Raft snapshot.
     package static let channelBytesMax = 48 << 20
 
     /// All enrolled members, including up to `removedMax` removed ones.
     package private(set) var members: [NodeID: EnrolledMember] = [:]
     /// The owner and replicas of each shard.
     package private(set) var placement = Placement()
-    /// The rows of the channel catalogue, by the bytes of their key.
+    /// The rows of the channel catalog, by the bytes of their key.
     package private(set) var channels: [[UInt8]: [UInt8]] = [:]
-    /// The number of named channels. The catalogue also has rows for former channels and for apps.
+    /// The number of named channels. The catalog also has rows for former channels and for apps.
     package var channelCount: Int { channels.keys.count { $0.first == Key.layoutVersion } }
     private var channelBytes = 0
     /// The `EnrolledMember.number` that the next new member gets.
@@ -78,7 +78,7 @@ package struct ClusterState: Hashable, Sendable {
 
     private mutating func apply(_ command: ClusterCommand, into changes: inout [ClusterChange]) {
         switch command {
-        case .enrol(let member): enrol(member, into: &changes)
+        case .enroll(let member): enroll(member, into: &changes)
         case .remove(let node): remove(node, into: &changes)
         case .generation(let node, let generation): begin(generation, of: node, into: &changes)
         case .describe(let member): describe(member, into: &changes)
@@ -97,7 +97,7 @@ package struct ClusterState: Hashable, Sendable {
         }
     }
 
-    private mutating func enrol(_ member: Member, into changes: inout [ClusterChange]) {
+    private mutating func enroll(_ member: Member, into changes: inout [ClusterChange]) {
         guard members[member.id] == nil, present.count < Self.membersMax, self.member(named: member.name) == nil,
             let number = takeNumber()
         else { return }
@@ -300,6 +300,6 @@ package enum ClusterChange: Hashable, Sendable {
     case placed(shards: [UInt16])
     /// The former replicas of these shards were cleared, because their owners serve the current epochs.
     case confirmed(shards: [UInt16])
-    /// A row of the channel catalogue was set, or deleted if `value` is nil.
+    /// A row of the channel catalog was set, or deleted if `value` is nil.
     case channel(key: [UInt8], value: [UInt8]?)
 }

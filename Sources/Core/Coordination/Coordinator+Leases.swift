@@ -13,7 +13,7 @@ extension Coordinator {
     /// Responds to a node's lease request.
     func requested(
         _ request: UInt64, member: Member, demand: BudgetDemand, state: ClusterState, lastIndex: UInt64,
-        clock: ClockWatch.Judgement, now: BootTime
+        clock: ClockWatch.Judgment, now: BootTime
     ) {
         guard let known = state.members[member.id] else {
             remember(stranger: member, now)

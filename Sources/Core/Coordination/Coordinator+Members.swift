@@ -16,7 +16,7 @@ extension Coordinator {
         var named: Set<String> = []
         for (node, ask) in asks.sorted(by: { $0.key < $1.key }) {
             guard let known = situation.state.members[node] else {
-                if named.insert(ask.member.name).inserted { enrol(ask.member, situation, into: &commands) }
+                if named.insert(ask.member.name).inserted { enroll(ask.member, situation, into: &commands) }
                 continue
             }
             guard !known.isRemoved else { continue }
@@ -35,12 +35,12 @@ extension Coordinator {
 
     /// Enrols a new node. If a dead member has the same name, its disk is taken to be lost and the new node replaces
     /// it.
-    private func enrol(_ member: Member, _ situation: Situation, into commands: inout [ClusterCommand]) {
+    private func enroll(_ member: Member, _ situation: Situation, into commands: inout [ClusterCommand]) {
         let old = situation.state.member(named: member.name)?.member.id
         if let old, situation.isAlive(old) || !situation.hasLapsed(old) || old == me { return }
-        guard pending.start(.enrol(member.id), now: situation.now) else { return }
+        guard pending.start(.enroll(member.id), now: situation.now) else { return }
         if let old { commands.append(.remove(old)) }
-        commands.append(.enrol(member))
+        commands.append(.enroll(member))
         if let kept = old.flatMap({ situation.state.members[$0]?.override }), !kept.isEmpty {
             commands.append(.override(member.id, kept))
         }

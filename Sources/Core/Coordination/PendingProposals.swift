@@ -7,7 +7,7 @@ import Wire
 struct PendingProposals: Sendable {
     /// What a proposal is about, other than the entry of a shard.
     enum Subject: Hashable {
-        case enrol(NodeID)
+        case enroll(NodeID)
         case remove(NodeID)
         case describe(NodeID)
         case generation(NodeID)

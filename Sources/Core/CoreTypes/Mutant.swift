@@ -1,5 +1,5 @@
 /// Deliberate bugs that can be switched on at run time, one at a time, to show that the simulation finds them. Each
-/// case describes the wrong behaviour. Only the simulation sets one.
+/// case describes the wrong behavior. Only the simulation sets one.
 package enum Mutant: String, CaseIterable, Sendable {
     // MARK: Consensus
 

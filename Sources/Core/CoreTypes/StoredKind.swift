@@ -11,7 +11,7 @@
     case settlement = 4
     /// An update token that is registered for an activity. Row key: `TokenRow.key`.
     case token = 5
-    /// A channel of the catalogue. Row key: `Key.nameBytes`.
+    /// A channel of the catalog. Row key: `Key.nameBytes`.
     case channel = 6
     /// Marks an update token that has not been sent the key's state since it registered. The row may instead hold an
     /// `UnalertedRow`, or the `RejectionRecord` of a quarantined token. Row key: `TokenRow.key`.

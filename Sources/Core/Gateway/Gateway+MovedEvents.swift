@@ -26,7 +26,7 @@ extension Gateway {
 
     /// Handles the response to a `status` query about a moved event, and sends the event's receipt if the outcome is
     /// final. If the query is refused permanently, the outcome is `unknown`.
-    mutating func hearStatus(_ response: GatewayMessage, ofMoved number: UInt64) {
+    mutating func receiveStatus(_ response: GatewayMessage, ofMoved number: UInt64) {
         var said: (outcome: Outcome, reason: String, counts: EventReport.Counts) =
             switch response {
             case .outcome(_, let report): (report.outcome, report.reason, report.counts)

@@ -83,11 +83,11 @@ extension Gateway {
             if let sum = call.collect(response.message, of: index) { finish(call.request, sum) }
         case .step(let step): if step.collect(response.message) { completeSteps.append(step) }
         case .newChannel(let key): newChannels.answered(key, response.message)
-        case .movedEvent(let number): hearStatus(response.message, ofMoved: number)
+        case .movedEvent(let number): receiveStatus(response.message, ofMoved: number)
         }
     }
 
-    /// Adds warnings and notes to an acknowledgement, and counts the warnings unless the event is a duplicate.
+    /// Adds warnings and notes to an acknowledgment, and counts the warnings unless the event is a duplicate.
     private mutating func warn(of findings: [WireFinding], in response: Response) -> Response {
         guard !findings.isEmpty, case .ack(var ack) = response.message else { return response }
         let warnings: [WireFinding] = findings.filter { $0.severity != .info }

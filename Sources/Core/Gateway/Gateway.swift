@@ -50,7 +50,7 @@ package struct Gateway {
     /// The live members to which this node has no connection. Requests for them go through a relay.
     package var gaps = MeshGaps()
     /// Decides when a listener leaves messages unread for a moment under steady load, so that it reads more at once.
-    package var gathering: Gathering
+    package var batching: Batching
     var backpressure: Backpressure
     /// The placement version that forwarded requests were last checked against.
     var forwardPlacement: UInt64 = 0
@@ -79,7 +79,7 @@ package struct Gateway {
         self.settings = settings
         apps = Self.indices(of: settings.apps)
         sessions = SessionTable(capacity: settings.sessionsMax)
-        gathering = Gathering(milliseconds: settings.gatherMilliseconds, measureMilliseconds: 400)
+        batching = Batching(milliseconds: settings.gatherMilliseconds, measureMilliseconds: 400)
         phoneQueue = PhoneQueue(gatherMilliseconds: settings.gatherMilliseconds)
         backpressure = Backpressure(waitingMax: settings.waitingMax, fullCredit: settings.credit)
     }

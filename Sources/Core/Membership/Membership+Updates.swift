@@ -15,7 +15,7 @@ struct Accusation: Hashable, Sendable {
 extension Membership {
     /// Applies a statement, received from `teller`, that a node is alive with this description.
     func takeAlive(_ member: Member, cluster: NodeID, from teller: NodeID, now: Moment) {
-        guard member.id != me.id else { return hearOfMyself(member, now: now) }
+        guard member.id != me.id else { return receiveOwnEntry(member, now: now) }
         guard let place = place(for: member, cluster: cluster, from: teller, now: now) else { return }
         guard case .known(let index) = place else { return }
         let known = table[index].incarnation
@@ -128,7 +128,7 @@ extension Membership {
         return true
     }
 
-    private func hearOfMyself(_ member: Member, now: Moment) {
+    private func receiveOwnEntry(_ member: Member, now: Moment) {
         if member.incarnation.generation > me.incarnation.generation {
             counters.wrongGenerations += 1
             noteRefusal(.nameTaken, by: me.id, "a newer process is running as this node", now: now)

@@ -64,7 +64,7 @@ final class HeldShard {
     }
     /// The peer that sent rows of a kind unknown to this release, and the epoch in which it did.
     var unknownRows: (peer: ShardPeer, epoch: UInt64)?
-    /// The acknowledgement of the latest incoming transfer, if that was completed.
+    /// The acknowledgment of the latest incoming transfer, if that was completed.
     var completion: ReplicationMessage?
 
     // While this node is the owner.
@@ -100,7 +100,7 @@ final class HeldShard {
     /// while `sectionTurn` equals `ShardSet.serial`.
     var section = 0
     var sectionTurn: UInt64 = 0
-    /// Equals `ShardSet.serial` if the acknowledgement being processed refuses this shard.
+    /// Equals `ShardSet.serial` if the acknowledgment being processed refuses this shard.
     var refusalTurn: UInt64 = 0
 
     init(number: UInt16, sizes: ReplicaSizes) {

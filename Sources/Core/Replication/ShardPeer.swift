@@ -52,10 +52,10 @@ final class ShardPeer {
     // Incoming changes.
 
     var received: UInt64 = 0
-    var isAcknowledgementDue = false
+    var isAcknowledgmentDue = false
     var lostStream: UInt64?
-    /// The newest refused version of each shard that has not caught up since. Every acknowledgement lists these shards:
-    /// acknowledgements are cumulative, so if the first refusal were lost, a later one would confirm the section.
+    /// The newest refused version of each shard that has not caught up since. Every acknowledgment lists these shards:
+    /// acknowledgments are cumulative, so if the first refusal were lost, a later one would confirm the section.
     var refused: [UInt16: ShardVersion] = [:]
 
     // Outgoing requests of a new owner: `PromiseRequest`s and `RowsRequest`s.
@@ -97,7 +97,7 @@ final class ShardPeer {
     /// of the oldest unacknowledged message if that is greater.
     func expectedWait(now: BootTime) -> Int64 { max(usualWait, 8 * (now - (messages.first?.sentAt ?? now))) }
 
-    /// Adds an acknowledgement's latency to the moving average.
+    /// Adds an acknowledgment's latency to the moving average.
     func noteWait(milliseconds: Int64) { usualWait += (8 * milliseconds - usualWait) / 4 }
 
     /// Queues one shard's change to be sent by the time `due`. All queued changes leave together, to keep their order.
@@ -136,9 +136,9 @@ final class ShardPeer {
         rowBytesUnderWay -= transfers.remove(at: found).creditInUse
     }
 
-    /// Records that a change of a shard was refused, to be reported in the next acknowledgement.
+    /// Records that a change of a shard was refused, to be reported in the next acknowledgment.
     func refuse(_ shard: UInt16, _ version: ShardVersion) {
-        isAcknowledgementDue = true
+        isAcknowledgmentDue = true
         refused[shard] = max(version, refused[shard] ?? .zero)
     }
 
@@ -158,7 +158,7 @@ final class ShardPeer {
         probedAt = .zero
         _ = takeSections()
         received = 0
-        isAcknowledgementDue = false
+        isAcknowledgmentDue = false
         lostStream = nil
         refused = [:]
         toAsk = []

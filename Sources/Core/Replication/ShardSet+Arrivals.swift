@@ -58,7 +58,7 @@ extension ShardSet {
     }
 
     /// Whether this is a chunk of a long transfer that is repeated or follows a lost one. The sender resends until it
-    /// has an acknowledgement, so what has arrived is kept.
+    /// has an acknowledgment, so what has arrived is kept.
     private func passesOver(_ chunk: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer) -> Bool {
         guard chunk.piece >= settings.longTransferChunks else { return false }
         let taken: ReplicationMessage = .rowsTaken(

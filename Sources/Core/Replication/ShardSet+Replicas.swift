@@ -39,20 +39,20 @@ extension ShardSet {
     private func takeSections(_ stream: UInt64, _ sections: [ReplicationSection], from peer: ShardPeer) {
         let received = peer.received
         let isNew = received == 0 || ShardPeer.isNewer(stream, than: received)
-        // An acknowledgement covers all earlier messages of its stream, so none may be skipped.
+        // An acknowledgment covers all earlier messages of its stream, so none may be skipped.
         guard stream == received &+ 1 || (isNew && stream & 0xffff_ffff == 1) else {
             if isNew || stream >> 32 == received >> 32 && stream > received {
                 peer.lostStream = (stream >> 32) << 32
             } else if stream >> 32 != received >> 32 {
-                // This node has already received a later stream from this peer's ID. The acknowledgement carries that
+                // This node has already received a later stream from this peer's ID. The acknowledgment carries that
                 // stream's number, so that the peer can continue above it.
-                peer.isAcknowledgementDue = true
+                peer.isAcknowledgmentDue = true
             }
             return
         }
         if isNew { peer.refused = [:] }
         peer.received = stream
-        peer.isAcknowledgementDue = true
+        peer.isAcknowledgmentDue = true
         var writes: [StoreWrite] = []
         writes.reserveCapacity(sections.count)
         for section in sections {
@@ -101,8 +101,8 @@ extension ShardSet {
     /// Acknowledges the changes received from `peer` in this turn once they are durable, and reports any gap.
     func flushResponses(_ peer: ShardPeer) {
         let node = peer.node
-        if peer.isAcknowledgementDue {
-            peer.isAcknowledgementDue = false
+        if peer.isAcknowledgmentDue {
+            peer.isAcknowledgmentDue = false
             let refused = peer.refused.keys.sorted().map {
                 SectionRefusal(
                     shard: $0, watermark: shards[Int($0)].table.watermark, promised: shards[Int($0)].promised)

@@ -105,7 +105,7 @@ extension ShardSet {
         }
     }
 
-    /// Handles a peer's acknowledgement of the chunks up to `chunk`.
+    /// Handles a peer's acknowledgment of the chunks up to `chunk`.
     func rowsTaken(
         _ number: UInt16, epoch: UInt64, chunk: UInt32, to: ShardVersion, from peer: ShardPeer, now: BootTime
     ) {
@@ -121,7 +121,7 @@ extension ShardSet {
         finish(shards[Int(number)], transfer, peer)
     }
 
-    /// Counts an acknowledged transfer as durable on the member. If the acknowledgement may belong to an earlier
+    /// Counts an acknowledged transfer as durable on the member. If the acknowledgment may belong to an earlier
     /// transfer, asks for the member's watermark instead.
     private func finish(_ shard: HeldShard, _ transfer: RowsTransfer, _ peer: ShardPeer) {
         guard shard.isOpen(in: transfer.job.epoch),

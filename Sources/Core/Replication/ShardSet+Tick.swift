@@ -79,7 +79,7 @@ extension ShardSet {
         peer.askAt = now + delay
     }
 
-    /// Sends an empty message when acknowledgements are overdue, and eventually restarts the stream. A peer detects
+    /// Sends an empty message when acknowledgments are overdue, and eventually restarts the stream. A peer detects
     /// loss by a gap in the numbers, so it would not notice that the last message was lost.
     private func probe(_ peer: ShardPeer, now: BootTime) {
         guard let oldest = peer.messages.first, now - oldest.sentAt >= fetchMilliseconds else { return }

@@ -175,7 +175,7 @@ extension ShardSet {
         loseStream(peer, now: now)
     }
 
-    /// Handles a peer's cumulative acknowledgement of the messages up to `stream`.
+    /// Handles a peer's cumulative acknowledgment of the messages up to `stream`.
     func copied(_ stream: UInt64, refused: [SectionRefusal], from peer: ShardPeer, now: BootTime) {
         if ShardPeer.isNewer(stream, than: peer.stream) { return beginAbove(stream, peer: peer, now: now) }
         guard stream >> 32 == peer.stream >> 32, stream <= peer.stream else { return }

@@ -37,7 +37,7 @@ package final class ShardSet {
     let settings: ShardSettings
     let me: NodeID
     /// The number from which the replication messages to each peer are counted (`ShardPeer.stream`). It is derived from
-    /// the generation, so that acknowledgements meant for an earlier run do not match.
+    /// the generation, so that acknowledgments meant for an earlier run do not match.
     private let firstStream: UInt64
     let shards: [HeldShard]
     let sizes: ReplicaSizes

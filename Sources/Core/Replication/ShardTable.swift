@@ -223,7 +223,7 @@ extension RowContent {
     fileprivate var indexHash: UInt32 {
         var hasher = Hasher()
         withKey { hasher.combine(bytes: $0) }
-        // Rows with the same key get neighbouring slots, which usually share a cache line.
+        // Rows with the same key get neighboring slots, which usually share a cache line.
         return UInt32(truncatingIfNeeded: hasher.finalize()) &+ UInt32(kind)
     }
 

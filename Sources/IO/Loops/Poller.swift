@@ -2,7 +2,7 @@ internal import CLinux
 
 /// A level-triggered epoll instance. Each watched descriptor is identified by a tag that the caller chooses.
 ///
-/// Threads: one loop thread, except the initialiser.
+/// Threads: one loop thread, except the initializer.
 public final class Poller {
     /// One descriptor's readiness.
     public struct Readiness: Sendable {

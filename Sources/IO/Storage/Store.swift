@@ -28,7 +28,7 @@ public final class Store: Sendable {
     private let wantedLayout = Lock<Int>(0)
 
     /// The interval between checks of the free space and of whether the database file is still in place.
-    private static let lookMilliseconds: Int32 = 3_000
+    private static let pollMilliseconds: Int32 = 3_000
 
     private enum Phase {
         case opened, running, stopping, stopped
@@ -178,16 +178,16 @@ public final class Store: Sendable {
         let poller = Poller()
         poller.add(thread.wakeup.descriptor, tag: 0)
         var batches: [StoreBatch] = []
-        var lookAt: Int64 = 0
+        var pollAt: Int64 = 0
         while true {
-            if Clock.bootMilliseconds() >= lookAt {
-                lookAt = Clock.bootMilliseconds() + Int64(Self.lookMilliseconds)
-                writer.lookForFile()
-                lookAtRoom(&writer)
+            if Clock.bootMilliseconds() >= pollAt {
+                pollAt = Clock.bootMilliseconds() + Int64(Self.pollMilliseconds)
+                writer.checkFile()
+                checkFreeSpace(&writer)
                 if wantsRewrite.withLock({ exchange(&$0, with: false) }) { writer.wantsRewrite = true }
                 tendSetAsideDatabases(&writer)
             }
-            let longest: Int32 = min(writer.continueRewrite(), Self.lookMilliseconds)
+            let longest: Int32 = min(writer.continueRewrite(), Self.pollMilliseconds)
             // `phase` is read before `take`. The mailbox closes before the phase changes, so the final `take` gets
             // every batch.
             let stopping = phase.withLock { $0 != .running }
@@ -211,7 +211,7 @@ public final class Store: Sendable {
         writer.tendSetAsideDatabases(in: directory, requested: step)
     }
 
-    private func lookAtRoom(_ writer: inout StoreWriter) {
+    private func checkFreeSpace(_ writer: inout StoreWriter) {
         guard let room = FreeSpace.look(directory) else { return }
         metrics.withLock { ($0.freeBytes, $0.volumeBytes) = room }
         writer.freeBytes = room.free

@@ -56,7 +56,7 @@ struct StoreWriter {
     }
 
     /// Checks whether the file was removed or replaced. Commits check this too, but an idle store makes none.
-    func lookForFile() {
+    func checkFile() {
         let isInPlace = file.isInPlace
         metrics.withLock { $0.isInPlace = isInPlace }
     }

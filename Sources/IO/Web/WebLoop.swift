@@ -25,7 +25,7 @@ actor WebLoop {
     /// While finishing, a connection that was used this recently is expected to send another request.
     private static let activeMilliseconds: Int64 = 250
     /// The interval between checks for time-outs and changed files.
-    private static let lookMilliseconds: Int64 = 1000
+    private static let pollMilliseconds: Int64 = 1000
     /// The longest that the loop keeps sending pending responses when the node stops.
     private static let endMilliseconds: Int64 = 500
 
@@ -52,7 +52,7 @@ actor WebLoop {
     private let probeServers: [HTTPServer]
     private var servers: [HTTPServer] { apiServers + probeServers }
     private var batch: [ListenerResponse] = []
-    private var lookAt: Int64 = 0
+    private var pollAt: Int64 = 0
     private var stopCheckAt: Int64 = .max
     /// When this thread next passes the phones' requests to the core. Each thread keeps its own time, so that the first
     /// to finish reading does not leave the others' requests for the next batch.
@@ -154,16 +154,16 @@ actor WebLoop {
         // libmicrohttpd 0.9.75 reports that it is busy for as long as a TLS handshake cannot write, which any client
         // can cause. To avoid spinning, each turn pauses 2 ms after 64 busy turns in a row with no descriptor ready.
         let pause: Int64 = restlessTurns < 64 ? 0 : 2
-        let wakeAt = min(lookAt, api?.held.nextDeadline ?? .max, api?.outcomes.nextDeadline ?? .max, stopCheckAt)
+        let wakeAt = min(pollAt, api?.held.nextDeadline ?? .max, api?.outcomes.nextDeadline ?? .max, stopCheckAt)
         let sleep = isBusy ? pause : max(0, wakeAt - Clock.bootMilliseconds())
-        poller.wait(milliseconds: Int32(clamping: min(sleep, Self.lookMilliseconds))) { ready.append($0.tag) }
+        poller.wait(milliseconds: Int32(clamping: min(sleep, Self.pollMilliseconds))) { ready.append($0.tag) }
         api?.arrivals.beginTurn(now: Clock.bootMilliseconds())
         defer { api?.arrivals.endTurn(now: Clock.bootMilliseconds()) }
         restlessTurns = isBusy && ready.isEmpty ? restlessTurns + 1 : 0
         if ready.contains(Tag.woken.rawValue) { thread.wakeup.clear() }
         takeResponses()
         let now = Clock.bootMilliseconds()
-        if now >= lookAt { look(now: now) }
+        if now >= pollAt { look(now: now) }
         api?.releaseHeld(now: now)
         api?.outcomes.poll(now: now)
         followStage(now: now)
@@ -234,7 +234,7 @@ actor WebLoop {
     }
 
     private func look(now: Int64) {
-        lookAt = now + Self.lookMilliseconds
+        pollAt = now + Self.pollMilliseconds
         api?.look(now: now)
         probes.look(now: now)
         phones?.look(now: now)

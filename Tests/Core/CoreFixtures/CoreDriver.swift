@@ -30,7 +30,7 @@ package struct CoreDriver {
     package var summary = RecoverySummary()
     /// Everything that came out of the last call.
     package var effects: [OwnerEffect] = []
-    /// What the coordinator's catalogue says.
+    /// What the coordinator's catalog says.
     private var channels: [Key: ChannelEntry] = [:]
     private var lastOrigin: UInt64 = 0
 

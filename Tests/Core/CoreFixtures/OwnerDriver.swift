@@ -130,7 +130,7 @@ extension [OwnerEffect] {
 
     package var replies: [Reply] { compactMap { if case .reply(_, let reply) = $0 { reply } else { nil } } }
 
-    package var acknowledgements: [Acknowledgement] {
+    package var acknowledgments: [Acknowledgment] {
         replies.compactMap { if case .acknowledged(let response) = $0 { response } else { nil } }
     }
 

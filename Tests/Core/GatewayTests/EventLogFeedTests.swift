@@ -4,7 +4,7 @@ import Wire
 
 @testable import CarillonGateway
 
-/// The refusals and acknowledgements that the gateway reports to the event log.
+/// The refusals and acknowledgments that the gateway reports to the event log.
 @Suite struct EventLogFeedTests {
     private let node = LoneNode()
     private let scores = Principal(user: "scores", credential: "scores#key", role: .producer)

@@ -111,7 +111,7 @@ import Wire
         node.change { gateway in
             gateway.follow(moved, for: session)
             for (number, _) in gateway.movedEvents.takeDue(now: BootTime(milliseconds: 1 << 40), wallMilliseconds: 0) {
-                gateway.hearStatus(.outcome(sequence: 1, failed), ofMoved: number)
+                gateway.receiveStatus(.outcome(sequence: 1, failed), ofMoved: number)
             }
         }
         node.turn()

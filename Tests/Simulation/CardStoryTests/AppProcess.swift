@@ -80,7 +80,7 @@ import Foundation
         if foregroundTime > 0, !wasInForeground { onForeground?() }
     }
 
-    func hear(_ event: Handset.Event) {
+    func receive(_ event: Handset.Event) {
         switch event {
         case .card(let card, let change): yield { [self] in observers[card.id]?(change) }
         case .started: yield { [self] in onNewActivity?() }

@@ -25,7 +25,7 @@
         wakesForChannels = !story.traits.contains(.channelStartsDoNotWake)
         inspector = Inspector(timeline, handset, person, nodeCount: story.nodeCount)
         app = StoryApp(timeline, story, handset, backend.node)
-        handset.onEvent = { [weak self] in self?.hear($0) }
+        handset.onEvent = { [weak self] in self?.receive($0) }
         app.onReport = { [weak self] in
             self?.inspector.starts.noteList(runningCount: $0, arrivedAt: $1)
             if self?.app.process?.isOutOfTimeForCheck == true { self?.inspector.noteListWithoutCheck() }
@@ -40,8 +40,8 @@
 
     func close() { app.terminate() }
 
-    private func hear(_ event: Handset.Event) {
-        app.process?.hear(event)
+    private func receive(_ event: Handset.Event) {
+        app.process?.receive(event)
         switch event {
         case .card: break
         case .started(let card):

@@ -3,7 +3,7 @@ import Testing
 
 @testable import CarillonSimulatedCluster
 
-/// I3 on disks: entries and their neighbours.
+/// I3 on disks: entries and their neighbors.
 @Suite struct LogChecksTests {
     /// A row as consensus stores it; nobody looks at its checksum.
     private func entry(_ index: UInt8, term: UInt8) -> StoreWrite {

@@ -19,7 +19,7 @@ import Testing
         for (seed, nodes) in [(1, 3), (2, 5), (3, 1)] as [(UInt64, Int)] {
             let report = Simulation.run(seed: seed, options: options(nodes: nodes))
             #expect(report.violations.isEmpty, "\(report.violations.map { "\($0.text): \($0.repetition)" })")
-            #expect(report.acknowledgements > 0)
+            #expect(report.acknowledgments > 0)
         }
     }
 

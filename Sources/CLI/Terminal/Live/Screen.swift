@@ -20,7 +20,7 @@ public final class Screen {
     /// Draws on a terminal, unless `plain`.
     public init(descriptor: Int32 = 1, plain: Bool, environment: [String: String]) {
         self.descriptor = descriptor
-        isLive = !plain && ColourPolicy.isTerminal(descriptor) && environment["TERM"] != "dumb"
+        isLive = !plain && ColorPolicy.isTerminal(descriptor) && environment["TERM"] != "dumb"
         size = { TerminalSize.current(descriptor) }
     }
 

@@ -8,7 +8,7 @@ public import LiveActivity
 public struct Console: Sendable {
     /// How data is printed.
     public let format: OutputFormat
-    /// Colours the text for standard output.
+    /// Colors the text for standard output.
     public let painter: Painter
     /// Whether standard output is a terminal.
     public let isTerminal: Bool
@@ -19,21 +19,21 @@ public struct Console: Sendable {
     private let diagnostics: Int32
     private let whenLost: @Sendable (Fault) -> Void
 
-    /// Makes a console on two descriptors. `noColour` is the option `--no-color`. `whenLost` is called when data cannot
+    /// Makes a console on two descriptors. `noColor` is the option `--no-color`. `whenLost` is called when data cannot
     /// be written for any reason but a closed pipe, such as a full disk.
     public init(
-        format: OutputFormat = .table, environment: [String: String], noColour: Bool = false, output: Int32 = 1,
+        format: OutputFormat = .table, environment: [String: String], noColor: Bool = false, output: Int32 = 1,
         diagnostics: Int32 = 2, whenLost: @escaping @Sendable (Fault) -> Void = { _ in }
     ) {
         func painter(_ terminal: Bool) -> Painter {
-            Painter(isOn: ColourPolicy.isOn(terminal: terminal, environment: environment, noColour: noColour))
+            Painter(isOn: ColorPolicy.isOn(terminal: terminal, environment: environment, noColor: noColor))
         }
         self.format = format
         self.whenLost = whenLost
         self.output = output
         self.diagnostics = diagnostics
-        isTerminal = ColourPolicy.isTerminal(output)
-        diagnosticsAreTerminal = ColourPolicy.isTerminal(diagnostics)
+        isTerminal = ColorPolicy.isTerminal(output)
+        diagnosticsAreTerminal = ColorPolicy.isTerminal(diagnostics)
         self.painter = painter(isTerminal)
         diagnosticsPainter = painter(diagnosticsAreTerminal)
     }

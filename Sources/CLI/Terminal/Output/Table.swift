@@ -24,7 +24,7 @@ public struct Table: Sendable, Hashable {
     public struct Cell: Sendable, Hashable, ExpressibleByStringInterpolation {
         /// The cell's text, with control characters replaced by `?`.
         public let text: String
-        /// The style to use when colour is on.
+        /// The style to use when color is on.
         public let style: Style?
 
         /// Makes a cell.

@@ -1,4 +1,4 @@
-/// Measures, pads and cuts text by its width in terminal columns. Escape sequences for colour have no width.
+/// Measures, pads and cuts text by its width in terminal columns. Escape sequences for color have no width.
 public enum TextWidth {
     private static let escape: Character = "\u{1B}"
 
@@ -15,20 +15,20 @@ public enum TextWidth {
         return right ? space + text : text + space
     }
 
-    /// Cuts the text to `columns`. Text that was cut ends with `…`, and its colour is reset.
+    /// Cuts the text to `columns`. Text that was cut ends with `…`, and its color is reset.
     public static func cut(_ text: String, to columns: Int) -> String {
         guard Self.columns(text) > columns else { return text }
         guard columns > 0 else { return "" }
         var result = ""
         var used = 0
-        var coloured = false
+        var colored = false
         for piece in pieces(text) {
-            if piece.columns == 0 && piece.text.first == escape { coloured = true }
+            if piece.columns == 0 && piece.text.first == escape { colored = true }
             guard used + piece.columns < columns else { break }
             result += piece.text
             used += piece.columns
         }
-        return result + "…" + (coloured ? "\u{1B}[0m" : "")
+        return result + "…" + (colored ? "\u{1B}[0m" : "")
     }
 
     /// Characters and whole escape sequences, with the columns that each takes.

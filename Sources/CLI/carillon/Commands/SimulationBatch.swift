@@ -110,7 +110,7 @@ struct SimulationBatch {
         ])
         table.append([
             "\(reports.count)", Table.Cell("\(violations.count)", violations.isEmpty ? nil : .red),
-            "\(sum(\.acknowledgements))", "\(sum(\.sends))", "\(sum(\.failovers))", "\(sum(\.elections))",
+            "\(sum(\.acknowledgments))", "\(sum(\.sends))", "\(sum(\.failovers))", "\(sum(\.elections))",
             "\(sum(\.crashes))", "\(sum(\.disksLost))", "\(sum(\.cuts))", "\(sum(\.events))",
             "\(sum { Int($0.milliseconds / 1000) })", "\(milliseconds / 1000)", "\(fingerprint)",
         ])
@@ -126,7 +126,7 @@ struct SimulationBatch {
     private var json: JSONValue {
         .object([
             .init("seeds", .integer(Int64(reports.count))),
-            .init("acknowledgements", .integer(Int64(sum(\.acknowledgements)))),
+            .init("acknowledgements", .integer(Int64(sum(\.acknowledgments)))),
             .init("sends", .integer(Int64(sum(\.sends)))), .init("failovers", .integer(Int64(sum(\.failovers)))),
             .init("elections", .integer(Int64(sum(\.elections)))), .init("crashes", .integer(Int64(sum(\.crashes)))),
             .init("disks_lost", .integer(Int64(sum(\.disksLost)))), .init("cuts", .integer(Int64(sum(\.cuts)))),

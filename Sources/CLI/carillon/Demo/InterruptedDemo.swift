@@ -13,7 +13,7 @@ enum InterruptedDemo {
         LoopThread(name: "signals").start {
             var signals = signals
             let signal = signals.next()
-            if ColourPolicy.isTerminal(1) { Descriptor.writeAll(1, "\u{1B}[?25h\n") }
+            if ColorPolicy.isTerminal(1) { Descriptor.writeAll(1, "\u{1B}[?25h\n") }
             for _ in 0..<attempts {
                 guard let directory, access(directory, F_OK) == 0 else { break }
                 LocalCluster.remove(directory)

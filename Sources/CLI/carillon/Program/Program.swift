@@ -38,7 +38,7 @@ struct Program {
         self.loss = loss
         console = Console(
             format: invocation?.text("output").flatMap(OutputFormat.init(rawValue:)) ?? .table,
-            environment: environment, noColour: invocation?.flag("no-color") ?? false
+            environment: environment, noColor: invocation?.flag("no-color") ?? false
         ) { fault in loss.withLock { $0 = fault } }
     }
 

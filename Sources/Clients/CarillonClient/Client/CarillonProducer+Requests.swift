@@ -101,7 +101,7 @@ extension CarillonProducer {
         }
     }
 
-    /// Where APNs' list of an app's channels and the cluster's catalogue differ: `missing` and `unknown` ones, page by
+    /// Where APNs' list of an app's channels and the cluster's catalog differ: `missing` and `unknown` ones, page by
     /// page, and how many of the unknown ones may be the cluster's own. Changes nothing. Needs a certificate with the
     /// role admin.
     public func reconcile(

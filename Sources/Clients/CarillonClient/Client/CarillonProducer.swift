@@ -6,7 +6,7 @@ public import Wire
 /// A producer's connection to a Carillon cluster: publishes, asks, registers; also what the command line administers
 /// with.
 ///
-/// It has a thread of its own that owns the socket. It keeps a session with one node at a time, honours its credit,
+/// It has a thread of its own that owns the socket. It keeps a session with one node at a time, honors its credit,
 /// sends again what was not answered, under the same event ID, and never lets a repeated event follow a newer one of
 /// the same key. Changes of one token keep the order in which they were handed over, and so do a `forget` and the
 /// other changes of its name.

@@ -4,6 +4,6 @@ public import Wire
 public struct PublishResult: Sendable {
     /// The tag that it was handed over with.
     public let tag: UInt64
-    /// The node's acknowledgement, or why there is none.
+    /// The node's acknowledgment, or why there is none.
     public let result: Result<Ack, Refusal>
 }

@@ -324,7 +324,7 @@ final class DeviceEditor {
         guard growth <= freed || table.load + growth - freed <= context.settings.deviceTokensMax else {
             throw limitFault("device tokens")
         }
-        guard growth <= 0 || table.holdings[caller.producer] + growth <= caller.tokensMax else {
+        guard growth <= 0 || table.producerUsage[caller.producer] + growth <= caller.tokensMax else {
             let detail = "the producer has its maximum of device tokens (device_tokens = \(caller.tokensMax))"
             throw Fault(.producerLimit, detail, at: "device_tokens")
         }

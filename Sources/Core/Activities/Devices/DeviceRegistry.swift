@@ -32,7 +32,7 @@ package final class DeviceRegistry {
     private(set) var adoptedEpoch: UInt64 = 0
     /// The size of the registry rows written in this turn, in bytes.
     package private(set) var bytesInTurn: Int = 0
-    private lazy var turnEffort = Effort(in: table)
+    private lazy var turnWork = WorkMeter(in: table)
     private var unconfirmed = UnconfirmedRows()
     private var isReplaced: Bool = false
     /// Replaced tables, which `endTurn` frees a piece at a time. Freeing a million tokens in one turn would take a
@@ -62,8 +62,8 @@ package final class DeviceRegistry {
     /// How old a token's stored time of last use may get before it is rewritten, so that most starts cause no write.
     private var useMilliseconds: Int64 { context.settings.deviceTokenKeepMilliseconds / 6 }
 
-    /// The work that this turn has spent on topics, in the units of `Effort`.
-    package var effortInTurn: Int { turnEffort.spent }
+    /// The work that this turn has spent on topics, in the units of `WorkMeter`.
+    package var effortInTurn: Int { turnWork.spent }
 
     package var hasMoreToFree: Bool { !formerRegistries.isEmpty }
 
@@ -213,7 +213,7 @@ package final class DeviceRegistry {
     ///
     /// A removal comes a minute after its fault was reported. If the token has no fault by then, it has been registered
     /// again or accepted by APNs, and stays.
-    package func hearRefusal(of destination: Destination, _ fault: TokenFault?) {
+    package func receiveRefusal(of destination: Destination, _ fault: TokenFault?) {
         guard fault != nil || table.token(destination)?.fault != nil else { return }
         mark(destination, fault)
     }
@@ -326,7 +326,7 @@ package final class DeviceRegistry {
     /// token whose row was reloaded meanwhile stays, because the row does not say whether they were.
     package func removeIfStillDead(deviceToken destination: Destination) {
         guard let token = table.token(destination), token.fault == .dead, let refusal = token.refusal,
-            !refusal.isMassRefused, now.boot - refusal.triedAt >= TokenTrials.lookMilliseconds
+            !refusal.isMassRefused, now.boot - refusal.triedAt >= TokenTrials.pollMilliseconds
         else { return }
         mark(destination, nil)
     }
@@ -497,7 +497,7 @@ package final class DeviceRegistry {
 
     package func endTurn() {
         bytesInTurn = 0
-        turnEffort = Effort(in: table)
+        turnWork = WorkMeter(in: table)
         if context.shards.owns(Shard.registry) {
             unconfirmed.noteCommit(upTo: context.shards[Shard.registry].committed)
         }

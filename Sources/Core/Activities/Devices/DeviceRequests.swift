@@ -147,7 +147,7 @@ package final class DeviceRequests {
                 progress.refused.append(DeviceRefusal(index: index, fault: error))
             }
             progress.next += 1
-            servedInTurn += 1 + updates[index].listedTopicCount / Effort.topicsPerDevice
+            servedInTurn += 1 + updates[index].listedTopicCount / WorkMeter.topicsPerDevice
         }
         let accepted: Int = updates.count - progress.refused.count { !$0.isSkip }
         return .updated(accepted: accepted, created: progress.created, refused: progress.refused)

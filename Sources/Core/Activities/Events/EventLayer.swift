@@ -16,7 +16,7 @@ package final class EventLayer {
     package let mutes: MuteFilter
     package let envelopes = CardEnvelopes()
     package let reminders: StateReminders
-    package let signOutEnds: SignOutEnds
+    package let cardRemovals: CardRemovals
     package let monitor: DeliveryMonitor
     package let scheduler: SendScheduler
     package let repeats: PriorityRepeats
@@ -35,7 +35,7 @@ package final class EventLayer {
         timelines = Timelines(context: context, timers: timers, writer: keys.writer)
         tokens = UpdateTokens(context: context, registry: registry)
         mutes = MuteFilter(registry: registry)
-        signOutEnds = SignOutEnds(context: context, envelopes: envelopes)
+        cardRemovals = CardRemovals(context: context, envelopes: envelopes)
         reminders = StateReminders(context: context, envelopes: envelopes)
         monitor = DeliveryMonitor(context: context, keys: keys, tokens: tokens)
         scheduler = SendScheduler(context: context, admission: admission)

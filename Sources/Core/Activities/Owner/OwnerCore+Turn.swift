@@ -40,7 +40,7 @@ extension OwnerCore {
     private func serveQueuedInput() {
         context.buffer.watchForStuckShards(now: now)
         cards.recall(from: devices.endTurn())
-        putter.endTurn()
+        putHandler.endTurn()
         handoff.endTurn()
         // A message may create the partition that a request waits for.
         partitions.readMessages()
@@ -70,7 +70,7 @@ extension OwnerCore {
     }
 
     private var audiencesDeadline: BootTime {
-        let signOut: BootTime = min(atOnce(if: signOuts.hasWork), events.signOutEnds.deadline)
+        let signOut: BootTime = min(atOnce(if: signOuts.hasWork), events.cardRemovals.deadline)
         let erasure: BootTime = context.buffer.storeIsFailing ? .distantFuture : max(eraser.deadline, now.boot)
         let tokens: BootTime = min(waitingTokens.deadline, rivals.deadline)
         let phones: BootTime = min(fullPhones.deadline, soon(if: cards.isBehindRegistry))
@@ -105,14 +105,14 @@ extension OwnerCore {
         retention.withdrawForgotten()
         cards.endTurn(mayRelease: releaser.mayRelease)
         events.keys.repeatLostChannels()
-        retention.deleter.deleteRemains()
+        retention.deleter.deleteDue()
         registry.endTurn()
         events.tokens.freeSome()
         assert(!retention.hasOffersToWithdraw, "a lane could still send for a forgotten key")
     }
 
     private func followUpDeadline(mayRelease: Bool) -> BootTime {
-        let deletion: BootTime = retention.deleter.remainsDeadline ?? .distantFuture
+        let deletion: BootTime = retention.deleter.deletionDeadline ?? .distantFuture
         let freeing: BootTime = soon(if: registry.hasMoreToFree || events.tokens.active.hasMoreToFree)
         return min(min(partitions.deadline, cards.deadline(mayRelease: mayRelease)), min(deletion, freeing))
     }

@@ -45,7 +45,7 @@ package final class OwnerCore {
     let retention: Retention
     let signOuts: SignOutEnforcer
     let publisher: Publisher
-    let putter: Putter
+    let putHandler: PutHandler
     private let waitingCards: WaitingCards
     let waitingTokens: WaitingTokens
     private let adminEnds: AdminEnds
@@ -85,7 +85,7 @@ package final class OwnerCore {
             context: context, registry: registry, events: events, cards: cards, retention: retention,
             signOuts: signOuts, phones: phones, splits: splits)
         waitingTokens = WaitingTokens(context: context, events: events, signOuts: signOuts, registrar: registrar)
-        putter = Putter(
+        putHandler = PutHandler(
             context: context, events: events, cards: cards, retention: retention, splits: splits, publisher: publisher,
             waitingTokens: waitingTokens)
         waitingCards = WaitingCards(context: context, events: events, signOuts: signOuts)
@@ -148,7 +148,7 @@ package final class OwnerCore {
         case .partitionMessage(let bytes):
             if !fullPhones.receive(bytes), !rivals.receive(bytes) { partitions.receive(bytes) }
         case .publish(let event): publisher.publish(event)
-        case .put(let input): putter.serve(input)
+        case .put(let input): putHandler.serve(input)
         case .publishToBoth(let channel, let activity):
             publisher.publish(channel, and: activity)
         case .get(let origin, let key, let instance): queries.get(origin, key, instance)
@@ -159,7 +159,7 @@ package final class OwnerCore {
         case .registerDevice(let registration): cards.recall(from: devices.submit(.register(registration)))
         case .unregisterDevice(let registration): cards.recall(from: devices.submit(.unregister(registration)))
         case .devices(let request): cards.recall(from: devices.submit(.devices(request)))
-        case .deviceTokenRefused(let destination, let fault): registry.hearRefusal(of: destination, fault)
+        case .deviceTokenRefused(let destination, let fault): registry.receiveRefusal(of: destination, fault)
         case .deviceTokenUsed(let destination): registry.noteUse(of: destination)
         case .showActivity(let origin, let key): queries.showActivity(origin, key)
         case .listActivities(let origin, let app, let listing, let scope): lister.serve(origin, app, listing, scope)
@@ -193,7 +193,7 @@ package final class OwnerCore {
             case .event:
                 let isInRun: Bool = next < batch.count && batch[next].continuesRun(of: report)
                 if !events.reports.settle(&report, isInRun: isInRun) { cards.settle(report) }
-            case .dismissal: events.signOutEnds.settle(report)
+            case .dismissal: events.cardRemovals.settle(report)
             case .reminder: cards.settle(report)
             }
         }
@@ -201,9 +201,9 @@ package final class OwnerCore {
 
     /// Applies phones' reports of the cards that they show. These are routine reports (`isRoutine`), which are not
     /// stored in the device registry.
-    package func hear(_ lists: [CardList], now: Moment) {
+    package func receive(_ lists: [CardList], now: Moment) {
         context.now = now
-        for list in lists { cards.hear(list) }
+        for list in lists { cards.receive(list) }
     }
 
     /// Applies the producers' reloaded permissions, and retries the events that the previous ones had withheld.
@@ -226,7 +226,7 @@ package final class OwnerCore {
     }
 
     /// The request's origin if it is about a shard that has stopped committing; otherwise nil. Such a request is
-    /// refused, because its response would wait in the `Gate` long after the caller has timed out.
+    /// refused, because its response would wait in the `CommitQueue` long after the caller has timed out.
     private func callerOfStuckShard(_ input: OwnerInput) -> UInt64? {
         guard context.buffer.hasStuckShards, let (origin, first, second) = subject(of: input) else { return nil }
         return context.buffer.isStuck(first) || context.buffer.isStuck(second ?? first) ? origin : nil

@@ -57,7 +57,7 @@ package final class ShardHandoff {
         context.buffer.dropWrites(of: gone)
         events.writer.dropUnserved()
         cards.unload(shards: gone)
-        retention.deleter.letGoOfRemains()
+        retention.deleter.abandonMoved()
         if !keyHandles.isEmpty { context.outbox.emit(.withdraw(keyHandles: keyHandles)) }
     }
 

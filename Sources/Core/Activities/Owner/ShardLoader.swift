@@ -137,7 +137,7 @@ package final class ShardLoader {
             registry.finishLoading()
             registry.beginSearchForUnused()
         }
-        let orphans: [CardRemains] = cards.load(rows.cards, &summary)
+        let orphans: [CardDeletion] = cards.load(rows.cards, &summary)
         var lostCount: Int = 0
         for adoption in adoptions where context.shards.owns(adoption.shard) {
             let mayLose: Bool = adoption.isPartial || context.retiresBefore > .distantPast
@@ -157,7 +157,7 @@ package final class ShardLoader {
         let isWhole = summary.rowsUnreadable == 0 && !adoptions.contains(where: \.isPartial)
         guard isWhole else { return }
         events.tokenLoader.removeObsoleteBehindRows(rows.events)
-        for rest in orphans { retention.deleter.scheduleDeletion(Remains(rest)) }
+        for rest in orphans { retention.deleter.scheduleDeletion(PendingDeletion(rest)) }
     }
 
     private func open(_ adoption: Adoption) -> Bool {

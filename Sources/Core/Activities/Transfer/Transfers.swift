@@ -30,7 +30,7 @@ package final class Transfers {
     /// The most bytes of device rows that an import writes in one turn, because they travel to the registry's replicas
     /// in one message.
     private static let registryBytesPerTurn: Int = 786_432
-    private static let registryEffortPerTurn: Int = 4_000
+    private static let registryWorkPerTurn: Int = 4_000
 
     private var held: [Held] = []
     private var hasServedInTurn: Bool = false
@@ -125,7 +125,7 @@ package final class Transfers {
     }
 
     private var hasRoomInTurn: Bool {
-        registry.bytesInTurn < Self.registryBytesPerTurn && registry.effortInTurn < Self.registryEffortPerTurn
+        registry.bytesInTurn < Self.registryBytesPerTurn && registry.effortInTurn < Self.registryWorkPerTurn
     }
 
     private func restore(

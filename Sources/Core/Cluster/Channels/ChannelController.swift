@@ -5,7 +5,7 @@ import CarillonPrimitives
 import Codes
 import Wire
 
-/// Runs the channel catalogue on the coordinator. The catalogue's rows are written through the log, and the replies and
+/// Runs the channel catalog on the coordinator. The catalog's rows are written through the log, and the replies and
 /// APNs requests that follow a row are held until that row is applied.
 struct ChannelController {
     private struct Held: Sendable {
@@ -14,13 +14,13 @@ struct ChannelController {
     }
 
     private var settings: OwnerSettings
-    private var catalogue: ChannelCatalogue?
+    private var catalog: ChannelCatalog?
     private var held = FIFO<Held>()
     private var lastIndex: UInt64 = 0
-    /// The ID of the latest channel-management request to APNs. It carries over when the catalogue is rebuilt, so that
+    /// The ID of the latest channel-management request to APNs. It carries over when the catalog is rebuilt, so that
     /// a late response is not matched to a newer request.
     private var lastIntent: UInt64 = 0
-    /// The log index that must be applied before a paused catalogue is rebuilt; nil unless `pause` was called.
+    /// The log index that must be applied before a paused catalog is rebuilt; nil unless `pause` was called.
     private var resumesAt: UInt64?
 
     init(settings: OwnerSettings) { self.settings = settings }
@@ -28,14 +28,14 @@ struct ChannelController {
     /// Applies new settings after apps were added or changed.
     mutating func use(_ new: OwnerSettings) {
         settings = new
-        catalogue?.use(new)
+        catalog?.use(new)
     }
 
-    @inline(__always) var nextDeadline: BootTime? { catalogue?.nextDeadline }
+    @inline(__always) var nextDeadline: BootTime? { catalog?.nextDeadline }
 
-    /// Builds the catalogue from the log's rows and resumes their unfinished operations.
+    /// Builds the catalog from the log's rows and resumes their unfinished operations.
     mutating func lead(_ rows: [[UInt8]: [UInt8]], appIndex: [String: UInt16]) {
-        let catalogue = ChannelCatalogue(settings: settings, lastIntent: lastIntent)
+        let catalog = ChannelCatalog(settings: settings, lastIntent: lastIntent)
         held = FIFO()
         resumesAt = nil
         // Proposals of an earlier term have been applied or truncated by now, so nothing may wait for them.
@@ -44,38 +44,38 @@ struct ChannelController {
             guard let key = Key(nameBytes: name) else { continue }
             let former = rows[FormerChannels.key(beside: name)].flatMap { FormerChannels(row: $0) }
             guard let app = appIndex[key.app], let entry = ChannelEntry(row: value, app: app) else {
-                if let id = ChannelEntry(row: value, app: 0)?.channelID { catalogue.unloaded[id] = key }
-                for channel in former?.channels ?? [] { catalogue.unloaded[channel.id] = key }
+                if let id = ChannelEntry(row: value, app: 0)?.channelID { catalog.unloaded[id] = key }
+                for channel in former?.channels ?? [] { catalog.unloaded[channel.id] = key }
                 continue
             }
-            catalogue.restore(key, entry)
-            if let former { catalogue.restore(key, former) }
+            catalog.restore(key, entry)
+            if let former { catalog.restore(key, former) }
         }
-        for (name, app) in appIndex { catalogue.storedScopes[app] = rows[ChannelScope.key(app: name)] }
-        _ = catalogue.finishRestore()
-        self.catalogue = catalogue
+        for (name, app) in appIndex { catalog.storedScopes[app] = rows[ChannelScope.key(app: name)] }
+        _ = catalog.finishRestore()
+        self.catalog = catalog
     }
 
-    /// Discards the catalogue and tells waiting callers to retry with the next coordinator.
+    /// Discards the catalog and tells waiting callers to retry with the next coordinator.
     mutating func stepDown(into effects: inout [NodeEffect]) {
-        // Drop the catalogue's pending effects, since they may depend on rows that were never proposed.
+        // Drop the catalog's pending effects, since they may depend on rows that were never proposed.
         _ = takeWanted()
-        catalogue?.reset()
-        lastIntent = catalogue?.lastIntent ?? lastIntent
+        catalog?.reset()
+        lastIntent = catalog?.lastIntent ?? lastIntent
         for case .response(let origin, let reply) in takeWanted() { effects.append(.reply(origin: origin, reply)) }
         for item in held.all {
             if case .reply(let origin, _) = item.effect { effects.append(Self.moved(origin)) }
         }
-        catalogue = nil
+        catalog = nil
         held = FIFO()
         resumesAt = nil
     }
 
-    /// Discards the `ChannelCatalogue`, as when the Raft log has rejected one of its rows. The held effects and `rest`
-    /// may depend on that row, so they are dropped and their callers told to retry. The catalogue is rebuilt once the
+    /// Discards the `ChannelCatalog`, as when the Raft log has rejected one of its rows. The held effects and `rest`
+    /// may depend on that row, so they are dropped and their callers told to retry. The catalog is rebuilt once the
     /// log is applied up to `index`; doing so earlier would miss rows that are proposed but not yet applied.
     mutating func pause(
-        untilApplied index: UInt64, dropping rest: some Sequence<ChannelCatalogue.Effect>,
+        untilApplied index: UInt64, dropping rest: some Sequence<ChannelCatalog.Effect>,
         into effects: inout [NodeEffect]
     ) {
         stepDown(into: &effects)
@@ -83,7 +83,7 @@ struct ChannelController {
         resumesAt = index
     }
 
-    /// Whether a paused catalogue can be rebuilt now.
+    /// Whether a paused catalog can be rebuilt now.
     func resumes(applied: UInt64) -> Bool { resumesAt.map { $0 <= applied } ?? false }
 
     static func moved(_ origin: UInt64) -> NodeEffect {
@@ -92,22 +92,22 @@ struct ChannelController {
             .refused(Fault(.shardMoves, "the coordinator has changed"), retryMilliseconds: 500))
     }
 
-    /// Passes a request about channels, or APNs' response to one, to the catalogue. Returns false if there is no
-    /// catalogue, because this node does not coordinate or has paused it.
+    /// Passes a request about channels, or APNs' response to one, to the catalog. Returns false if there is no
+    /// catalog, because this node does not coordinate or has paused it.
     func handle(_ input: ChannelInput, now: Moment) -> Bool {
-        guard catalogue != nil else { return false }
-        catalogue?.wallMilliseconds = now.wall
-        catalogue?.handle(input, now: now.boot)
+        guard catalog != nil else { return false }
+        catalog?.wallMilliseconds = now.wall
+        catalog?.handle(input, now: now.boot)
         return true
     }
 
     /// Starts the channel operations that are due.
     @inline(__always) func advance(now: BootTime, isLeading: Bool) {
         guard isLeading else { return }
-        catalogue?.advance(now: now)
+        catalog?.advance(now: now)
     }
 
-    func takeWanted() -> [ChannelCatalogue.Effect] { catalogue?.takeEffects() ?? [] }
+    func takeWanted() -> [ChannelCatalog.Effect] { catalog?.takeEffects() ?? [] }
 
     /// Records the log index of a proposed row; later effects are held until it is applied.
     mutating func proposed(_ index: UInt64) { lastIndex = max(lastIndex, index) }

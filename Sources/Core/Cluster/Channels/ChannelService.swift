@@ -21,7 +21,7 @@ final class ChannelService {
     private var earlyEvents = EarlyEvents()
     /// Whether this node is the coordinator.
     private var isLeading: Bool = false
-    /// Whether this coordinator has no catalogue yet, because it may write no channel's row below the floor.
+    /// Whether this coordinator has no catalog yet, because it may write no channel's row below the floor.
     private var awaitsFloor: Bool = false
 
     init(
@@ -46,10 +46,10 @@ final class ChannelService {
     func lead(with coordinator: Coordinator?) {
         isLeading = true
         replies.lead(with: coordinator)
-        openCatalogue()
+        openCatalog()
     }
 
-    private func openCatalogue() {
+    private func openCatalog() {
         awaitsFloor = log.isBelowFloor
         guard !awaitsFloor else { return }
         controller.lead(log.state.channels, appIndex: owner.appIndex)
@@ -65,7 +65,7 @@ final class ChannelService {
 
     /// Emits the replies and APNs requests that were waiting for log entries up to `index`.
     func applied(upTo index: UInt64, now: Moment) {
-        if awaitsFloor { openCatalogue() }
+        if awaitsFloor { openCatalog() }
         emit(now: now) { controller.applied(upTo: index, into: &$0) }
     }
 
@@ -119,7 +119,7 @@ final class ChannelService {
         }
     }
 
-    private func pause(dropping rest: ArraySlice<ChannelCatalogue.Effect>) {
+    private func pause(dropping rest: ArraySlice<ChannelCatalog.Effect>) {
         replies.forgetRequests()
         outbox.collect { controller.pause(untilApplied: log.consensus?.lastIndex ?? 0, dropping: rest, into: &$0) }
     }
@@ -141,7 +141,7 @@ final class ChannelService {
         return index != nil
     }
 
-    /// Rebuilds a paused `ChannelCatalogue` from the Raft log, once the entries proposed before the pause are applied.
+    /// Rebuilds a paused `ChannelCatalog` from the Raft log, once the entries proposed before the pause are applied.
     private func resumeChannels() {
         // The log rejects proposals during a leadership transfer, so a channel created now could not be recorded.
         guard isLeading, log.consensus?.isTransferring != true, controller.resumes(applied: log.stateIndex) else {
@@ -164,7 +164,7 @@ final class ChannelService {
             showChannel(name, now: now)
         }
         guard !names.isEmpty, isLeading, !awaitsFloor else { return }
-        // The catalogue skipped these channels while their apps were not configured, and would create them again.
+        // The catalog skipped these channels while their apps were not configured, and would create them again.
         // Pausing makes it rebuild from the log.
         pause(dropping: [])
     }

@@ -133,12 +133,13 @@ final class DataDirectory {
     /// Handles a peer's report of the mark (`known`) that its log has for this node's data directory. Returns
     /// `outdated` if the directory is an old copy, and the run must then end and restart empty. With an old directory
     /// the node could vote twice, accept changes from a replaced owner and count as a replica of rows that it lacks.
-    func hearOfDirectory(_ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID, now: Moment) -> Verdict
-    {
+    func receiveDirectoryStatus(
+        _ known: Incarnation, _ directoryStatus: DirectoryStatus, from node: NodeID, now: Moment
+    ) -> Verdict {
         guard !check.isDone else {
             let run = identity.generation
             guard membership.row(node) != nil else { return .carryOn }
-            check.hearLate(known, standing: standing, from: node, generation: run, now: now.boot)
+            check.receiveLate(known, directoryStatus: directoryStatus, from: node, generation: run, now: now.boot)
             return .carryOn
         }
         guard trust.knowsDirectories(node, now: now.boot) else {
@@ -147,11 +148,11 @@ final class DataDirectory {
         }
         // Store the distrust: the peers forget the divergence when they restart, and this node's rows must never be
         // merged with theirs.
-        if standing == .diverged { distrustDirectory() }
+        if directoryStatus == .diverged { distrustDirectory() }
         let living = log.voters.filter { $0 != me && membership.row($0)?.state == .alive }
-        let mayDecide = check.collect(standing, from: node, living: living, now: now.boot)
-        guard mayDecide || check.isOutdated(by: known, standing) else { return .carryOn }
-        let isOld = check.hear(known, standing, from: node)
+        let mayDecide = check.collect(directoryStatus, from: node, living: living, now: now.boot)
+        guard mayDecide || check.isOutdated(by: known, directoryStatus) else { return .carryOn }
+        let isOld = check.receive(known, directoryStatus, from: node)
         if isOld, settings.mutant == .oldDirectoryTrusted { check = DirectoryCheck() }
         if check.isDone {
             backup.spareWhatIsNewer(than: (living + [node]).compactMap { membership.row($0)?.member })
@@ -183,10 +184,10 @@ final class DataDirectory {
 
     private func tellDirectory(of node: NodeID) {
         let mark = max(log.appliedMark(of: node), log.laterMark(of: node))
-        peers.send(.coordination(.directoryKnown(mark, standing)), to: node)
+        peers.send(.coordination(.directoryKnown(mark, directoryStatus)), to: node)
     }
 
-    private var standing: DirectoryStanding {
+    private var directoryStatus: DirectoryStatus {
         settings.isRestored ? .restored : isConfirmed ? .confirmed : .unconfirmed
     }
 

@@ -2,7 +2,7 @@ import CarillonPrimitives
 import Wire
 
 /// Checks that the data directory is the newest that the cluster has seen of this node. An older copy looks intact but
-/// lacks the node's later acknowledgements, promises and votes.
+/// lacks the node's later acknowledgments, promises and votes.
 ///
 /// Each run writes a new mark to its directory every minute and announces it, and the coordinator's log keeps the
 /// marks. A starting node asks its peers for the mark in their logs, and takes no part until the check is done.
@@ -27,8 +27,8 @@ struct DirectoryCheck: Sendable {
     private var giveUpAt: BootTime
     /// When each witness (a peer that knows this directory to be old) was last heard from.
     private var witnessedAt: [NodeID: BootTime] = [:]
-    /// Each peer's `DirectoryStanding` in its latest response.
-    private var responses: [NodeID: DirectoryStanding] = [:]
+    /// Each peer's `DirectoryStatus` in its latest response.
+    private var responses: [NodeID: DirectoryStatus] = [:]
     private var firstResponseAt: BootTime?
     private var askAt = BootTime.distantPast
     /// Whether the data directory is accepted: it is new, peers have confirmed it, or this node is the sole voter and
@@ -84,8 +84,10 @@ struct DirectoryCheck: Sendable {
     /// Records a peer's response, and returns whether the check may now decide. That needs responses from all `living`
     /// voters, or `othersMilliseconds` to have passed, and none may be `diverged`. The wait is needed because only a
     /// peer that itself runs on an old copy can report the divergence.
-    mutating func collect(_ standing: DirectoryStanding, from node: NodeID, living: [NodeID], now: BootTime) -> Bool {
-        responses[node] = standing
+    mutating func collect(_ directoryStatus: DirectoryStatus, from node: NodeID, living: [NodeID], now: BootTime)
+        -> Bool
+    {
+        responses[node] = directoryStatus
         let first = firstResponseAt ?? now
         firstResponseAt = first
         guard !responses.values.contains(.diverged) else { return false }
@@ -94,21 +96,21 @@ struct DirectoryCheck: Sendable {
 
     /// Whether `known`, the mark that a peer's log has for this node, proves that this directory is an old copy,
     /// whatever other peers may report.
-    func isOutdated(by known: Incarnation, _ standing: DirectoryStanding) -> Bool {
+    func isOutdated(by known: Incarnation, _ directoryStatus: DirectoryStatus) -> Bool {
         // Backups are taken at different times, so a peer that was also started with `--restored` may know a newer mark
         // than this node's backup has.
-        known > kept && (isRestored ? standing != .restored : kept.generation != 0)
+        known > kept && (isRestored ? directoryStatus != .restored : kept.generation != 0)
     }
 
     /// Handles `known`, the newest mark (write counter) of this data directory in a peer's Raft log, and sets `isDone`
     /// once enough peers confirm the directory. Returns true if the directory is an old copy and must be discarded.
-    mutating func hear(_ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID) -> Bool {
+    mutating func receive(_ known: Incarnation, _ directoryStatus: DirectoryStatus, from node: NodeID) -> Bool {
         guard !isDone else { return false }
         // A distrusted directory is discarded, whatever the mark, as soon as a peer belongs to a running cluster. Peers
         // that are still unconfirmed themselves are not enough.
-        if kept.generation == 0, !isRestored { return standing != .unconfirmed }
-        if isOutdated(by: known, standing) { return true }
-        responses[node] = standing
+        if kept.generation == 0, !isRestored { return directoryStatus != .unconfirmed }
+        if isOutdated(by: known, directoryStatus) { return true }
+        responses[node] = directoryStatus
         isDone = responses.values.contains { $0 != .unconfirmed } || responses.count >= wordsNeeded
         return false
     }
@@ -116,10 +118,10 @@ struct DirectoryCheck: Sendable {
     /// Handles a peer's report of this data directory's mark (`known`) that arrives after this run (`generation`) has
     /// finished the check. If the peer is still starting and knows a newer mark from an earlier run, it is recorded as
     /// a witness that this copy is old.
-    mutating func hearLate(
-        _ known: Incarnation, standing: DirectoryStanding, from node: NodeID, generation: UInt64, now: BootTime
+    mutating func receiveLate(
+        _ known: Incarnation, directoryStatus: DirectoryStatus, from node: NodeID, generation: UInt64, now: BootTime
     ) {
-        guard standing == .unconfirmed, known > kept, known.generation < generation else { return }
+        guard directoryStatus == .unconfirmed, known > kept, known.generation < generation else { return }
         witnessedAt = witnessedAt.filter { now - $0.value < Self.witnessMilliseconds }
         witnessedAt[node] = now
     }

@@ -24,7 +24,7 @@ struct Disk: Sendable {
     private static let waitingBytesMax = 32 << 20
     /// How often to check for a hanging batch, in milliseconds. Each check adds at most this much to `waited`, because
     /// a longer gap may mean that the process itself was paused.
-    private static let lookMilliseconds: Int64 = 500
+    private static let pollMilliseconds: Int64 = 500
     /// How many times the delay between retries may double.
     private static let doublingsMax = 2
     /// Rows of one batch beyond this many, as in a copy of the device registry, get time of their own.
@@ -50,9 +50,9 @@ struct Disk: Sendable {
     private var retryBatch: UInt64?
     private(set) var retryAt: BootTime?
     private var failures = 0
-    /// How long the oldest batch has been in flight, in milliseconds, as of `lookedAt`.
+    /// How long the oldest batch has been in flight, in milliseconds, as of `polledAt`.
     private(set) var waited: Int64 = 0
-    private var lookedAt = BootTime.distantPast
+    private var polledAt = BootTime.distantPast
     private(set) var isHanging = false
     private let retryMilliseconds: Int64
     private let hangMilliseconds: Int64
@@ -80,7 +80,7 @@ struct Disk: Sendable {
     var nextDeadline: BootTime? {
         if isHanging { return nil }
         if let retryAt, mayRetry { return retryAt }
-        return underWay.isEmpty || lookedAt == .distantPast ? nil : lookedAt + Self.lookMilliseconds
+        return underWay.isEmpty || polledAt == .distantPast ? nil : polledAt + Self.pollMilliseconds
     }
 
     /// Whether the waiting rows may be resubmitted: no write hangs, and after a failure no batch is still in flight.
@@ -193,9 +193,9 @@ struct Disk: Sendable {
 
     /// Checks whether the oldest batch has been in flight for too long. Returns true when it first counts as hanging.
     mutating func look(now: BootTime) -> Bool {
-        defer { lookedAt = now }
-        guard !underWay.isEmpty, !isHanging, lookedAt != .distantPast else { return false }
-        waited += min(max(0, now - lookedAt), Self.lookMilliseconds)
+        defer { polledAt = now }
+        guard !underWay.isEmpty, !isHanging, polledAt != .distantPast else { return false }
+        waited += min(max(0, now - polledAt), Self.pollMilliseconds)
         guard waited >= hangMilliseconds, waited >= hangMilliseconds + bulkMilliseconds else { return false }
         isHanging = true
         return true

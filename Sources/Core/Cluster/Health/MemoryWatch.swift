@@ -52,7 +52,7 @@ package struct MemoryWatch: Sendable {
     }
 
     /// Records that `peer` has this many MiB left for new data. Returns whether that differs from its last report.
-    mutating func hear(_ mebibytes: UInt16, from peer: NodeID, now: BootTime) -> Bool {
+    mutating func receive(_ mebibytes: UInt16, from peer: NodeID, now: BootTime) -> Bool {
         peers.updateValue((mebibytes, now), forKey: peer)?.mebibytes != mebibytes
     }
 }

@@ -4,7 +4,7 @@ import Wire
 
 /// Tracks whether the cluster has removed this node, whether the node expected that, and whether it may rejoin.
 final class Removal {
-    private enum Standing: Equatable {
+    private enum State: Equatable {
         case member
         case removed
         /// The node has since joined with another data directory. See `FormerVolumes`.
@@ -22,7 +22,7 @@ final class Removal {
     private static let gapMilliseconds: Int64 = 10_000
 
     private let outbox: Outbox
-    private var standing: Standing = .member
+    private var state: State = .member
     /// Whether the cluster has removed this node, during a drain or otherwise.
     private(set) var hasLeft: Bool = false
     private var isDraining: Bool = false
@@ -33,11 +33,11 @@ final class Removal {
 
     /// Whether the cluster removed this node while it was not draining. The node learns that from peers' refusals,
     /// since its own log may end before the removal.
-    var isRemoved: Bool { standing != .member }
+    var isRemoved: Bool { state != .member }
 
     /// What keeps this node from rejoining by itself; nil unless it was replaced.
     var obstacle: FormerVolume.Obstacle? {
-        switch standing {
+        switch state {
         case .member, .removed: nil
         case .replaced, .contested: .shardsUnserved
         case .duplicate: .successorRuns
@@ -50,17 +50,17 @@ final class Removal {
     /// anyway.
     func noteOwnRemoval() {
         hasLeft = true
-        guard standing != .removed, standing != .duplicate, !isDraining else { return }
-        standing = .removed
+        guard state != .removed, state != .duplicate, !isDraining else { return }
+        state = .removed
         outbox.emit(.clusterNotice(.removed))
     }
 
     /// Handles a refusal which says that this node was replaced. Returns whether to set the directory aside and rejoin.
-    func hearOfReplacement(_ reason: RefusalReason, now: BootTime) -> Bool {
+    func receiveReplacement(_ reason: RefusalReason, now: BootTime) -> Bool {
         hasLeft = true
-        guard standing != .duplicate, !isDraining else { return false }
+        guard state != .duplicate, !isDraining else { return false }
         if obstacle == nil {
-            standing = .replaced
+            state = .replaced
             outbox.emit(.clusterNotice(.replaced))
         }
         if reason == .successorRuns { contest(now: now) }
@@ -69,10 +69,10 @@ final class Removal {
 
     private func contest(now: BootTime) {
         var since: BootTime = now
-        if case .contested(let span) = standing, now - span.upperBound <= Self.gapMilliseconds {
+        if case .contested(let span) = state, now - span.upperBound <= Self.gapMilliseconds {
             since = min(span.lowerBound, now)
         }
-        standing = now - since >= Self.duplicateMilliseconds ? .duplicate : .contested(since...now)
+        state = now - since >= Self.duplicateMilliseconds ? .duplicate : .contested(since...now)
     }
 }
 

@@ -102,7 +102,7 @@ final class ClusterLog {
         }
         let later: Set<NodeID> = Set(consensus.voters.voters).subtracting(bootstrapConfig.voters.map(\.id))
         for entry in stored where entry.kind == .command && storedVoterNames.count < later.count {
-            for case .enrol(let member) in ClusterCommand.decode(entry.payload) ?? [] where later.contains(member.id) {
+            for case .enroll(let member) in ClusterCommand.decode(entry.payload) ?? [] where later.contains(member.id) {
                 storedVoterNames[member.id] = member.name
             }
         }
@@ -152,7 +152,7 @@ final class ClusterLog {
             guard entry.kind == .command else { continue }
             for command in ClusterCommand.decode(entry.payload) ?? [] {
                 switch command {
-                case .enrol(let member) where member.id == node, .describe(let member) where member.id == node:
+                case .enroll(let member) where member.id == node, .describe(let member) where member.id == node:
                     newest = max(newest, member.directoryMark)
                 case .generation(node, let generation): newest = max(newest, Incarnation(generation: generation))
                 default: break

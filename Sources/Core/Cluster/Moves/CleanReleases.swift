@@ -46,7 +46,7 @@ final class CleanReleases {
         }
     }
 
-    func hear(_ items: [Progress.ShardEpoch], from node: NodeID) {
+    func receive(_ items: [Progress.ShardEpoch], from node: NodeID) {
         for item in items where item.shard <= Shard.registry {
             let entry: ShardEntry = log.state.placement[item.shard]
             if entry.owner == node, entry.epoch == item.epoch { announced[item.shard] = item.epoch }

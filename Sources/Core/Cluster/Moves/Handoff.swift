@@ -72,7 +72,7 @@ final class Handoff {
     }
 
     /// Handles a new owner's confirmation that it serves shards that this node handed off.
-    func hearServed(_ items: [Progress.ShardEpoch], now: Moment) {
+    func receiveServed(_ items: [Progress.ShardEpoch], now: Moment) {
         for item in items where item.epoch >= log.state.placement[item.shard].epoch {
             if log.state.placement[item.shard].owner != me {
                 tracker.moveOn(item.shard, now: now.boot)

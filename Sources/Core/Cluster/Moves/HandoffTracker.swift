@@ -41,7 +41,7 @@ struct HandoffTracker: Sendable {
     /// Whether the node is handing off all its shards.
     private(set) var isDraining = false
     private(set) var isDone = false
-    private var lookAt: BootTime = .distantPast
+    private var pollAt: BootTime = .distantPast
     /// When the drain began; `.distantFuture` if there is none.
     private(set) var drainsSince: BootTime = .distantFuture
     /// When the drain times out; `.distantFuture` if there is none.
@@ -49,7 +49,7 @@ struct HandoffTracker: Sendable {
 
     var nextDeadline: BootTime? {
         let isIdle = wanted.isEmpty && count == 0 && (!isDraining || isDone)
-        return isIdle ? nil : lookAt
+        return isIdle ? nil : pollAt
     }
 
     func contains(_ shard: UInt16) -> Bool { !shards.isEmpty && shards[shard] != nil }
@@ -89,7 +89,7 @@ struct HandoffTracker: Sendable {
 
     /// Records that the new owner serves the shard, which may make room for the next handoff.
     mutating func noteServed(_ shard: UInt16) {
-        if unserved.removeValue(forKey: shard) != nil { lookAt = .distantPast }
+        if unserved.removeValue(forKey: shard) != nil { pollAt = .distantPast }
     }
 
     private mutating func waitNoLonger(now: BootTime) {
@@ -106,9 +106,9 @@ struct HandoffTracker: Sendable {
 
     /// Returns true if it is time to start and check handoffs again, and then schedules the next such check.
     mutating func beginLook(now: BootTime) -> Bool {
-        guard nextDeadline != nil, now >= lookAt else { return false }
+        guard nextDeadline != nil, now >= pollAt else { return false }
         waitNoLonger(now: now)
-        lookAt = now + Self.everyMilliseconds
+        pollAt = now + Self.everyMilliseconds
         return true
     }
 

@@ -86,7 +86,7 @@ final class ControlReceiver {
             guard log.consensus?.isPlausible(message, wallMilliseconds: now.wall) != false else {
                 return outbox.counters.leaps += 1
             }
-            guard trust.hears(message, from: header.sender, now: now.boot) else {
+            guard trust.accepts(message, from: header.sender, now: now.boot) else {
                 return outbox.counters.unheard += 1
             }
             log.consensus?.handle(message, from: header.sender, now: now.boot)
@@ -96,10 +96,11 @@ final class ControlReceiver {
         // A peer that still knows this identity is behind, or on a former volume too. Its word must neither confirm the
         // directory nor discard it.
         case .coordination(.directoryKnown) where removal.isRemoved: break
-        case .coordination(.directoryKnown(let mark, let standing)):
-            guard directory.hearOfDirectory(mark, standing, from: header.sender, now: now) == .outdated else { return }
+        case .coordination(.directoryKnown(let mark, let directoryStatus)):
+            guard directory.receiveDirectoryStatus(mark, directoryStatus, from: header.sender, now: now) == .outdated
+            else { return }
             setDirectoryAside(now: now)
-        case .coordination(let message): coordination.hear(message, header, now: now)
+        case .coordination(let message): coordination.receive(message, header, now: now)
         }
     }
 
@@ -108,7 +109,7 @@ final class ControlReceiver {
         guard !formerVolumes.intercept(message, header, now: now) else { return }
         if case .refused(let reason, _) = message, reason.isReplacement {
             guard header.target == me, log.bootstrapConfig != nil else { return outbox.counters.misaddressed += 1 }
-            if removal.hearOfReplacement(reason, now: now.boot) { setDirectoryAside(now: now) }
+            if removal.receiveReplacement(reason, now: now.boot) { setDirectoryAside(now: now) }
             return
         }
         membership.handle(message, header, now: lease.clock.uncorrected(now))

@@ -47,7 +47,7 @@ final class CoordinationReceiver {
         if log.isPresent(header.sender) { leadership.coordinator?.noteHeard(header, now: now.boot) }
     }
 
-    func hear(_ message: CoordinationMessage, _ header: MeshHeader, now: Moment) {
+    func receive(_ message: CoordinationMessage, _ header: MeshHeader, now: Moment) {
         switch message {
         // `ControlReceiver` handles these, which only peers send.
         case .bootstrapConfig, .directoryAsked, .directoryKnown, .outline: break
@@ -70,14 +70,14 @@ final class CoordinationReceiver {
             // The report on this node's shards that was sent at the election may have arrived before the new leader
             // began to coordinate.
             if isNewTerm { shards.reportAll() }
-        case .handoff(CleanReleases.term, let shards): handoff.cleanReleases.hear(shards, from: header.sender)
+        case .handoff(CleanReleases.term, let shards): handoff.cleanReleases.receive(shards, from: header.sender)
         case .handoff(let term, let shards):
             guard term == log.consensus?.term, trust.mayCoordinate(header.sender, now) else { return }
             handoff.hand(shards, now: now)
         case .acceptLoss(let term, let items):
             guard term == log.consensus?.term, trust.mayCoordinate(header.sender, now) else { return }
             beginWithLoss(items)
-        case .served(let shards): handoff.hearServed(shards, now: now)
+        case .served(let shards): handoff.receiveServed(shards, now: now)
         case .channelLost, .channelOver, .channelWanted, .channelUnwanted:
             if let input = channelInput(message) { channels.channel(input, now: now) }
         case .tokenRefused(let kind, let app, let address, let fault):

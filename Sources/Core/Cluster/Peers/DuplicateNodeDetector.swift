@@ -41,7 +41,7 @@ final class DuplicateNodeDetector {
     /// If another process is running as this node and the directory check is not done, this directory is an outdated
     /// copy. That is stored, so that later starts distrust it too. The node keeps asking to join, so peers see it
     /// waiting.
-    func hearRefusal(_ reason: RefusalReason, _ detail: String, now: Moment) {
+    func receiveRefusal(_ reason: RefusalReason, _ detail: String, now: Moment) {
         refusal = (reason, detail, now.boot)
         guard reason == .running, !directory.isConfirmed else { return }
         directory.distrustDirectory()

@@ -103,7 +103,7 @@ final class LinkProber {
 
     /// Responds to probes and records responses as proof of a working link. Returns true if the message needs no
     /// further handling.
-    func hearLink(_ message: ReplicationMessage, _ header: MeshHeader, now: Moment) -> Bool {
+    func receiveLink(_ message: ReplicationMessage, _ header: MeshHeader, now: Moment) -> Bool {
         switch message {
         case .linkAsked(let number, let padding):
             // Without a lease, this node may not know that another has taken the registry over.
@@ -120,19 +120,21 @@ final class LinkProber {
             linkWatch.answered(number, isLarge: !padding.isEmpty, by: header.sender, now: now.boot)
             if log.isPresent(header.sender) { messageAges.answered(number, header: header, now: now.boot) }
             if number <= now.boot.milliseconds {
-                hearRegistry(at: version, header, askedAt: BootTime(milliseconds: Int64(number)))
+                receiveRegistry(at: version, header, askedAt: BootTime(milliseconds: Int64(number)))
             }
             return true
-        case .copied, .promised, .rowsTaken: linkWatch.heard(header.sender)
+        case .copied, .promised, .rowsTaken: linkWatch.noteReceived(header.sender)
         case .partition, .copies, .promise, .rows, .rowsWanted, .digests: break
         }
         probeIfOutdated(header, now: now)
         return false
     }
 
-    private func hearRegistry(at version: ShardVersion, _ header: MeshHeader, askedAt: BootTime) {
+    private func receiveRegistry(at version: ShardVersion, _ header: MeshHeader, askedAt: BootTime) {
         let entry: ShardEntry = log.state.placement[Shard.registry]
-        if header.sender == entry.owner, version.epoch >= entry.epoch { registryWatch.hear(version, askedAt: askedAt) }
+        if header.sender == entry.owner, version.epoch >= entry.epoch {
+            registryWatch.receive(version, askedAt: askedAt)
+        }
     }
 
     /// Whether failing links leave a shard of which this node is a replica with too few reachable replicas to commit.

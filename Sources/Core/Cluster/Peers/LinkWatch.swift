@@ -118,7 +118,7 @@ struct LinkWatch: Sendable {
     }
 
     /// Records a response to a replication message, which also shows that the link works.
-    mutating func heard(_ node: NodeID) { links[node]?.unanswered = 0 }
+    mutating func noteReceived(_ node: NodeID) { links[node]?.unanswered = 0 }
 
     // MARK: The node
 

@@ -29,11 +29,11 @@ final class PeerTrust {
     }
 
     /// Whether to accept a consensus message from this sender.
-    func hears(_ message: ConsensusMessage, from node: NodeID, now: BootTime) -> Bool {
+    func accepts(_ message: ConsensusMessage, from node: NodeID, now: BootTime) -> Bool {
         guard let consensus = log.consensus else { return false }
         let raftPeer = raftPeer(node)
         let isRecovered = isRecovered
-        return peerFilter.hears(message, from: raftPeer, consensus: consensus, isRecovered: isRecovered, now: now)
+        return peerFilter.accepts(message, from: raftPeer, consensus: consensus, isRecovered: isRecovered, now: now)
     }
 
     /// Whether to accept a node as the coordinator: it is the known leader or, if there is none, it could lead.

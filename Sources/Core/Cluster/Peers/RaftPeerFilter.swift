@@ -42,7 +42,7 @@ struct RaftPeerFilter: Sendable {
 
     /// Whether to accept a message. `isRecovered` means that an operator made this node the only voter. It then listens
     /// to non-voters, so that it can yield to another node that was also recovered.
-    mutating func hears(
+    mutating func accepts(
         _ message: ConsensusMessage, from raftPeer: RaftPeer, consensus: Consensus, isRecovered: Bool, now: BootTime
     ) -> Bool {
         guard !raftPeer.isRemoved else { return false }

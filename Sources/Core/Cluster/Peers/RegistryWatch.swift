@@ -19,7 +19,7 @@ struct RegistryWatch: Sendable {
     /// reaches the oldest.
     private var awaited: [Response] = []
 
-    mutating func hear(_ version: ShardVersion, askedAt: BootTime) {
+    mutating func receive(_ version: ShardVersion, askedAt: BootTime) {
         awaited = awaited.prefix(1) + [(askedAt, version)]
     }
 

@@ -50,7 +50,7 @@ final class ReplicationReceiver {
         guard header.generation <= Incarnation.generationMax, let message = credible(message) else {
             return outbox.counters.leaps += 1
         }
-        if links.hearLink(message, header, now: now) { return }
+        if links.receiveLink(message, header, now: now) { return }
         // Dropping is safe: peers repeat unanswered requests, and gaps are detected once the disk takes writes again.
         guard directory.takesPart, !(outbox.disk.isCongested && message.isToBeWritten) else {
             return outbox.counters.notTaken += 1

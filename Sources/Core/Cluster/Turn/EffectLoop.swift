@@ -49,7 +49,7 @@ final class EffectLoop {
             } else if !shards.effects.isEmpty {
                 replicas.settleShards(now: now)
             } else if peers.hasLoopback {
-                hearMyself(now: now)
+                receiveOwnMessages(now: now)
             } else {
                 return
             }
@@ -57,7 +57,7 @@ final class EffectLoop {
         preconditionFailure("the core's effect loop did not terminate")
     }
 
-    private func hearMyself(now: Moment) {
+    private func receiveOwnMessages(now: Moment) {
         let messages = peers.takeLoopback()
         guard let bootstrapConfig = log.bootstrapConfig else { return }
         let header = MeshHeader(
@@ -65,7 +65,7 @@ final class EffectLoop {
             targetGeneration: generation)
         for message in messages {
             guard case .coordination(let message) = message else { continue }
-            coordination.hear(message, header, now: now)
+            coordination.receive(message, header, now: now)
         }
     }
 }

@@ -43,7 +43,7 @@ final class InputDispatcher {
         case .channel(let request): channels.channel(request, now: now)
         case .control(let message, let header): control.receive(message, header, now: now)
         case .replication(let message, let header): replication.receive(message, header, now: now)
-        case .cardLists(let lists): owner.hear(lists, now: now)
+        case .cardLists(let lists): owner.receive(lists, now: now)
         case .stored(let batch): health.stored(upTo: batch, now: now)
         case .storeFailed(let batch, let cause): health.storeFailed(batch, cause, now: now)
         case .report(let reports):

@@ -44,7 +44,9 @@ final class MembershipEffects {
             case .changed(let row, let before): changed(row, before, now: now)
             case .notice(.refused(.removed, _)): removal.noteOwnRemoval()
             case .notice(let notice):
-                if case .refused(let reason, let detail) = notice { duplicates.hearRefusal(reason, detail, now: now) }
+                if case .refused(let reason, let detail) = notice {
+                    duplicates.receiveRefusal(reason, detail, now: now)
+                }
                 outbox.emit(.clusterNotice(notice))
             }
         }

@@ -140,23 +140,23 @@ struct Planner {
 
     /// Moves replicas from the most to the least loaded members until no move improves the balance.
     mutating func balanceReplicas() {
-        var holdings = ids.map { _ in [Int]() }
+        var producerUsage = ids.map { _ in [Int]() }
         for shard in 0..<Self.shardCount {
-            for member in sets[shard] { holdings[member].append(shard) }
+            for member in sets[shard] { producerUsage[member].append(shard) }
         }
         var queues: [Int: [Int]] = [:]
-        while moveOne(holdings, &queues) {}
+        while moveOne(producerUsage, &queues) {}
     }
 
-    /// Moves one replica to a less loaded member, and returns false if no move improves the balance. `holdings` lists
-    /// each member's shards. `queues` caches the result of `movable` for each source and target.
-    private mutating func moveOne(_ holdings: [[Int]], _ queues: inout [Int: [Int]]) -> Bool {
+    /// Moves one replica to a less loaded member, and returns false if no move improves the balance. `producerUsage`
+    /// lists each member's shards. `queues` caches the result of `movable` for each source and target.
+    private mutating func moveOne(_ producerUsage: [[Int]], _ queues: inout [Int: [Int]]) -> Bool {
         let byExcess = ids.indices.sorted { (excess($0), $0) < (excess($1), $1) }
         for source in byExcess.reversed() {
             for target in byExcess {
                 guard excess(source) - excess(target) > PlacementShares.unit else { break }
                 let pair = source * ids.count + target
-                if queues[pair] == nil { queues[pair] = movable(from: source, to: target, holdings[source]) }
+                if queues[pair] == nil { queues[pair] = movable(from: source, to: target, producerUsage[source]) }
                 while let shard = queues[pair]?.popLast() {
                     guard canMove(shard, from: source, to: target) else { continue }
                     move(shard, from: source, to: target)

@@ -1,14 +1,14 @@
 import CarillonPrimitives
 
-/// The `Outlet`s (groups of lanes) that wait for one app's budget, on all sending threads. Scarce budget is reserved
-/// for them in turn, so an outlet with a large audience cannot take it all by asking first.
+/// The `LaneGroup`s (groups of lanes) that wait for one app's budget, on all sending threads. Scarce budget is reserved
+/// for them in turn, so a lane group with a large audience cannot take it all by asking first.
 struct BudgetClaims: Sendable {
-    /// The budget that one `Outlet` (group of lanes) of one sending thread asks for.
+    /// The budget that one `LaneGroup` (group of lanes) of one sending thread asks for.
     struct Claim: Sendable {
         let claimant: Int
-        /// How many requests the `Outlet` (group of lanes) could send now, given the room on its connections.
+        /// How many requests the `LaneGroup` (group of lanes) could send now, given the room on its connections.
         var wanted: Int
-        /// How many requests the `Outlet` (group of lanes) has ready, whether or not its connections have room.
+        /// How many requests the `LaneGroup` (group of lanes) has ready, whether or not its connections have room.
         var waiting: Int
         /// How many of the `waiting` requests are alerts, ends or important events.
         var urgent: Int = 0

@@ -72,7 +72,7 @@ final class Lane {
         /// The response was lost. A newer item ends the backoff.
         case replay
         /// Responses were lost repeatedly. A newer item ends the backoff, as does a success of another lane of the same
-        /// `Outlet` (group of lanes).
+        /// `LaneGroup` (group of lanes).
         case losses
         /// The item was refused for an unknown reason. A newer item or another lane's success ends the backoff.
         case unclear
@@ -81,15 +81,16 @@ final class Lane {
         case silence
         /// APNs asked us to wait, or the request was repeatedly left unprocessed. Never ends early.
         case asked
-        /// APNs responded with a server error. A success in the same `Outlet` (group of lanes) ends the backoff.
+        /// APNs responded with a server error. A success in the same `LaneGroup` (group of lanes) ends the backoff.
         case serverError
-        /// APNs refused the credentials or bundle ID. A success in the same `Outlet` (group of lanes) ends the backoff.
+        /// APNs refused the credentials or bundle ID. A success in the same `LaneGroup` (group of lanes) ends the
+        /// backoff.
         case refusal
         /// The Android device has reached its rate limit (`DevicePacer`). An urgent item ends the backoff, because part
         /// of that limit is reserved for such items.
         case paced
 
-        /// Whether a success of another lane of the same `Outlet` (group of lanes) can end the backoff.
+        /// Whether a success of another lane of the same `LaneGroup` (group of lanes) can end the backoff.
         var isShared: Bool { self != .replay && self != .asked && self != .silence && self != .paced }
         /// Whether a newer item ends the backoff.
         var yieldsToNews: Bool { self == .replay || self == .losses || self == .unclear }
@@ -102,8 +103,8 @@ final class Lane {
     /// The lane's index in the table, by which requests and the backoff heap refer to it.
     let slot: Int
     var phase = Phase.idle
-    /// The `Outlet.index` of the connections that the lane sends on, chosen each time the lane becomes ready.
-    var outlet: Int
+    /// The `LaneGroup.index` of the connections that the lane sends on, chosen each time the lane becomes ready.
+    var laneGroup: Int
     /// The producer that supplied the token (`PushItem.registrant` of the latest offer); 0 once APNs has accepted it.
     var registrant: UInt32 = 0
     /// Which queue of `ReadyLanes` the lane is in while its phase is `ready`.
@@ -126,7 +127,7 @@ final class Lane {
     var current: Current?
     private var waiting: SharedItem?
 
-    // Links of the `LaneList` that the lane is in, if any: the store's idle lanes or an outlet's failing lanes.
+    // Links of the `LaneList` that the lane is in, if any: the store's idle lanes or a lane group's failing lanes.
     unowned var previous: Lane?
     unowned var next: Lane?
     var idleSince: BootTime = .zero
@@ -134,7 +135,7 @@ final class Lane {
     init(key: Key, slot: Int) {
         self.key = key
         self.slot = slot
-        outlet = Outlet(key.destination).index
+        laneGroup = LaneGroup(key.destination).index
     }
 
     var destination: Destination { key.destination }

@@ -10,7 +10,7 @@ public struct SendID: RawRepresentable, Hashable, Sendable {
 }
 
 /// A group of an app's lanes that share one connection pool on a sending loop.
-public struct Outlet: Hashable, Sendable {
+public struct LaneGroup: Hashable, Sendable {
     /// Separates lanes by risk, so that bad tokens or stuck requests do not break the connections of other lanes.
     public enum Trust: UInt8, Sendable, CaseIterable {
         /// APNs has accepted a request for the token before.
@@ -32,7 +32,7 @@ public struct Outlet: Hashable, Sendable {
     /// Which class of lanes the group holds. Channels count as proven from the start.
     public var trust: Trust
 
-    /// Makes an outlet.
+    /// Makes a lane group.
     public init(app: UInt16, broadcast: Bool, trust: Trust = .proven) {
         self.app = app
         self.broadcast = broadcast

@@ -24,18 +24,18 @@ public struct LaneSettings: Hashable, Sendable {
     public var serverError: BackOff
     /// The backoff after a refusal that only an operator can fix.
     public var configuration: BackOff
-    /// While lanes that share a connection pool (an `Outlet`) back off after a 5xx, one of them retries early at this
-    /// interval. If it succeeds, the others retry too.
+    /// While lanes that share a connection pool (an `LaneGroup`) back off after a 5xx, one of them retries early at
+    /// this interval. If it succeeds, the others retry too.
     public var trialMilliseconds: Int64
-    /// The interval between early retries of one lane per `Outlet` (group of lanes) after a refusal, such as of the
+    /// The interval between early retries of one lane per `LaneGroup` (group of lanes) after a refusal, such as of the
     /// credentials or bundle ID. It is longer than `trialMilliseconds`, so as not to look like an attack.
     public var refusedTrialMilliseconds: Int64
-    /// How long an `Outlet` (group of lanes) must have had only failures for a success to count as the end of an
+    /// How long an `LaneGroup` (group of lanes) must have had only failures for a success to count as the end of an
     /// outage.
     public var problemMillisecondsMin: Int64
     /// The longest backoff after a 5xx for a lane that has a newer item to send.
     public var newsWaitMilliseconds: Int64
-    /// Whether tokens that APNs has not accepted yet use separate connections (`Outlet.Trust`).
+    /// Whether tokens that APNs has not accepted yet use separate connections (`LaneGroup.Trust`).
     public var provesTokens = false
     /// The provider to which all lanes of the table send.
     package var provider: PushProvider = .apns

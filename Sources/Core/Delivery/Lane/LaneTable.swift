@@ -8,9 +8,9 @@ internal import LiveActivity
 /// the order of their offers. A retry gives way to a newer item unless it is important, and an `end` overtakes
 /// everything of its key. An item that may have arrived is never sent to APNs with its alert again.
 ///
-/// A lane's backoff (its *rest*) grows with each consecutive refusal. While lanes of an `Outlet` (a group that shares
-/// connections) back off because the server fails or refuses everything, one of them is tried every few seconds, and
-/// its success wakes them all.
+/// A lane's backoff (its *rest*) grows with each consecutive refusal. While lanes of an `LaneGroup` (a group that
+/// shares connections) back off because the server fails or refuses everything, one of them is tried every few seconds,
+/// and its success wakes them all.
 ///
 /// After a lost response, a start or an ordinary notification is not sent to APNs again. Any other newest state is
 /// retried until APNs has responded, it has expired, or a newer one is there, because nothing else would send it. The
@@ -18,8 +18,8 @@ internal import LiveActivity
 ///
 /// ### Invariants
 /// - Every offered item gets exactly one final report, unless it is withdrawn. A recall gets none.
-/// - A ready lane is in the ready queues of its outlet, and a resting lane is in the store's heap. If its rest
-///   `isShared`, it is also among its outlet's failing lanes.
+/// - A ready lane is in the ready queues of its lane group, and a resting lane is in the store's heap. If its rest
+///   `isShared`, it is also among its lane group's failing lanes.
 /// - An idle lane stays in the store only if it `remembersProblem`.
 /// - The table has at most `lanesMax` lanes, and evicts only idle ones.
 /// - A `SendID` holds the lane's slot and a serial that is never reused, so a late result cannot affect another
@@ -28,7 +28,7 @@ internal import LiveActivity
 /// A build with assertions checks the last in `depart`, and the others in `passesAudit`.
 ///
 /// ### Use
-/// The shell offers items, calls `dispatch` for each outlet with as many requests as its pool has room for, hands
+/// The shell offers items, calls `dispatch` for each lane group with as many requests as its pool has room for, hands
 /// over every response and failure, and calls `tick` when `nextDeadline` passes; `takeSends` and `takeReports` say
 /// what is to be done. Items are chosen, and their timestamp and expiry checked, at dispatch and not before, so that
 /// whatever waits for a connection goes on conflating.
@@ -46,7 +46,7 @@ public final class LaneTable {
     let pacer: DevicePacer?
 
     private var store: LaneStore
-    private var outlets: OutletQueues
+    private var laneGroups: LaneGroupQueues
     private var delays: RetryDelays
     private let trust: TokenTrust
     /// Numbers the requests and the backoffs.
@@ -66,7 +66,7 @@ public final class LaneTable {
         settings.lanesMax = min(max(settings.lanesMax, 1), 1 << Int(Self.slotBits) - 1)
         self.settings = settings
         store = LaneStore(settings: settings)
-        outlets = OutletQueues(settings: settings)
+        laneGroups = LaneGroupQueues(settings: settings)
         delays = RetryDelays(settings: settings, seed: seed)
         trust = TokenTrust(isUsed: settings.provesTokens)
         pacer = settings.provider == .fcm ? DevicePacer() : nil
@@ -85,24 +85,28 @@ public final class LaneTable {
     /// The number of lanes in memory: those with work, and those that had a problem recently.
     public var count: Int { store.count }
 
-    /// Is told of each outlet that gets a ready lane.
-    var agenda: RouteAgenda { outlets.agenda }
+    /// Is told of each lane group that gets a ready lane.
+    var agenda: RouteAgenda { laneGroups.agenda }
 
-    /// How many lanes of an `Outlet` (group of lanes) are ready to send, and wait only for a connection or for budget.
-    public func readyCount(_ outlet: Outlet) -> Int { outlets.readyCount(outlet.index) }
+    /// How many lanes of an `LaneGroup` (group of lanes) are ready to send, and wait only for a connection or for
+    /// budget.
+    public func readyCount(_ laneGroup: LaneGroup) -> Int { laneGroups.readyCount(laneGroup.index) }
 
-    /// How many ready lanes of the `Outlet` (group of lanes) have an item for a small audience (not `PushItem.isBulk`).
-    func smallReadyCount(_ outlet: Outlet) -> Int { outlets.smallReadyCount(outlet.index) }
+    /// How many ready lanes of the `LaneGroup` (group of lanes) have an item for a small audience (not
+    /// `PushItem.isBulk`).
+    func smallReadyCount(_ laneGroup: LaneGroup) -> Int { laneGroups.smallReadyCount(laneGroup.index) }
 
-    /// How many ready lanes of the `Outlet` (group of lanes) wait with this priority.
-    func readyCount(_ outlet: Outlet, of rank: ReadyLanes.Rank) -> Int { outlets.readyCount(outlet.index, of: rank) }
+    /// How many ready lanes of the `LaneGroup` (group of lanes) wait with this priority.
+    func readyCount(_ laneGroup: LaneGroup, of rank: ReadyLanes.Rank) -> Int {
+        laneGroups.readyCount(laneGroup.index, of: rank)
+    }
 
-    /// The recent successes and refusals of an `Outlet` (group of lanes); nil or empty before its first request.
-    public func record(of outlet: Outlet) -> RefusalRecord? { outlets.record(of: outlet.index) }
+    /// The recent successes and refusals of an `LaneGroup` (group of lanes); nil or empty before its first request.
+    public func record(of laneGroup: LaneGroup) -> RefusalRecord? { laneGroups.record(of: laneGroup.index) }
 
     /// When to call `tick` next; nil if nothing is scheduled.
     public var nextDeadline: BootTime? {
-        let next: BootTime = min(store.nextDeadline, outlets.nextTrial)
+        let next: BootTime = min(store.nextDeadline, laneGroups.nextTrial)
         return next == .distantFuture ? nil : next
     }
 
@@ -111,15 +115,15 @@ public final class LaneTable {
     /// Counts an app among those that share `lanesMax`. Apps are numbered from 0 without gaps.
     func addApp(_ app: UInt16) { store.addApp(app) }
 
-    /// Gives the app's tokens of this environment an `Outlet` (group of lanes) and so connections of their own.
+    /// Gives the app's tokens of this environment an `LaneGroup` (group of lanes) and so connections of their own.
     func addOtherEnvironment(_ environment: Destination.Environment, app: UInt16) {
         store.addOtherEnvironment(environment, app: app)
     }
 
-    /// Drops the items of all ready lanes of the `Outlet` (group of lanes), and reports them as
+    /// Drops the items of all ready lanes of the `LaneGroup` (group of lanes), and reports them as
     /// `environmentUnavailable`.
-    func abandon(_ outlet: Outlet, now: Moment) {
-        while readyCount(outlet) > 0, let lane = nextReady(outlet.index) {
+    func abandon(_ laneGroup: LaneGroup, now: Moment) {
+        while readyCount(laneGroup) > 0, let lane = nextReady(laneGroup.index) {
             abandon(lane)
             finishRequest(lane, now)
         }
@@ -146,16 +150,16 @@ public final class LaneTable {
         countReports()
     }
 
-    /// Chooses up to `room` requests of an `Outlet` (group of lanes) for `takeSends`, in `ReadyLanes` order.
-    public func dispatch(_ outlet: Outlet, atMost room: Int, now: Moment) {
-        guard outlet.index < outlets.count else { return }
+    /// Chooses up to `room` requests of an `LaneGroup` (group of lanes) for `takeSends`, in `ReadyLanes` order.
+    public func dispatch(_ laneGroup: LaneGroup, atMost room: Int, now: Moment) {
+        guard laneGroup.index < laneGroups.count else { return }
         trust.advance(now)
         var left = room
-        let isPaused: Bool = !pausedApps.isEmpty && pausedApps.contains(outlet.app)
-        sends.reserveCapacity(sends.count + max(0, min(room, readyCount(outlet))))
-        while left > 0, let lane = nextReady(outlet.index) {
+        let isPaused: Bool = !pausedApps.isEmpty && pausedApps.contains(laneGroup.app)
+        sends.reserveCapacity(sends.count + max(0, min(room, readyCount(laneGroup))))
+        while left > 0, let lane = nextReady(laneGroup.index) {
             // The trust in the token or its producer may have changed since the lane became ready.
-            guard trust.outlet(of: lane) == outlet.index else {
+            guard trust.laneGroup(of: lane) == laneGroup.index else {
                 enqueue(lane, again: false)
                 continue
             }
@@ -184,8 +188,8 @@ public final class LaneTable {
     /// Handles the classified response to a request.
     public func answered(_ id: SendID, _ verdict: Verdict, now: Moment) {
         guard let lane = flying(id) else { return counters.ignored += 1 }
-        // Remember the lane's group (`Outlet`) now, because handling the response may move the lane to another.
-        let outlet = lane.outlet
+        // Remember the lane's group (`LaneGroup`) now, because handling the response may move the lane to another.
+        let laneGroup = lane.laneGroup
         lane.noteResponse()
         trust.learn(verdict, from: lane, now)
         switch verdict.reaction {
@@ -193,9 +197,9 @@ public final class LaneTable {
         case _ where lane.isWithdrawn: endWithdrawn(lane, verdict, now)
         case .accepted:
             conclude(lane, .accepted)
-            outlets.noteAccepted(lane, now: now)
-            if outlets.endFailures(outlet, now: now) {
-                while let failing = outlets.firstFailing(outlet) { goOnAfterRest(failing, now) }
+            laneGroups.noteAccepted(lane, now: now)
+            if laneGroups.endFailures(laneGroup, now: now) {
+                while let failing = laneGroups.firstFailing(laneGroup) { goOnAfterRest(failing, now) }
             }
         case .dropToken, .channelGone: dropDeadDestination(lane, verdict.response)
         case .fix, .channelLimit: refuse(lane, verdict.response, now)
@@ -208,7 +212,7 @@ public final class LaneTable {
     /// Handles a request that ended without a response: its lane retries, backs off or reports the item.
     public func failed(_ id: SendID, _ failure: SendFailure, now: Moment) {
         guard let lane = flying(id) else { return counters.ignored += 1 }
-        if failure == .silenced { lane.noteSilence(now, servedAt: outlets.acceptedAt(beside: lane)) }
+        if failure == .silenced { lane.noteSilence(now, servedAt: laneGroups.acceptedAt(beside: lane)) }
         switch failure {
         case _ where lane.isWithdrawn: goOnWithout(lane)
         case .unprocessed: sendAgain(lane, now)
@@ -242,8 +246,8 @@ public final class LaneTable {
     /// passes.
     public func tick(now: Moment) {
         while let lane = store.firstRested(now: now) { goOnAfterRest(lane, now) }
-        for outlet in outlets.failing {
-            if let lane = outlets.beginTrial(outlet, now: now) { goOnAfterRest(lane, now) }
+        for laneGroup in laneGroups.failing {
+            if let lane = laneGroups.beginTrial(laneGroup, now: now) { goOnAfterRest(lane, now) }
         }
         store.forgetIdle(now: now)
         countReports()
@@ -327,7 +331,7 @@ public final class LaneTable {
     }
 
     private func refuse(_ lane: Lane, _ response: ProviderResponse, _ now: Moment) {
-        outlets.noteRefused(lane, with: response, now: now)
+        laneGroups.noteRefused(lane, with: response, now: now)
         conclude(lane, .failed(status: response.status, reason: response.text))
     }
 
@@ -335,7 +339,7 @@ public final class LaneTable {
     /// at fault instead, so the item is retried if it is the newest.
     private func handleUnclearRefusal(_ lane: Lane, _ verdict: Verdict, _ now: Moment) {
         guard !lane.isSentOnce, !lane.hasWaiting else { return refuse(lane, verdict.response, now) }
-        outlets.noteRefused(lane, with: verdict.response, now: now)
+        laneGroups.noteRefused(lane, with: verdict.response, now: now)
         lane.current?.refusal = .failed(status: verdict.response.status, reason: verdict.response.text)
         deferCurrent(lane, verdict.response.text(now: now))
         sleep(lane, after: verdict, settings.serverError, now)
@@ -345,7 +349,7 @@ public final class LaneTable {
         guard verdict.retryable else { return refuse(lane, verdict.response, now) }
         guard let pace = delays.backOff(verdict.pace) else { return sendAgain(lane, now) }
         // Record a 429 here so that status shows it: the pool ignores it, and expired events never count as late.
-        if verdict.response.status == 429 { outlets.noteRefused(lane, with: verdict.response, now: now) }
+        if verdict.response.status == 429 { laneGroups.noteRefused(lane, with: verdict.response, now: now) }
         deferCurrent(lane, verdict.response.text(now: now))
         sleep(lane, after: verdict, pace, now)
     }
@@ -414,7 +418,7 @@ public final class LaneTable {
         serial += 1
         lane.phase = .resting(delay.rest)
         store.beginRest(lane, until: now.boot + delay.milliseconds, order: serial)
-        if delay.rest.isShared { outlets.addFailing(lane, now: now) }
+        if delay.rest.isShared { laneGroups.addFailing(lane, now: now) }
     }
 
     /// Handles a new item in the lane, which may end or shorten its backoff, or move it to an urgent queue.
@@ -433,20 +437,22 @@ public final class LaneTable {
             serial += 1
             store.beginRest(lane, until: latest, order: serial)
         case .ready where lane.readyPosition.rank == .plain && lane.rank == .urgent:
-            outlets.removeReady(lane)
+            laneGroups.removeReady(lane)
             enqueue(lane, again: false)
         case .ready, .flying, .resting: break
         }
     }
 
-    private func enqueue(_ lane: Lane, again: Bool) { outlets.enqueue(lane, at: trust.outlet(of: lane), again: again) }
+    private func enqueue(_ lane: Lane, again: Bool) {
+        laneGroups.enqueue(lane, at: trust.laneGroup(of: lane), again: again)
+    }
 
-    private func nextReady(_ outlet: Int) -> Lane? { outlets.dequeue(outlet).flatMap { store.slots[Int($0)] } }
+    private func nextReady(_ laneGroup: Int) -> Lane? { laneGroups.dequeue(laneGroup).flatMap { store.slots[Int($0)] } }
 
-    /// Removes a resting lane from the heap and its outlet's failing lanes. The caller sets its next phase.
+    /// Removes a resting lane from the heap and its lane group's failing lanes. The caller sets its next phase.
     private func endRest(_ lane: Lane) {
         store.endRest(lane)
-        if lane.rest?.isShared == true { outlets.removeFailing(lane) }
+        if lane.rest?.isShared == true { laneGroups.removeFailing(lane) }
     }
 
     private func goOnAfterRest(_ lane: Lane, _ now: Moment) {
@@ -482,10 +488,10 @@ public final class LaneTable {
         audit.finalReports += reports.count { if case .deferred = $0.outcome { false } else { true } }
         audit.callsToSkip -= 1
         guard audit.callsToSkip < 0 else { return true }
-        audit.callsToSkip = store.slots.count + outlets.count
+        audit.callsToSkip = store.slots.count + laneGroups.count
         let lanes: [Lane] = store.slots.compactMap(\.self)
         store.assertPlaces(of: lanes)
-        outlets.assertPlaces(of: lanes)
+        laneGroups.assertPlaces(of: lanes)
         let held: Int = lanes.reduce(0) { $0 + $1.unreportedCount }
         return counters.offered == audit.finalReports + counters.withdrawn + held
     }

@@ -1,7 +1,7 @@
 import CarillonPrimitives
 
-/// The queues in which the lanes of one `Outlet` (a group that shares connections) wait to send. Each lane is stored as
-/// its `Lane.slot`.
+/// The queues in which the lanes of one `LaneGroup` (a group that shares connections) wait to send. Each lane is stored
+/// as its `Lane.slot`.
 ///
 /// A large audience becomes ready all at once and takes seconds to serve, or far longer under a low budget. So each
 /// `Rank` has two queues, one for large audiences and one for the rest. The queues take turns so that none starves. A

@@ -1,7 +1,7 @@
 import CarillonPrimitives
 
 /// Tracks which tokens APNs has accepted and which producers (registrants) supply bad ones, to choose each lane's
-/// `Outlet` (the group whose connections it uses).
+/// `LaneGroup` (the group whose connections it uses).
 ///
 /// APNs closes a connection after some tens of bad tokens, and treats frequent reconnecting as an attack. So a token
 /// uses separate connections until APNs has accepted it, and new tokens from producers with many bad ones use a third
@@ -52,24 +52,25 @@ final class TokenTrust {
 
     func advance(_ now: Moment) { self.now = max(self.now, now.boot) }
 
-    /// The `Outlet.index` of the group whose connections the lane should use, by the trust in its token and requests.
-    func outlet(of lane: Lane) -> Int {
+    /// The `LaneGroup.index` of the group whose connections the lane should use, by the trust in its token and
+    /// requests.
+    func laneGroup(of lane: Lane) -> Int {
         if lane.key.isInOtherEnvironment {
-            return Outlet(app: lane.destination.app, broadcast: false, trust: .otherEnvironment).index
+            return LaneGroup(app: lane.destination.app, broadcast: false, trust: .otherEnvironment).index
         }
         // A connection that stops responding hits all its lanes, but a lane that is hit repeatedly may be the cause.
         if lane.silences > 1 {
             let isChannel = lane.destination.kind == .channel
-            return Outlet(app: lane.destination.app, broadcast: isChannel, trust: .stuck).index
+            return LaneGroup(app: lane.destination.app, broadcast: isChannel, trust: .stuck).index
         }
         guard isUsed, lane.registrant != 0, lane.destination.kind != .channel else {
-            return Outlet(lane.destination).index
+            return LaneGroup(lane.destination).index
         }
         let trust = level(of: lane)
-        return Outlet(app: lane.destination.app, broadcast: false, trust: trust).index
+        return LaneGroup(app: lane.destination.app, broadcast: false, trust: trust).index
     }
 
-    private func level(of lane: Lane) -> Outlet.Trust {
+    private func level(of lane: Lane) -> LaneGroup.Trust {
         let proven = lane.destination.kind == .token ? provenUpdateTokens : provenDeviceTokens
         if proven.contains(lane.key.mark) { return .proven }
         return registrants[lane.registrant].map { now < $0.distrustedUntil } ?? false ? .doubtful : .new

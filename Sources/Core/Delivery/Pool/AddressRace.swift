@@ -62,7 +62,7 @@ public struct AddressRace<Address: Hashable & Sendable>: Sendable {
     }
 
     /// Notes that the address has responded and the handshake is in progress.
-    public mutating func heard(_ address: Address) {
+    public mutating func noteReceived(_ address: Address) {
         for at in running.indices where running[at].address == address { running[at].isHeard = true }
     }
 

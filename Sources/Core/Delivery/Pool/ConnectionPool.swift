@@ -28,8 +28,8 @@ internal import CarillonRandomness
 ///
 /// ### Use
 /// Call `need` with the number of waiting requests, then `choose` and `requestStarted` for each request. A request ends
-/// with one `requestFinished`, or with its connection's `closed`. Call `heard` whenever bytes arrive, and `tick` when
-/// `nextDeadline` passes. Inputs about unknown connections are counted and ignored.
+/// with one `requestFinished`, or with its connection's `closed`. Call `noteReceived` whenever bytes arrive, and `tick`
+/// when `nextDeadline` passes. Inputs about unknown connections are counted and ignored.
 public final class ConnectionPool {
     /// The settings, clamped to their valid ranges.
     public let settings: PoolSettings
@@ -204,10 +204,10 @@ public final class ConnectionPool {
         connections[at].inUse -= 1
         switch end {
         case .answered(let verdict):
-            connections[at].heard(now)
+            connections[at].noteReceived(now)
             consider(verdict, at, now)
         case .reset:
-            connections[at].heard(now)
+            connections[at].noteReceived(now)
             blame(at, .resets, nil, now)
         case .timedOut: blame(at, .late, nil, now)
         case .cutOff: connections[at].health.end(now, settings)
@@ -222,7 +222,7 @@ public final class ConnectionPool {
     public func opened(_ id: ConnectionID, limit: Int?, now: Moment) {
         unpark()
         guard let at = connections.find(id), connections[at].isConnecting else { return counters.ignored += 1 }
-        connections[at].heard(now)
+        connections[at].noteReceived(now)
         connections[at].phase = .open
         pacer.noteOpened()
         outage.noteOpened()
@@ -234,21 +234,21 @@ public final class ConnectionPool {
     public func peerLimit(_ id: ConnectionID, _ limit: Int, now: Moment) {
         unpark()
         guard let at = connections.find(id) else { return counters.ignored += 1 }
-        connections[at].heard(now)
+        connections[at].noteReceived(now)
         connections[at].setLimit(limit, now)
         grow(now)
     }
 
     /// Notes that bytes arrived on the connection, which shows that it is alive.
-    public func heard(_ id: ConnectionID, now: Moment) {
+    public func noteReceived(_ id: ConnectionID, now: Moment) {
         unpark()
         guard let at = connections.find(id) else { return counters.ignored += 1 }
-        connections[at].heard(now)
+        connections[at].noteReceived(now)
     }
 
     /// The response to a PING came in.
     public func pong(_ id: ConnectionID, now: Moment) {
-        heard(id, now: now)
+        noteReceived(id, now: now)
         outage.noteAlive()
     }
 
@@ -259,7 +259,7 @@ public final class ConnectionPool {
     public func goAway(_ id: ConnectionID, reason: Reason?, calm: Bool = false, now: Moment) {
         unpark()
         guard let at = connections.find(id), connections[at].phase != .closing else { return counters.ignored += 1 }
-        connections[at].heard(now)
+        connections[at].noteReceived(now)
         guard connections[at].isLive else { return counters.ignored += 1 }
         counters.goAways += 1
         if calm || !connections[at].isProven { noteFailure(now, isReached: true) } else { refundOpening(at, now) }

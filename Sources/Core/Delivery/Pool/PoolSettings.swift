@@ -119,7 +119,7 @@ public struct PoolSettings: Hashable, Sendable {
 
 extension PoolSettings {
     /// Adapts settings meant for `proven` lanes to the pool for `trust`, which keeps fewer connections.
-    mutating func narrow(for trust: Outlet.Trust) {
+    mutating func narrow(for trust: LaneGroup.Trust) {
         if trust != .proven { connectionsMin = 0 }
         // APNs closes a connection after some tens of bad tokens. Reconnect slowly, so as not to look like an attack.
         if trust == .doubtful {

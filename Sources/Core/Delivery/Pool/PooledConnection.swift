@@ -101,7 +101,7 @@ struct PooledConnection: Sendable {
 
     // MARK: Signs of life
 
-    mutating func heard(_ now: Moment) {
+    mutating func noteReceived(_ now: Moment) {
         heardAt = max(heardAt, now.boot)
         pingedAt = nil
         isQuiet = false

@@ -29,7 +29,7 @@ public struct ProviderResponse: Hashable, Sendable {
     /// Apple's reason, or `HTTP <status>` when none came.
     public var text: String { reason?.text ?? "HTTP \(status)" }
 
-    /// `text`, followed by the time until which a `retry-after` is honoured, so that operators see why nothing is sent.
+    /// `text`, followed by the time until which a `retry-after` is honored, so that operators see why nothing is sent.
     public func text(now: Moment) -> String {
         guard let asked = waitMilliseconds, asked > 0 else { return text }
         let end = now.wall + asked

@@ -1,7 +1,7 @@
 /// Decides how to react to a response of APNs, by the table of Docs/APNs.md 3.4: first by reason, and by status where
 /// the reason is missing or unknown.
 public enum ResponseClassifier {
-    /// The longest `retry-after` that is honoured: an hour. APNs may block a sender that comes back too early; the
+    /// The longest `retry-after` that is honored: an hour. APNs may block a sender that comes back too early; the
     /// bound only keeps an absurd value from silencing a destination for good.
     public static let retryAfterMillisecondsMax: Int64 = 3_600_000
 

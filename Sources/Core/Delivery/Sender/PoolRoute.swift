@@ -9,9 +9,9 @@ public final class PoolRoute {
     /// Whether the route leads to a host that the app uses only for broadcasts.
     public let isBroadcastHost: Bool
     /// The class of lanes that this route serves, such as those with proven tokens or with new ones.
-    public let trust: Outlet.Trust
+    public let trust: LaneGroup.Trust
     /// The groups of lanes whose requests use this route's pool.
-    public let outlets: [Outlet]
+    public let laneGroups: [LaneGroup]
     /// The connections. The shell reports their events to the pool directly, except that finished requests and closed
     /// connections go through `Sender`.
     public let pool: ConnectionPool
@@ -19,7 +19,7 @@ public final class PoolRoute {
     var window: BulkWindow
     /// When APNs last accepted a request.
     var acceptedAt = BootTime.distantPast
-    /// Selects which of `outlets` is served first. It advances with every dispatch, so that they take turns.
+    /// Selects which of `laneGroups` is served first. It advances with every dispatch, so that they take turns.
     var turn = 0
     /// When to ask the budget again; nil unless lanes wait for it.
     var budgetRetryAt: BootTime?
@@ -53,14 +53,14 @@ public final class PoolRoute {
     var bulkRoom: Int { min(pool.bulkRoom, window.room) }
 
     init(
-        _ outlets: [Outlet], isBroadcastHost: Bool, settings: PoolSettings, delay: ResponseDelay, seed: UInt64,
+        _ laneGroups: [LaneGroup], isBroadcastHost: Bool, settings: PoolSettings, delay: ResponseDelay, seed: UInt64,
         now: Moment
     ) {
         window = BulkWindow(floor: settings.bulkWindowMin, delay: delay)
-        self.outlets = outlets
+        self.laneGroups = laneGroups
         self.isBroadcastHost = isBroadcastHost
-        app = outlets[0].app
-        trust = outlets[0].trust
+        app = laneGroups[0].app
+        trust = laneGroups[0].trust
         if trust == .otherEnvironment { watch = EnvironmentWatch() }
         var settings = settings
         settings.narrow(for: trust)

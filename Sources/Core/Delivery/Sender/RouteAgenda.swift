@@ -12,17 +12,17 @@ final class RouteAgenda {
     /// The parked routes that have a deadline.
     private var deadlines = SlotHeap<BootTime>()
     private var positions: [Int32] = []
-    /// The route of each `Outlet.index`.
-    private var routesByOutlet: [Int?] = []
+    /// The route of each `LaneGroup.index`.
+    private var routesByLaneGroup: [Int?] = []
 
     /// The earliest deadline of a parked route.
     var nextDeadline: BootTime? { deadlines.first?.key }
 
     /// Adds the next route, which begins active.
-    func addRoute(for outlets: [Outlet]) {
-        for outlet in outlets {
-            while routesByOutlet.count <= outlet.index { routesByOutlet.append(nil) }
-            routesByOutlet[outlet.index] = positions.count
+    func addRoute(for laneGroups: [LaneGroup]) {
+        for laneGroup in laneGroups {
+            while routesByLaneGroup.count <= laneGroup.index { routesByLaneGroup.append(nil) }
+            routesByLaneGroup[laneGroup.index] = positions.count
         }
         active.insert(positions.count)
         positions.append(HeapPosition.nowhere)
@@ -33,8 +33,8 @@ final class RouteAgenda {
         active.insert(route)
     }
 
-    func activate(outlet: Int) {
-        if outlet < routesByOutlet.count, let route = routesByOutlet[outlet] { activate(route) }
+    func activate(laneGroup: Int) {
+        if laneGroup < routesByLaneGroup.count, let route = routesByLaneGroup[laneGroup] { activate(route) }
     }
 
     func activateDue(now: BootTime) {

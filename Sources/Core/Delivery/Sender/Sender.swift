@@ -10,7 +10,7 @@ internal import LiveActivity
 /// - Every `request` effect has an entry in `flights` until `answered` or `failed` is called for it. The first such
 ///   call informs both the lane and the pool, and any later one is ignored.
 /// - A timeout only emits `cancel`. The request still occupies its lane and its stream until the shell reports its end.
-/// - Routes are only appended, and each `Outlet` (group of lanes) belongs to one `PoolRoute` (its connection pool).
+/// - Routes are only appended, and each `LaneGroup` (group of lanes) belongs to one `PoolRoute` (its connection pool).
 /// - A turn visits only the active routes of the `RouteAgenda`. The others have no ready lane and no effect.
 ///
 /// ### Use
@@ -66,7 +66,7 @@ public final class Sender {
     }
 
     /// Adds an app's routes, and returns their indices. One is for channels and proven tokens, and connects at once.
-    /// The others are for the lanes whose `Outlet.Trust` is `new`, `doubtful` or `stuck`, and connect on demand. If
+    /// The others are for the lanes whose `LaneGroup.Trust` is `new`, `doubtful` or `stuck`, and connect on demand. If
     /// `broadcastsApart`, broadcasts have a host of their own and so routes of their own.
     @discardableResult
     public func addApp(_ app: UInt16, pool: PoolSettings, broadcastsApart: Bool, now: Moment) -> Range<Int> {
@@ -74,18 +74,20 @@ public final class Sender {
         let first = routes.count
         // Starts for new tokens and updates for proven ones have separate routes, but delay each other.
         let tokenDelay = ResponseDelay()
-        func add(_ trust: Outlet.Trust, broadcast kinds: [Bool]) {
-            let outlets = kinds.map { Outlet(app: app, broadcast: $0, trust: trust) }
-            agenda.addRoute(for: outlets)
+        func add(_ trust: LaneGroup.Trust, broadcast kinds: [Bool]) {
+            let laneGroups = kinds.map { LaneGroup(app: app, broadcast: $0, trust: trust) }
+            agenda.addRoute(for: laneGroups)
             let isBroadcastHost: Bool = kinds == [true]
             routes.append(
                 PoolRoute(
-                    outlets, isBroadcastHost: isBroadcastHost, settings: pool,
+                    laneGroups, isBroadcastHost: isBroadcastHost, settings: pool,
                     delay: isBroadcastHost ? ResponseDelay() : tokenDelay, seed: random.next(), now: now))
         }
         let hosts = broadcastsApart ? [[false], [true]] : [[false, true]]
         for kinds in hosts { add(.proven, broadcast: kinds) }
-        for trust in [Outlet.Trust.new, .doubtful] where lanes.settings.provesTokens { add(trust, broadcast: [false]) }
+        for trust in [LaneGroup.Trust.new, .doubtful] where lanes.settings.provesTokens {
+            add(trust, broadcast: [false])
+        }
         for kinds in hosts { add(.stuck, broadcast: kinds) }
         for route in routes[first...] {
             route.siblings = first..<routes.count
@@ -100,10 +102,10 @@ public final class Sender {
         _ environment: Destination.Environment, app: UInt16, pool: PoolSettings, now: Moment
     ) -> PoolRoute {
         lanes.addOtherEnvironment(environment, app: app)
-        let outlet = Outlet(app: app, broadcast: false, trust: .otherEnvironment)
+        let laneGroup = LaneGroup(app: app, broadcast: false, trust: .otherEnvironment)
         let route = PoolRoute(
-            [outlet], isBroadcastHost: false, settings: pool, delay: ResponseDelay(), seed: random.next(), now: now)
-        agenda.addRoute(for: [outlet])
+            [laneGroup], isBroadcastHost: false, settings: pool, delay: ResponseDelay(), seed: random.next(), now: now)
+        agenda.addRoute(for: [laneGroup])
         routes.append(route)
         return route
     }
@@ -178,19 +180,19 @@ public final class Sender {
 
     /// How many lanes wait for a connection of the route.
     public func waiting(for route: PoolRoute) -> Int {
-        route.outlets.reduce(0) { $0 + lanes.readyCount($1) }
+        route.laneGroups.reduce(0) { $0 + lanes.readyCount($1) }
     }
 
     /// Whether `dispatch` would make a request on the route, or ask its pool for a connection.
     public func canDispatch(_ route: PoolRoute) -> Bool {
         route.budgetRetryAt == nil && waiting(for: route) > 0
-            && (!route.knowsOfNeed || route.outlets.contains { room(for: $0, of: route) > 0 })
+            && (!route.knowsOfNeed || route.laneGroups.contains { room(for: $0, of: route) > 0 })
     }
 
-    /// How many ready lanes of the `Outlet` (group of lanes) can send now, given the route's streams and window.
-    private func room(for outlet: Outlet, of route: PoolRoute) -> Int {
-        let ready: Int = lanes.readyCount(outlet)
-        return ready == 0 ? 0 : min(ready, route.pool.room, route.bulkRoom + lanes.smallReadyCount(outlet))
+    /// How many ready lanes of the `LaneGroup` (group of lanes) can send now, given the route's streams and window.
+    private func room(for laneGroup: LaneGroup, of route: PoolRoute) -> Int {
+        let ready: Int = lanes.readyCount(laneGroup)
+        return ready == 0 ? 0 : min(ready, route.pool.room, route.bulkRoom + lanes.smallReadyCount(laneGroup))
     }
 
     /// Whether APNs is reachable, judged by the pools for channels and proven tokens. The others connect only on
@@ -237,7 +239,7 @@ public final class Sender {
             guard route.watch?.deadline ?? .distantFuture <= now.boot else { continue }
             route.watch?.noteFailure(route.pool.problem?.reason ?? "APNs does not respond", now: now.boot)
             route.watch?.record(isWaiting: false, now: now.boot)
-            lanes.abandon(route.outlets[0], now: now)
+            lanes.abandon(route.laneGroups[0], now: now)
         }
         while let (id, flight) = flights.expire(departedBy: now.boot - timeoutMilliseconds) {
             effects.append(.cancel(id, flight.link))
@@ -254,7 +256,7 @@ public final class Sender {
 
     // MARK: Requests
 
-    /// Makes a batch of requests for each `Outlet` (group of lanes), as far as the pools and the budget allow.
+    /// Makes a batch of requests for each `LaneGroup` (group of lanes), as far as the pools and the budget allow.
     /// `prepare` is called with the index of each route for which lanes wait, and returns nil if the route has no
     /// provider token to send with.
     public func dispatch(now: Moment, prepare: (Int) -> Departure?) {
@@ -277,9 +279,9 @@ public final class Sender {
             }
             route.pool.wake(now: now)
             route.turn += 1
-            for offset in route.outlets.indices where route.pool.room > 0 {
-                let outlet = route.outlets[(route.turn + offset) % route.outlets.count]
-                chooseRequests(outlet, of: route, room: min(batchSize, room(for: outlet, of: route)), now)
+            for offset in route.laneGroups.indices where route.pool.room > 0 {
+                let laneGroup = route.laneGroups[(route.turn + offset) % route.laneGroups.count]
+                chooseRequests(laneGroup, of: route, room: min(batchSize, room(for: laneGroup, of: route)), now)
                 sendChosen(on: index, departure, now)
             }
             route.need(waiting: streamsNeeded(by: route, now), now: now)
@@ -306,22 +308,22 @@ public final class Sender {
         return min(waiting, max(1, Int(usage.limitPerSecond)))
     }
 
-    /// Asks the budget for up to `room` requests, lets the lanes of `outlet` choose as many as it grants, and refunds
-    /// what they do not use.
-    private func chooseRequests(_ outlet: Outlet, of route: PoolRoute, room: Int, _ now: Moment) {
-        let ready = lanes.readyCount(outlet)
+    /// Asks the budget for up to `room` requests, lets the lanes of `laneGroup` choose as many as it grants, and
+    /// refunds what they do not use.
+    private func chooseRequests(_ laneGroup: LaneGroup, of route: PoolRoute, room: Int, _ now: Moment) {
+        let ready = lanes.readyCount(laneGroup)
         let boot = now.boot
         guard room > 0 else { return }
-        guard let budget else { return lanes.dispatch(outlet, atMost: room, now: now) }
+        guard let budget else { return lanes.dispatch(laneGroup, atMost: room, now: now) }
         let claim = BudgetClaims.Claim(
-            claimant: loopNumber << 32 | outlet.index, wanted: min(ready, room), waiting: ready,
-            urgent: lanes.readyCount(outlet, of: .urgent), starts: lanes.readyCount(outlet, of: .start))
-        let grant = budget.withBudget { $0[outlet.app, boot].charge(claim, now: boot) }
+            claimant: loopNumber << 32 | laneGroup.index, wanted: min(ready, room), waiting: ready,
+            urgent: lanes.readyCount(laneGroup, of: .urgent), starts: lanes.readyCount(laneGroup, of: .start))
+        let grant = budget.withBudget { $0[laneGroup.app, boot].charge(claim, now: boot) }
         let sentBefore = lanes.counters.sent
-        lanes.dispatch(outlet, atMost: grant.count, now: now)
+        lanes.dispatch(laneGroup, atMost: grant.count, now: now)
         let unused = grant.count - (lanes.counters.sent - sentBefore)
-        if unused > 0 || grant.retryAt != nil && lanes.readyCount(outlet) == 0 {
-            budget.withBudget { $0[outlet.app, boot].refund(unused, from: claim.claimant) }
+        if unused > 0 || grant.retryAt != nil && lanes.readyCount(laneGroup) == 0 {
+            budget.withBudget { $0[laneGroup.app, boot].refund(unused, from: claim.claimant) }
         } else if let retryAt = grant.retryAt {
             route.budgetRetryAt = min(route.budgetRetryAt ?? .distantFuture, retryAt)
         }

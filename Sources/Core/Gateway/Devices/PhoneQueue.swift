@@ -3,7 +3,7 @@ import Wire
 
 /// Gathers the requests of phones that need other nodes or the disk, so that they share frames, turns and flushes.
 ///
-/// Requests wait beyond their turn only under a steady load that does not slow down for it (see `Gathering`).
+/// Requests wait beyond their turn only under a steady load that does not slow down for it (see `Batching`).
 struct PhoneQueue {
     struct Entry {
         let request: ProducerMessage
@@ -19,20 +19,20 @@ struct PhoneQueue {
 
     private var entries: [Entry] = []
     private var hasToken: Bool = false
-    private var gathering: Gathering
+    private var batching: Batching
     /// When requests are due if no update token is among them. They may wait two and a half times as long, because no
     /// push depends on them at once.
     private var othersDueAt: BootTime = .zero
 
     init(gatherMilliseconds: Int64) {
         let window: Int64 = min(Self.tokenMillisecondsMax, 10 * gatherMilliseconds)
-        gathering = Gathering(milliseconds: window, measureMilliseconds: 10 * window)
+        batching = Batching(milliseconds: window, measureMilliseconds: 10 * window)
     }
 
     var count: Int { entries.count }
     var isFull: Bool { entries.count >= Self.countMax }
     /// When the requests are due; nil if there are none.
-    var deadline: BootTime? { entries.isEmpty ? nil : hasToken ? max(.zero, gathering.until) : othersDueAt }
+    var deadline: BootTime? { entries.isEmpty ? nil : hasToken ? max(.zero, batching.until) : othersDueAt }
 
     mutating func add(_ entry: Entry, isToken: Bool) {
         entries.append(entry)
@@ -41,8 +41,8 @@ struct PhoneQueue {
 
     /// Removes and returns all requests in their order of arrival, whether they are due or not.
     mutating func takeAll(now: BootTime) -> [Entry] {
-        gathering.took(entries.count, isAll: true, now: now)
-        othersDueAt = now + (max(now, gathering.until) - now) * 5 / 2
+        batching.took(entries.count, isAll: true, now: now)
+        othersDueAt = now + (max(now, batching.until) - now) * 5 / 2
         defer {
             entries = []
             hasToken = false

@@ -67,18 +67,18 @@ struct ForwardTable {
         line.append((now + RequestTable.timeoutMilliseconds, origin))
     }
 
-    /// Whether a request for `owner` can go via `neighbour` without overtaking earlier requests on another route.
-    func keepsOrder(of shard: UInt16?, for owner: NodeID, by neighbour: NodeID) -> Bool {
+    /// Whether a request for `owner` can go via `neighbor` without overtaking earlier requests on another route.
+    func keepsOrder(of shard: UInt16?, for owner: NodeID, by neighbor: NodeID) -> Bool {
         guard let shard else { return true }
-        if let detour = detours[shard] { return detour.node == neighbour }
-        return owner == neighbour || !counts.keys.contains { $0.node == owner }
+        if let detour = detours[shard] { return detour.node == neighbor }
+        return owner == neighbor || !counts.keys.contains { $0.node == owner }
     }
 
-    /// Whether a request for `owner` can go via `neighbour` without overtaking earlier requests for its `shard` or its
+    /// Whether a request for `owner` can go via `neighbor` without overtaking earlier requests for its `shard` or its
     /// `secondShard`.
-    func keepsOrder(of request: OutgoingRequest, for owner: NodeID, by neighbour: NodeID) -> Bool {
-        keepsOrder(of: request.shard, for: owner, by: neighbour)
-            && keepsOrder(of: request.secondShard, for: owner, by: neighbour)
+    func keepsOrder(of request: OutgoingRequest, for owner: NodeID, by neighbor: NodeID) -> Bool {
+        keepsOrder(of: request.shard, for: owner, by: neighbor)
+            && keepsOrder(of: request.secondShard, for: owner, by: neighbor)
     }
 
     /// Whether requests for this shard were sent through a relaying node and still wait for a response.

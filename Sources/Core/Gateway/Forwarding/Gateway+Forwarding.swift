@@ -25,22 +25,22 @@ extension Gateway {
         guard forwards.hasRoom(for: call.user) else {
             return refuse(request, call, Fault(.overloaded, "Too many forwarded requests are in flight"))
         }
-        guard let neighbour = neighbour(towards: member, for: request, call, core, now: now) else {
+        guard let neighbor = neighbor(towards: member, for: request, call, core, now: now) else {
             return refuse(request, call, core.unserved("the shard's owner is not connected", now: now))
         }
-        handOn(request, call, by: neighbour, isDetour: neighbour.id != member.id, core, now: now)
+        handOn(request, call, by: neighbor, isDetour: neighbor.id != member.id, core, now: now)
     }
 
     /// Sends a request to the next hop, which answers it or, if `isDetour`, relays it to the node that does.
     @inline(never)
     mutating func handOn(
-        _ request: OutgoingRequest, _ call: Call, by neighbour: Member, isDetour: Bool, _ core: NodeCore, now: Moment
+        _ request: OutgoingRequest, _ call: Call, by neighbor: Member, isDetour: Bool, _ core: NodeCore, now: Moment
     ) {
         let origin = remember(request.sequence, kind: request.kind, call: call, receipts: request.receipts)
         counters.forwards += 1
         if isDetour { counters.detours += 1 }
         forwards.add(
-            origin, of: call.user, to: neighbour, shard: request.shard, secondShard: request.secondShard,
+            origin, of: call.user, to: neighbor, shard: request.shard, secondShard: request.secondShard,
             isDetour: isDetour, now: now.boot)
         var forward = Forward(
             request: origin, hops: isDetour ? Call.detour : call.isOnDetour ? 1 : call.hops, user: call.user,
@@ -49,7 +49,7 @@ extension Gateway {
         // A move does not make this node give up a request on a detour. The relay records its own index.
         forward.routedAtIndex = isDetour ? nil : core.stateIndex
         forward.heldMilliseconds = call.since.map { UInt16(clamping: now.boot - $0) } ?? 0
-        effects.append(.send(.forward(forward), to: neighbour))
+        effects.append(.send(.forward(forward), to: neighbor))
     }
 
     @inline(never)
@@ -327,15 +327,15 @@ extension Gateway {
     private static let turnMilliseconds: Int64 = 10_000
 
     /// The next hop towards `member`: the member itself or a relay; nil if no route is usable now.
-    func neighbour(
+    func neighbor(
         towards member: Member, for request: OutgoingRequest, _ call: Call, _ core: NodeCore, now: Moment
     ) -> Member? {
-        var neighbour = member
+        var neighbor = member
         if gaps.contains(member.name, now: now.boot) {
             guard !call.isOnDetour, let third = third(besides: member.id, core, now: now) else { return nil }
-            neighbour = third
+            neighbor = third
         }
-        return forwards.keepsOrder(of: request, for: member.id, by: neighbour.id) ? neighbour : nil
+        return forwards.keepsOrder(of: request, for: member.id, by: neighbor.id) ? neighbor : nil
     }
 
     /// Returns `way`, or a refusal if it is `here` while this node's earlier requests for the shard are still being

@@ -9,14 +9,14 @@ package struct MeshGaps {
 
     /// When each member was first seen disconnected, by name.
     private var since: [String: BootTime] = [:]
-    private var lookAt = BootTime.distantPast
+    private var pollAt = BootTime.distantPast
 
     /// Whether it is time to check again which members are connected.
-    package func isDue(now: BootTime) -> Bool { now >= lookAt }
+    package func isDue(now: BootTime) -> Bool { now >= pollAt }
 
     /// Records which live members are disconnected now, by name. All others count as connected.
     package mutating func look(_ names: [String], now: BootTime) {
-        lookAt = now + Self.everyMilliseconds
+        pollAt = now + Self.everyMilliseconds
         since = Dictionary(names.map { ($0, since[$0] ?? now) }, uniquingKeysWith: min)
     }
 

@@ -8,7 +8,7 @@ struct MovedEvents {
     /// The most `status` queries in one round of polling, so that they leave room for the requests of producers.
     private static let questionsMax = 256
     /// The time between two rounds, and the first delay between two queries about an event, in milliseconds.
-    private static let lookMilliseconds: Int64 = 250
+    private static let pollMilliseconds: Int64 = 250
     /// The longest delay between two queries about one event. The delay doubles after each query until it gets here.
     private static let pauseMillisecondsMax: Int64 = 16_000
     /// How long an event is polled. One without a subscriber, or scheduled far ahead, may stay unsettled for hours.
@@ -24,7 +24,7 @@ struct MovedEvents {
         fileprivate(set) var askedAtMilliseconds: WallTime = .zero
         fileprivate var isAsked = false
         fileprivate var dueAt = BootTime.distantPast
-        fileprivate var pause = MovedEvents.lookMilliseconds
+        fileprivate var pause = MovedEvents.pollMilliseconds
         /// When polling for this event stops: `followMilliseconds` after its first query.
         fileprivate var endsAt = BootTime.distantFuture
     }
@@ -32,7 +32,7 @@ struct MovedEvents {
     private var events: [UInt64: Event] = [:]
     private var countsByProducer: [String: Int] = [:]
     private var last: UInt64 = 0
-    private var lookAt = BootTime.distantPast
+    private var pollAt = BootTime.distantPast
     /// How many queries wait for their responses.
     private(set) var askedCount = 0
 
@@ -50,8 +50,8 @@ struct MovedEvents {
     /// Returns the events whose status to query now, and marks them as asked. New ones come first, because a busy key
     /// soon forgets an event, and then the longest overdue. The caller must call `answered` for each.
     mutating func takeDue(now: BootTime, wallMilliseconds: WallTime) -> [(number: UInt64, event: Event)] {
-        guard !events.isEmpty, now >= lookAt else { return [] }
-        lookAt = now + Self.lookMilliseconds
+        guard !events.isEmpty, now >= pollAt else { return [] }
+        pollAt = now + Self.pollMilliseconds
         let due = events.filter { !$0.value.isAsked && $0.value.dueAt <= now }
             .sorted { ($0.value.dueAt, $0.key) < ($1.value.dueAt, $1.key) }
         return due.prefix(Self.questionsMax).map { number, event in

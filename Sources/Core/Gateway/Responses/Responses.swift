@@ -64,7 +64,7 @@ extension GatewayMessage {
     }
 
     /// The ack of an event that went to both a channel and an activity.
-    private static func jointAck(_ channel: Acknowledgement, and activity: Acknowledgement, _ sequence: Int64) -> Self {
+    private static func jointAck(_ channel: Acknowledgment, and activity: Acknowledgment, _ sequence: Int64) -> Self {
         var ack = Ack(channel, sequence: sequence)
         ack.activity = Ack.Half(
             instance: activity.instance, epoch: Int64(clamping: activity.version.epoch),
@@ -117,7 +117,7 @@ extension GatewayMessage {
 }
 
 extension Ack {
-    init(_ ack: Acknowledgement, sequence: Int64) {
+    init(_ ack: Acknowledgment, sequence: Int64) {
         self.init(
             sequence: sequence, instance: ack.instance, epoch: Int64(clamping: ack.version.epoch),
             version: Int64(clamping: ack.version.sequence), copies: ack.replicaCount, repeated: ack.isRepeated)
@@ -126,7 +126,7 @@ extension Ack {
     }
 }
 
-extension Acknowledgement {
+extension Acknowledgment {
     var warnings: [WireFinding] {
         hasUselessFallback ? runWarnings + [WireFinding(warning: .fallbackUnreachable, at: "fallback")] : runWarnings
     }

@@ -58,7 +58,7 @@ package struct HiddenConnections: Sendable {
     }
 
     /// Notes the first message of a connection.
-    package mutating func heard(_ connection: UInt64, with key: String) {
+    package mutating func noteReceived(_ connection: UInt64, with key: String) {
         accounts[key]?.silent -= 1
         uncounted.removeAll { $0.connection == connection }
     }

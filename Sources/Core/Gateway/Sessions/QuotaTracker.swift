@@ -31,7 +31,7 @@ package struct QuotaTracker: Sendable {
         var isSuspect = false
 
         /// Whether an open socket that was accepted at this time could be this connection, judged by time alone.
-        func canBe(acceptedAt: BootTime) -> Bool { [acceptedAt].hasNeighbour(of: at) }
+        func canBe(acceptedAt: BootTime) -> Bool { [acceptedAt].hasNeighbor(of: at) }
     }
 
     private struct Account {
@@ -100,7 +100,7 @@ package struct QuotaTracker: Sendable {
     /// The certificate name of each CURVE key that was allowed to connect as a caller, by the key's ZAP user ID.
     private var keyNames: [String: String] = [:]
     /// When `forgetEnded` last compared the `silent` entries with the open connections.
-    private var lookedAt = BootTime(milliseconds: Int64.min / 2)
+    private var polledAt = BootTime(milliseconds: Int64.min / 2)
     /// How many connections were cut for flooding, when the last one was, and the names it may have belonged to.
     private var floods: (count: Int, at: BootTime, names: [String]) = (0, .zero, [])
 
@@ -179,7 +179,7 @@ package struct QuotaTracker: Sendable {
     }
 
     /// Notes a connection's first message, which moves it from the caller's silent connections to its counted ones.
-    package mutating func heard(_ connection: UInt64, of name: String) {
+    package mutating func noteReceived(_ connection: UInt64, of name: String) {
         with(name) { account in
             if account.silent.contains(where: { $0.connection == connection && $0.isSuspect }) { account.suspects -= 1 }
             account.silent.removeAll { $0.connection == connection }
@@ -251,25 +251,25 @@ package struct QuotaTracker: Sendable {
     }
 
     /// Connections allowed before this time were either listed by the port at the last check or had closed.
-    private var seenBefore: BootTime { lookedAt - Self.noticeMilliseconds }
+    private var seenBefore: BootTime { polledAt - Self.noticeMilliseconds }
 
     /// Drops silent entries that match no open connection, and estimates how many remain open per name. Only bounds are
     /// known: after a restart all clients connect at once, so accept times do not tell them apart. `silentSince` holds
     /// the accept times of the open connections that have sent no message.
     package mutating func forgetEnded(silentSince: [BootTime], now: BootTime) {
-        guard now >= lookedAt + Self.noticeMilliseconds / 2 else { return }
-        lookedAt = now
+        guard now >= polledAt + Self.noticeMilliseconds / 2 else { return }
+        polledAt = now
         let open = silentSince.sorted()
         let names = accounts.keys.filter { accounts[$0]?.silent.isEmpty == false }
         let seenBefore = seenBefore
         for name in names {
-            accounts[name]?.silent.removeAll { $0.at < seenBefore && !open.hasNeighbour(of: $0.at) }
+            accounts[name]?.silent.removeAll { $0.at < seenBefore && !open.hasNeighbor(of: $0.at) }
         }
         for name in names {
             let own = accounts[name]?.silent.map(\.at) ?? []
-            let possible = open.filter { own.hasNeighbour(of: $0) }
+            let possible = open.filter { own.hasNeighbor(of: $0) }
             let others = names.reduce(0) { sum, other in
-                sum + (other == name ? 0 : accounts[other]?.silent.count { possible.hasNeighbour(of: $0.at) } ?? 0)
+                sum + (other == name ? 0 : accounts[other]?.silent.count { possible.hasNeighbor(of: $0.at) } ?? 0)
             }
             accounts[name]?.open = (max(0, possible.count - others), possible.count)
         }
@@ -374,7 +374,7 @@ extension CallerLimit {
 extension [BootTime] {
     /// Whether this sorted array has a time within `handshakeMilliseconds` of `time`, so that the two could be the
     /// accept time and the handshake time of one connection.
-    fileprivate func hasNeighbour(of time: BootTime) -> Bool {
+    fileprivate func hasNeighbor(of time: BootTime) -> Bool {
         var low = 0
         var high = count
         while low < high {

@@ -13,8 +13,8 @@ final class RowsTransfer {
 
     let job: RowsJob
     let to: ShardVersion
-    /// Whether an earlier transfer of several chunks ended at the same version. A late acknowledgement of one of its
-    /// chunks, which the peer held only in memory, would look like the acknowledgement of this transfer's last chunk.
+    /// Whether an earlier transfer of several chunks ended at the same version. A late acknowledgment of one of its
+    /// chunks, which the peer held only in memory, would look like the acknowledgment of this transfer's last chunk.
     var hasLookalike: Bool = false
     private(set) var chunkCount: UInt32 = 0
     /// When the peer last acknowledged a chunk, or chunks were resent.

@@ -4,13 +4,13 @@ internal import LiveActivity
 /// The response of the schema route.
 extension HTTPResponse {
     /// The limit on the Swift parser's work for one request. Real types need far less, since a state has at most 4 KiB.
-    private static let schemaEffortMax = 1 << 18
+    private static let schemaWorkMax = 1 << 18
     private static let sourceFaultsMax = 16
 
     /// Responds with the schema of the types in a Swift source, or with the parse errors. Hostile input can take long,
     /// so do not call this on a loop thread.
     public static func schema(of source: [UInt8]) -> HTTPResponse {
-        let reading = SwiftSource.read([SwiftSource.File(name: "source", bytes: source)], effortMax: schemaEffortMax)
+        let reading = SwiftSource.read([SwiftSource.File(name: "source", bytes: source)], effortMax: schemaWorkMax)
         guard let first = reading.faults.first else {
             var fields: [JSONValue.Member] = SchemaSet(reading.schemas).document.object ?? []
             let warnings: [JSONValue] = reading.warnings.map { .string("\($0.place): \($0.detail)") }

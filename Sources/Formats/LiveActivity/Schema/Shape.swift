@@ -86,7 +86,7 @@ public indirect enum Shape: Hashable, Sendable {
     public struct Case: Hashable, Sendable {
         /// Name of the case.
         public var name: String
-        /// The case's associated values; unlabelled ones are `_0`, `_1`, …
+        /// The case's associated values; unlabeled ones are `_0`, `_1`, …
         public var values: [Property]
 
         /// Describes a case.

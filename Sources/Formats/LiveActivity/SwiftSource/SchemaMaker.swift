@@ -9,7 +9,7 @@ struct SchemaMaker {
     private static let argumentShapesMax: Int = 128
     private static let warningsMax: Int = 256
     /// What each derived `ValueType` is charged against `effortMax`: roughly the bytes that it takes in a schema file.
-    private static let shapeEffort: Int = 8
+    private static let shapeWork: Int = 8
 
     let module: SourceModule
     private(set) var warnings: [SourceFailure] = []
@@ -90,7 +90,7 @@ struct SchemaMaker {
     /// Returns the JSON shape of the type that `spelling` names inside `scope`; unchecked if it is too large or deep.
     mutating func shape(_ spelling: TypeSpelling, _ scope: Scope) -> ValueType {
         shapes += 1
-        effortLeft -= Self.shapeEffort + scope.count
+        effortLeft -= Self.shapeWork + scope.count
         guard shapes <= Self.shapesMax, depth < Self.depthMax, !isExhausted else {
             return unchecked("the type is too large or nested too deeply").asOptional
         }

@@ -2,7 +2,7 @@
 ///
 /// After the credit is lowered, up to `old credit - unanswered` publishes may arrive that were sent before the producer
 /// knew. That many are checked against the old credit, and then the new one applies. The `credit` message needs no
-/// acknowledgement, because messages stay in order in both directions.
+/// acknowledgment, because messages stay in order in both directions.
 ///
 /// `credit` is always between 0 and `ProducerProtocol.creditMax`. `unanswered` can exceed it only after it has been
 /// lowered. The caller must report exactly one response for each request that was counted, and none for one that was

@@ -36,9 +36,9 @@ public enum CoordinationMessage: Hashable, Sendable {
     /// A node that starts with an existing data directory asks what the receiver's log records about that directory.
     case directoryAsked
     /// The response to `directoryAsked`. The `Incarnation` holds the newest generation and `Member.mark` that the
-    /// sender's log records for the requester's data directory, or zeros. The `DirectoryStanding` is that of the
+    /// sender's log records for the requester's data directory, or zeros. The `DirectoryStatus` is that of the
     /// sender's own directory.
-    case directoryKnown(Incarnation, DirectoryStanding)
+    case directoryKnown(Incarnation, DirectoryStatus)
     /// To the coordinator: APNs says that the channel of this name (`Key.nameBytes`) does not exist.
     case channelLost(name: [UInt8])
     /// To the coordinator: this channel ended at least `delete_channels_after_ms` ago, and can be deleted at APNs. The
@@ -65,7 +65,7 @@ public enum CoordinationMessage: Hashable, Sendable {
 
 /// Whether a node's own data directory is known to be its newest, as the node reports in `directoryKnown`. Raw values
 /// are on the wire: never renumber.
-public enum DirectoryStanding: UInt8, Hashable, Sendable, CaseIterable {
+public enum DirectoryStatus: UInt8, Hashable, Sendable, CaseIterable {
     /// The directory is the newest one of this node that the cluster has seen.
     case confirmed = 1
     /// The node is still checking the directory with its peers.

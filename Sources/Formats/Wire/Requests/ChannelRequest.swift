@@ -17,7 +17,7 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         case show
         /// Lists the channels that only APNs or only the cluster's catalog has, and changes nothing. For admins only.
         case reconcile
-        /// Deletes, by ID, a channel that exists at APNs but has no name in the catalogue. Admin.
+        /// Deletes, by ID, a channel that exists at APNs but has no name in the catalog. Admin.
         case discard
         /// Gives a channel back an APNs ID that it had before. Admin.
         case restore

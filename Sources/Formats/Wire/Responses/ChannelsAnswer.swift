@@ -14,9 +14,9 @@ public struct ChannelDescription: Hashable, Sendable {
         case deleted
         /// APNs refused the request for the channel. `reason` says why.
         case failed
-        /// The catalogue has the channel, but APNs does not.
+        /// The catalog has the channel, but APNs does not.
         case missing
-        /// APNs has the channel, but no name in the catalogue refers to it.
+        /// APNs has the channel, but no name in the catalog refers to it.
         case unknown
     }
 

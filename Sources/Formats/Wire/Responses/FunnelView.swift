@@ -67,7 +67,7 @@ public struct FunnelView: Hashable, Sendable {
             ? usual : .object((usual.object ?? []) + [JSONValue.Member("no_channel", .string(noChannel))])
     }
 
-    /// The labelled counts in the order in which they are shown.
+    /// The labeled counts in the order in which they are shown.
     package var steps: [(label: String, count: Int)] {
         let fixed: [(label: String, count: Int)] = [
             ("targeted", targeted), ("sent", sent), ("accepted by APNs", accepted - onAndroid),

@@ -349,14 +349,14 @@ final class ManagementSession {
         switch event {
         case .connected:
             enter(.open, now)
-            trust.heard(now.boot)
+            trust.noteReceived(now.boot)
             contexts[0].reporter.clear(
                 .management, saying: Fault(.apnsReachable, at: endpoint.authority), app: contexts[0].index)
             submit(now)
         case .response(let response): answered(response, now)
         case .streamFailed(let tag, let failure): failed(tag, failure, now)
         case .closed(let fault): closed(fault, now)
-        case .pong: trust.heard(now.boot)
+        case .pong: trust.noteReceived(now.boot)
         case .goAway: retire(now)
         case .peerLimit: break
         }
@@ -364,7 +364,7 @@ final class ManagementSession {
 
     private func answered(_ response: ClientResponse, _ now: Moment) {
         lastUse = now.boot
-        trust.heard(now.boot)
+        trust.noteReceived(now.boot)
         guard let job = underWay.removeValue(forKey: response.tag) else { return }
         let context = context(of: job)
         if let date = response.headers["date"] {

@@ -30,7 +30,7 @@ struct ManagementTrust: Sendable, Equatable {
     /// When the passing of time next changes `isAwake`, `wantsPing` or `isDead`.
     var nextDeadline: BootTime { (askedAt ?? heardAt) + Self.silenceMilliseconds }
 
-    mutating func heard(_ now: BootTime) {
+    mutating func noteReceived(_ now: BootTime) {
         heardAt = now
         askedAt = nil
     }

@@ -134,7 +134,7 @@ final class Opening {
             fail(runner.address, fault, isHeard: runner.connection.isHeard, now)
             return nil
         }
-        race?.heard(runner.address)
+        race?.noteReceived(runner.address)
         if runner.connection.wantsWrite != runner.waitsForWrite {
             runners[at].waitsForWrite = runner.connection.wantsWrite
             poller.change(runner.connection.descriptor, tag: runner.tag, writable: runner.connection.wantsWrite)

@@ -84,7 +84,7 @@ extension SendWorker {
     func read(_ readiness: Poller.Readiness) {
         guard let link = links[readiness.tag] else { return readOpening(readiness) }
         link.connection.ready(readable: readiness.readable, writable: readiness.writable, into: &link.events)
-        if readiness.readable, link.isOpen { origins[link.id.route].pool.heard(link.id.connection, now: now) }
+        if readiness.readable, link.isOpen { origins[link.id.route].pool.noteReceived(link.id.connection, now: now) }
         queueEvents(link)
         markForFlush(link)
     }

@@ -304,9 +304,9 @@ final class SendWorker: SenderIO {
     // MARK: Metrics
 
     private func record(of origin: Origin, broadcast: Bool) -> RefusalRecord {
-        let outlet = Outlet(app: origin.host.app, broadcast: broadcast)
-        return origin.route.outlets.contains(outlet)
-            ? sender.lanes.record(of: outlet) ?? RefusalRecord() : RefusalRecord()
+        let laneGroup = LaneGroup(app: origin.host.app, broadcast: broadcast)
+        return origin.route.laneGroups.contains(laneGroup)
+            ? sender.lanes.record(of: laneGroup) ?? RefusalRecord() : RefusalRecord()
     }
 
     /// Updates the metrics that other threads read, and returns the routes that may have changed.

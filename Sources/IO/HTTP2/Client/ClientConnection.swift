@@ -6,7 +6,7 @@ internal import Loops
 /// One HTTP/2 connection over TLS, as a client.
 ///
 /// The owner polls `descriptor` for reading, and for writing while `wantsWrite` holds, and calls `ready` when it is
-/// ready. It calls `flush` once at the end of each turn of its loop, so that the turn's requests and acknowledgements
+/// ready. It calls `flush` once at the end of each turn of its loop, so that the turn's requests and acknowledgments
 /// leave in a few large writes. Events are appended to the caller's array. The owner enforces all timeouts, including
 /// that of connecting, with `cancel` and `close`. After `closed`, it removes `descriptor` from its poller and releases
 /// the connection.
@@ -358,7 +358,7 @@ public final class ClientConnection {
         }
     }
 
-    /// Queues a PING, whose acknowledgement is reported as `pong`. Only the latest PING's acknowledgement counts.
+    /// Queues a PING, whose acknowledgment is reported as `pong`. Only the latest PING's acknowledgment counts.
     public func ping() {
         guard isEstablished else { return }
         pingSent = Clock.monotonicNanoseconds()

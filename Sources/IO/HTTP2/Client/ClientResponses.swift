@@ -53,8 +53,8 @@ extension ClientConnection {
         let header = frame.pointee.hd
         switch header.type {
         case FrameType.headers, FrameType.data: readMessageFrame(header)
-        case FrameType.settings where header.flags & FrameFlag.acknowledgement == 0: readSettings()
-        case FrameType.ping where header.flags & FrameFlag.acknowledgement != 0: readPong(frame.pointee.ping)
+        case FrameType.settings where header.flags & FrameFlag.acknowledgment == 0: readSettings()
+        case FrameType.ping where header.flags & FrameFlag.acknowledgment != 0: readPong(frame.pointee.ping)
         case FrameType.goAway: readGoAway(frame.pointee.goaway)
         default: break
         }
@@ -105,7 +105,7 @@ extension ClientConnection {
     /// Reports the outcome of a stream that nghttp2 has closed, and frees its slot.
     func streamClosed(_ stream: Int32, _ code: ErrorCode) {
         guard let slot = slot(of: stream) else { return }
-        // A request that nghttp2 never serialised cannot have been acted on; neither can a refused one.
+        // A request that nghttp2 never serialized cannot have been acted on; neither can a refused one.
         let left = slot.pointee.endPosition != ClientSlot.notStaged || slot.pointee.bodyOffset > 0
         settle(recentSlot, left: left && code != .refusedStream, code)
     }

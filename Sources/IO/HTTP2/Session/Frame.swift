@@ -12,7 +12,7 @@ package enum FrameType {
 package enum FrameFlag {
     package static let none = UInt8(NGHTTP2_FLAG_NONE.rawValue)
     package static let endStream = UInt8(NGHTTP2_FLAG_END_STREAM.rawValue)
-    static let acknowledgement = UInt8(NGHTTP2_FLAG_ACK.rawValue)
+    static let acknowledgment = UInt8(NGHTTP2_FLAG_ACK.rawValue)
 }
 
 enum FieldFlag {

@@ -15,7 +15,7 @@ extension MeshPort {
         guard !inlet.connections.read(message.connection, bytes: message.wireBytes) else { return }
         // Read the monitor first, because its `accepted` event for this connection precedes the first message.
         readMonitor(plane)
-        inlet.connections.heard(message.connection, of: message.userID, as: [], on: message.descriptor)
+        inlet.connections.noteReceived(message.connection, of: message.userID, as: [], on: message.descriptor)
         noteSource(of: message)
         _ = inlet.connections.read(message.connection, bytes: message.wireBytes)
     }

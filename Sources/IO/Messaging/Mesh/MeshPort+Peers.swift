@@ -4,7 +4,7 @@ import Loops
 /// Connects to peers, and reconnects when their addresses or keys change.
 extension MeshPort {
     /// The interval at which `maintain` checks each peer's links and redials unreachable ones.
-    private static let lookMilliseconds: Int64 = 500
+    private static let pollMilliseconds: Int64 = 500
 
     /// Sets the endpoints at which `peer` listens on the control and data planes; nil drops that plane's link. Only a
     /// new address or key causes a new connection, and none is made until the peer's certificate is known.
@@ -52,7 +52,7 @@ extension MeshPort {
         for plane in [MeshPlane.control, .data] where !self[plane].monitor.takeCalm() { readMonitor(plane) }
         keepBounds(now: now)
         guard now >= looksAt else { return }
-        looksAt = now + Self.lookMilliseconds
+        looksAt = now + Self.pollMilliseconds
         _ = senders.refresh()
         for (name, entry) in peers {
             for plane in MeshPlane.allCases { look(name, entry, plane, now) }

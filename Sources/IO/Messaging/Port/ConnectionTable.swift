@@ -7,8 +7,8 @@
 /// Invariants:
 /// - An entry's `number` is 0 exactly while it is unheard, and `unheardCount` counts those entries.
 /// - `descriptors` and `byIdentity` refer only to open connections that have been heard.
-/// - Each connection that was reported as `heard` is reported as `ended` once, when it closes or its descriptor is
-///   reused. Unheard connections are not reported, unless `heardAfterClose` is called for them.
+/// - Each connection that was reported as `noteReceived` is reported as `ended` once, when it closes or its descriptor
+///   is reused. Unheard connections are not reported, unless `noteReceivedAfterClose` is called for them.
 struct ConnectionTable {
     struct Entry {
         /// The connection's unique number (`Multipart.connection`), or 0 until its first message arrives.
@@ -113,14 +113,14 @@ struct ConnectionTable {
     }
 
     /// Reports a connection whose first message was read only after it had closed, as heard and as ended.
-    mutating func heardAfterClose(_ number: UInt64, of userID: String, on descriptor: Int32) {
+    mutating func noteReceivedAfterClose(_ number: UInt64, of userID: String, on descriptor: Int32) {
         recentlyClosed.identify(number, on: descriptor)
         let connection = ProducerPort.Connection(number: number, userID: userID)
         changes += [.heard(connection), .ended(connection)]
     }
 
     /// Adds a received message of `bytes` bytes to the counters of connection `number`. Returns false, counting
-    /// nothing, if that number is unknown, as for a first message; the caller must then call `heard`.
+    /// nothing, if that number is unknown, as for a first message; the caller must then call `noteReceived`.
     mutating func read(_ number: UInt64, bytes: Int, wasPacked: Bool = false) -> Bool {
         guard let descriptor = descriptors[number] else { return false }
         guard let index = open.index(forKey: descriptor) else { return true }
@@ -144,7 +144,7 @@ struct ConnectionTable {
     }
 
     /// Records the number, user ID and routing identity of a connection when its first message arrives.
-    mutating func heard(_ number: UInt64, of userID: String, as identity: [UInt8], on descriptor: Int32) {
+    mutating func noteReceived(_ number: UInt64, of userID: String, as identity: [UInt8], on descriptor: Int32) {
         // Ignore a leftover message of a closed connection, which may arrive after its descriptor has been reused.
         guard var entry = open[descriptor], entry.number < number else { return }
         if entry.number == 0 { unheardCount -= 1 } else { end(entry) }

@@ -53,7 +53,7 @@ struct GivenIdentities {
     }
 
     /// Records a connection's first message. Returns true if the client chose `identity`, and false if libzmq did.
-    mutating func heard(_ identity: [UInt8]) -> Bool {
+    mutating func noteReceived(_ identity: [UInt8]) -> Bool {
         guard Self.number(in: identity) == nil else { return false }
         chosenAndHeard += 1
         return true

@@ -176,11 +176,11 @@ public final class ProducerPort {
     private func introduce(_ buffer: Multipart) {
         let number: UInt64 = buffer.connection
         let descriptor: Int32 = buffer.descriptor
-        connections.heard(number, of: buffer.userID, as: buffer.identity, on: descriptor)
-        if !noteRead(buffer) { connections.heardAfterClose(number, of: buffer.userID, on: descriptor) }
+        connections.noteReceived(number, of: buffer.userID, as: buffer.identity, on: descriptor)
+        if !noteRead(buffer) { connections.noteReceivedAfterClose(number, of: buffer.userID, on: descriptor) }
         let acceptedAt: Int64? =
             connections.recentlyClosed[number]?.acceptedAt ?? connections.open[descriptor]?.acceptedAt
-        if identities.heard(buffer.identity), let acceptedAt, acceptedAt <= countedAt {
+        if identities.noteReceived(buffer.identity), let acceptedAt, acceptedAt <= countedAt {
             connections.record(.wasHidden(Connection(number: number, userID: buffer.userID)))
         }
     }

@@ -8,7 +8,7 @@ import Wire
 /// Threads: any.
 final class PhoneIntake: Sendable {
     private struct Queue {
-        var gathering: Gathering
+        var batching: Batching
         var requests: [ListenerRequest] = []
         /// Whether the core's mailbox had no room for `requests`.
         var isBlocked: Bool = false
@@ -31,7 +31,7 @@ final class PhoneIntake: Sendable {
         load = Lock(PhoneLoad(connections: connections, delayMillisecondsMax: settings.delayMillisecondsMax))
         let window: Int64 = settings.gatherMilliseconds
         stepMilliseconds = min(10, window)
-        queue = Lock(Queue(gathering: Gathering(milliseconds: window, measureMilliseconds: 10 * window)))
+        queue = Lock(Queue(batching: Batching(milliseconds: window, measureMilliseconds: 10 * window)))
         self.core = core
     }
 
@@ -50,13 +50,13 @@ final class PhoneIntake: Sendable {
     /// `now` unless requests are being batched.
     func flush(now: Int64) -> Int64 {
         queue.withLock { queue in
-            guard !queue.requests.isEmpty else { return max(now, queue.gathering.until.milliseconds) }
+            guard !queue.requests.isEmpty else { return max(now, queue.batching.until.milliseconds) }
             // Posting under the lock keeps the batches in order, and is safe because it never waits for room.
             queue.isBlocked = !core.post(queue.requests)
             guard !queue.isBlocked else { return now }
-            queue.gathering.took(queue.requests.count, isAll: true, now: BootTime(milliseconds: now))
+            queue.batching.took(queue.requests.count, isAll: true, now: BootTime(milliseconds: now))
             queue.requests.removeAll(keepingCapacity: true)
-            return max(now, queue.gathering.until.milliseconds)
+            return max(now, queue.batching.until.milliseconds)
         }
     }
 }

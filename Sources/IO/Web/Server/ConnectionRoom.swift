@@ -40,8 +40,8 @@ struct ConnectionRoom {
     /// Decides whether a new connection from `address` fits, evicts one of the open connections in `guests`, or is
     /// rejected. `guests` must not include the new one.
     func welcome(from address: String, _ guests: [Guest]) -> Welcome {
-        let neighbours = guests.indices.filter { guests[$0].address == address }
-        if neighbours.count >= perAddressMax { return place(among: neighbours, guests) }
+        let neighbors = guests.indices.filter { guests[$0].address == address }
+        if neighbors.count >= perAddressMax { return place(among: neighbors, guests) }
         return guests.count < connectionsMax ? .free : place(among: Array(guests.indices), guests)
     }
 

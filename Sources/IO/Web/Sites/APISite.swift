@@ -50,10 +50,10 @@ final class APISite: HTTPHandler {
     /// The accepted bearer tokens. Nil without authentication, in which case every caller is an admin.
     private let tokens: TokenDirectory?
     /// The earliest time at which an unknown token may trigger another reload, in milliseconds since boot.
-    private var lookAgainAt = Int64.min
+    private var pollAgainAt = Int64.min
     private static let lookAgainMilliseconds: Int64 = 100
     /// When to check next for bearer tokens that expire soon. `endingTokens` is the list last reported to the core.
-    private var endsLookAt: Int64 = 0
+    private var endsPollAt: Int64 = 0
     private var endingTokens: [AccessTokens.End] = []
     private static let endsLookMilliseconds: Int64 = 60_000
     private static let endsAheadMilliseconds: Int64 = 30 * 86_400_000
@@ -128,9 +128,9 @@ final class APISite: HTTPHandler {
         while tokens.isBehindGate { reloadTokens() }
         let owner = tokens.owner(of: token)
         let now = Clock.bootMilliseconds()
-        guard case .failure(let fault) = owner, fault.code == .tokenUnknown, now >= lookAgainAt else { return owner }
+        guard case .failure(let fault) = owner, fault.code == .tokenUnknown, now >= pollAgainAt else { return owner }
         // Reload so that a new token works at once. The rate is limited so that bad tokens cannot keep the disk busy.
-        lookAgainAt = now + Self.lookAgainMilliseconds
+        pollAgainAt = now + Self.lookAgainMilliseconds
         reloadTokens()
         return tokens.owner(of: token)
     }
@@ -462,9 +462,9 @@ final class APISite: HTTPHandler {
     // MARK: Time
 
     /// Tells the core which callers' tokens expire soon, if that has changed.
-    private func lookForEnds(now: Int64) {
-        guard let tokens, now >= endsLookAt else { return }
-        endsLookAt = now + Self.endsLookMilliseconds
+    private func checkEnds(now: Int64) {
+        guard let tokens, now >= endsPollAt else { return }
+        endsPollAt = now + Self.endsLookMilliseconds
         let wall = Clock.wallMilliseconds()
         let ending = tokens.table.ending(before: wall + Self.endsAheadMilliseconds, nowMilliseconds: wall)
         if ending != endingTokens, node.asked.post([.endingTokens(ending)]) { endingTokens = ending }
@@ -473,7 +473,7 @@ final class APISite: HTTPHandler {
     /// Times out unanswered requests, reloads changed tokens, and ends streams whose token is no longer valid.
     func look(now: Int64) {
         reloadTokens()
-        lookForEnds(now: now)
+        checkEnds(now: now)
         console.look(now: now)
         budget.forgetSettled(now: now)
         let late = waiting.values.filter { exchange in

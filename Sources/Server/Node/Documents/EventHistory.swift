@@ -31,7 +31,7 @@ final class EventHistory {
         trace.record(eventID, key, step, at: now.wall.milliseconds)
     }
 
-    func record(_ ack: Acknowledgement, now: Moment) { trace.record(ack, at: now.wall.milliseconds) }
+    func record(_ ack: Acknowledgment, now: Moment) { trace.record(ack, at: now.wall.milliseconds) }
 
     func record(_ reports: [LaneReport]) {
         var last: (keyHandle: UInt64, sequence: UInt64) = (0, 0)

@@ -111,7 +111,7 @@ extension EventTrace {
     }
 
     /// Records an ack as the end of the Replicate stage, unless the event is a duplicate.
-    mutating func record(_ ack: Acknowledgement, at milliseconds: Int64) {
+    mutating func record(_ ack: Acknowledgment, at milliseconds: Int64) {
         guard !ack.isRepeated else { return }
         let id = TraceID(event: EventID.mark(of: ack.eventID), key: ack.keyHash)
         record(id, .replicate, at: milliseconds, .replicated(replicaCount: ack.replicaCount))

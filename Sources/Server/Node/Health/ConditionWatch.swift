@@ -19,18 +19,18 @@ struct ConditionWatch {
 
     private static let everyMilliseconds: Int64 = 5_000
 
-    private var lookAt = BootTime.distantPast
+    private var pollAt = BootTime.distantPast
     private var seen: Set<Subject> = []
     private var told: [Subject: HealthCondition] = [:]
 
-    func isDue(now: BootTime) -> Bool { now >= lookAt }
+    func isDue(now: BootTime) -> Bool { now >= pollAt }
 
     /// Returns the health conditions to log. `begun` are those not logged yet that the previous check saw too, and
     /// `ended` are those that were logged and are now gone.
     mutating func look(_ conditions: [HealthCondition], now: BootTime) -> (
         begun: [HealthCondition], ended: [HealthCondition]
     ) {
-        lookAt = now + Self.everyMilliseconds
+        pollAt = now + Self.everyMilliseconds
         let current = Set(conditions.map(Subject.init))
         let begun = conditions.filter { seen.contains(Subject($0)) && told[Subject($0)] == nil }
         let ended = told.filter { !current.contains($0.key) }

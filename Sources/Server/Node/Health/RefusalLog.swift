@@ -72,7 +72,7 @@ struct RefusalLog {
         }
     }
 
-    private mutating func report(_ ack: Acknowledgement, _ caller: () -> String, now: Moment) {
+    private mutating func report(_ ack: Acknowledgment, _ caller: () -> String, now: Moment) {
         guard ack.matchesEarlierRun, let count = takeCount(of: Code.idOfEarlierRun.slug, now) else { return }
         log.warning(
             "event not sent: an earlier run used its ID",

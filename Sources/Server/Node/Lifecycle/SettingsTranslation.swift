@@ -224,7 +224,7 @@ extension Role {
     }
 }
 
-extension Standing {
+extension CertificateStatus {
     /// Looks up a CURVE key in the allow-list. `allowed` is nil on a node without certificates.
     init(of userID: String, in allowed: AllowList.Snapshot?) {
         self = allowed.map { $0.role(of: userID).map { .listed(Role($0)) } ?? .unlisted } ?? .unchecked

@@ -95,7 +95,7 @@ final class NodeIO: PipelineIO {
     /// Sleeps until there is input, for at most `milliseconds`.
     func wait(milliseconds: Int64, now: Moment) {
         let gathers: Int? = producers.gather(
-            until: pipeline.gateway.gathering.until, isServing: pipeline.gateway.stage == .serving, now: now)
+            until: pipeline.gateway.batching.until, isServing: pipeline.gateway.stage == .serving, now: now)
         // The producers' socket is ignored while its requests are left unread, or it would end every wait at once.
         poll.wait(
             milliseconds: min(Int(min(milliseconds, producers.connectionLook)), gathers ?? .max),

@@ -37,7 +37,7 @@ struct AddressWatch {
     }
 
     /// Records a frame. `ack` is the number of the ping that it answers.
-    mutating func heard(_ header: MeshHeader, isForUs: Bool, ack: UInt32?, now: Int64) {
+    mutating func noteReceived(_ header: MeshHeader, isForUs: Bool, ack: UInt32?, now: Int64) {
         if isForUs { wasAddressed = true }
         guard var peer = peers[header.sender], let unanswered = peer.unanswered,
             peer.member.incarnation.generation == header.generation

@@ -47,7 +47,7 @@ struct MeshPeers {
     }
 
     /// Records the header of a frame from a connected member.
-    mutating func heard(_ header: MeshHeader, from name: String?) {
+    mutating func noteReceived(_ header: MeshHeader, from name: String?) {
         if let name, members[name] != nil { headers[name] = header }
     }
 

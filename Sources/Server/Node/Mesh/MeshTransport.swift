@@ -82,7 +82,7 @@ final class MeshTransport {
                 guard isSender(message.name, header, control) else {
                     return noteImpostor(message.name, header, now: now)
                 }
-                peers.heard(header, from: core.knownName(of: header.sender))
+                peers.noteReceived(header, from: core.knownName(of: header.sender))
                 if !oldPeers.isEmpty { oldPeers.forget(name(of: header, message)) }
                 setup?.received(control, header, in: message, now: now.boot.milliseconds)
                 let leaps = core.counters.leaps
@@ -274,7 +274,7 @@ final class MeshTransport {
         }
     }
 
-    private func lookForGaps(_ mesh: MeshPort, _ gateway: inout Gateway, now: Moment) {
+    private func checkGaps(_ mesh: MeshPort, _ gateway: inout Gateway, now: Moment) {
         let names = peers.names.filter { name in
             core.isOutOfReach(name) { mesh.isReachable(name, .control) && mesh.isReachable(name, .data) }
         }
@@ -285,7 +285,7 @@ final class MeshTransport {
     func maintain(_ gateway: inout Gateway, now: Moment) {
         guard let mesh else { return }
         mesh.maintain(now: now.boot.milliseconds)
-        if gateway.gaps.isDue(now: now.boot) { lookForGaps(mesh, &gateway, now: now) }
+        if gateway.gaps.isDue(now: now.boot) { checkGaps(mesh, &gateway, now: now) }
         guard now.boot >= meshSweepAt else { return }
         meshSweepAt = now.boot + Self.sweepMilliseconds
         for name in peers.names where core.member(named: name) == nil {

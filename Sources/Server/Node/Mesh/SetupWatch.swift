@@ -47,7 +47,7 @@ struct SetupWatch {
             joins = joins.filter { $0.member.id != member.id }.suffix(Self.joinsMax) + [join]
         default: break
         }
-        addresses.heard(header, isForUs: header.target == core.id, ack: ack, now: now)
+        addresses.noteReceived(header, isForUs: header.target == core.id, ack: ack, now: now)
     }
 
     /// Call it every few seconds.

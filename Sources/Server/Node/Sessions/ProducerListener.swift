@@ -22,8 +22,8 @@ internal import Wire
 final class ProducerListener {
     /// The longest and the shortest interval between checks of libzmq's buffers. Checks are more frequent while some
     /// connection has sent no message, because nothing else can notice what such a connection does.
-    private static let connectionLookMilliseconds: Int64 = 100
-    private static let strangerLookMilliseconds: Int64 = 10
+    private static let connectionPollMilliseconds: Int64 = 100
+    private static let strangerPollMilliseconds: Int64 = 10
     /// A call of `receive` reads no more messages once it has this many bytes.
     private static let stepBytes: Int = 128 << 10
 
@@ -38,13 +38,13 @@ final class ProducerListener {
     private var judgedGeneration: UInt64 = 0
     /// The allow-list for the batch that is being read.
     private var allowed: AllowList.Snapshot?
-    private var connectionsLookedAt: BootTime = .zero
+    private var connectionsPolledAt: BootTime = .zero
     /// The closed connections whose last messages may still be unread, and whose sessions are kept for those.
     private var closed: Set<UInt64> = []
     /// Decides when the loop begins to read callers' requests.
     private var startGate: StartGate
     /// Whether the last wait let the producers' messages accumulate into a batch.
-    private var isGathering = false
+    private var isBatching = false
     private(set) var receipts: UInt64 = 0
     /// The number of receipts that could not be sent, as when their producer's queue was full or it had disconnected.
     private(set) var receiptsDropped: UInt64 = 0
@@ -75,16 +75,16 @@ final class ProducerListener {
     /// Returns for how many milliseconds the next wait should leave the producers' requests unread, so that they form a
     /// batch. Nil if `until` has passed or the node is not serving.
     func gather(until: BootTime, isServing: Bool, now: Moment) -> Int? {
-        isGathering = until > now.boot && isServing
-        return isGathering ? Int(until - now.boot) : nil
+        isBatching = until > now.boot && isServing
+        return isBatching ? Int(until - now.boot) : nil
     }
 
     /// Prepares to read requests from the producers' socket in this turn; returns false if none should be read now.
     func beginBatch(isReadable: Bool, _ gateway: inout Gateway, now: Moment) -> Bool {
         // Let requests keep accumulating only while no connection needs attention, because a connection's messages must
         // be read before it is checked or its session is ended.
-        if isGathering, now.boot < gateway.gathering.until, !isLookDue(now), port.isCalm { return false }
-        guard startGate.opens(core, now: now), isReadable || isGathering else {
+        if isBatching, now.boot < gateway.batching.until, !isPollDue(now), port.isCalm { return false }
+        guard startGate.opens(core, now: now), isReadable || isBatching else {
             followConnections(&gateway, now: now)
             return false
         }
@@ -112,7 +112,8 @@ final class ProducerListener {
                     principal(message, allowed)
                 }
             case .gone, .cut:
-                let leftover = Leftover(of: principal(message, allowed), since: emptyAt, wasCut: message.sender == .cut)
+                let leftover = LateMessage(
+                    of: principal(message, allowed), since: emptyAt, wasCut: message.sender == .cut)
                 gateway.receive(request, from: connection, as: leftover, core, now: now)
                 closed.insert(connection.number)
             }
@@ -124,22 +125,22 @@ final class ProducerListener {
 
     /// Finishes this turn's reading of requests.
     func endBatch(_ total: ReadStep, _ gateway: inout Gateway, now: Moment) {
-        if !total.hasMore || isLookDue(now) { followConnections(&gateway, now: now) }
-        gateway.gathering.took(total.cost, isAll: !total.hasMore, now: now.boot)
+        if !total.hasMore || isPollDue(now) { followConnections(&gateway, now: now) }
+        gateway.batching.took(total.cost, isAll: !total.hasMore, now: now.boot)
     }
 
     /// Makes the gateway recheck its sessions' roles when the allow list has changed.
     private func judgeAgain(_ allowed: AllowList.Snapshot?, _ gateway: inout Gateway) {
         guard let allowed, allowed.generation != judgedGeneration else { return }
         judgedGeneration = allowed.generation
-        gateway.judgeAgain { web?.role(of: $0) ?? Standing(of: $0, in: allowed).role }
+        gateway.judgeAgain { web?.role(of: $0) ?? CertificateStatus(of: $0, in: allowed).role }
     }
 
     /// The sender of a message, with the role that its key has now.
     private func principal(_ message: Multipart, _ allowed: AllowList.Snapshot?) -> Principal {
         Principal(
             user: Certificate.name(ofUserID: message.userID), credential: message.userID,
-            role: Standing(of: message.userID, in: allowed).role,
+            role: CertificateStatus(of: message.userID, in: allowed).role,
             address: port.address(of: message.connection))
     }
 
@@ -164,11 +165,11 @@ final class ProducerListener {
     /// has sent no message it is 10 to 100, rising with the number of connections, which make a check more expensive.
     var connectionLook: Int64 {
         let counts = port.connectionCounts
-        guard counts.unheard > 0 else { return Self.connectionLookMilliseconds }
-        return min(max(Self.strangerLookMilliseconds, Int64(counts.open / 10)), Self.connectionLookMilliseconds)
+        guard counts.unheard > 0 else { return Self.connectionPollMilliseconds }
+        return min(max(Self.strangerPollMilliseconds, Int64(counts.open / 10)), Self.connectionPollMilliseconds)
     }
 
-    private func isLookDue(_ now: Moment) -> Bool { now.boot >= connectionsLookedAt + connectionLook }
+    private func isPollDue(_ now: Moment) -> Bool { now.boot >= connectionsPolledAt + connectionLook }
 
     /// Updates `quotaTracker` with the connections that have opened or closed, and ends the sessions of the closed
     /// ones. Suspends a producer that has set a forbidden routing ID.
@@ -177,8 +178,8 @@ final class ProducerListener {
             switch change {
             case .heard(let connection):
                 quotaTracker.withLock {
-                    $0.heard(connection.number, of: Certificate.name(ofUserID: connection.userID))
-                    $0.hidden.heard(connection.number, with: connection.userID)
+                    $0.noteReceived(connection.number, of: Certificate.name(ofUserID: connection.userID))
+                    $0.hidden.noteReceived(connection.number, with: connection.userID)
                 }
             case .wasHidden(let connection): quotaTracker.withLock { $0.hidden.noteHidden(with: connection.userID) }
             case .hidden(let count): quotaTracker.withLock { $0.hidden.counted(count, now: now.boot) }
@@ -207,14 +208,14 @@ final class ProducerListener {
 
     /// Closes connections whose certificate was revoked, and those that use too much memory.
     func watchConnections(now: Moment) {
-        guard isLookDue(now) else { return }
-        connectionsLookedAt = now.boot
+        guard isPollDue(now) else { return }
+        connectionsPolledAt = now.boot
         guard startGate.isOpen else { return }
         if quotaTracker.withLock({ $0.hidden.isCountDue(now: now.boot) }) { port.countHidden() }
         let allowed = allowList?.snapshot
         var connections: [QuotaTracker.Connection] = []
         for load in port.loads() {
-            if let userID = load.connection?.userID, !Standing(of: userID, in: allowed).keepsConnection {
+            if let userID = load.connection?.userID, !CertificateStatus(of: userID, in: allowed).keepsConnection {
                 log.notice("connection closed: key revoked", ["user": .string(name(userID))])
                 port.cut(load.descriptor)
                 continue

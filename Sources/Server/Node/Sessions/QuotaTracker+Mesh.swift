@@ -8,7 +8,8 @@ extension QuotaTracker {
     mutating func follow(_ changes: [ProducerPort.Change], silentSince: [Int64], now: Int64) {
         for change in changes {
             switch change {
-            case .heard(let connection): heard(connection.number, of: Certificate.name(ofUserID: connection.userID))
+            case .heard(let connection):
+                noteReceived(connection.number, of: Certificate.name(ofUserID: connection.userID))
             case .ended(let connection): ended(Certificate.name(ofUserID: connection.userID))
             case .claimed, .hidden, .wasHidden: break
             }

@@ -2,7 +2,7 @@
 ///
 /// Each node keeps its elements even without shards, so that a refresh changes only attributes and the arcs glide.
 struct ShardRing {
-    /// How many colours console.css has for the ring.
+    /// How many colors console.css has for the ring.
     private static let hues: Int = 6
     /// A label needs this fraction of the ring.
     private static let labelsMax: Int64 = 26
@@ -57,7 +57,7 @@ struct ShardRing {
 
     private var hasShortNames: Bool { nodes.allSatisfy { $0.name.count <= 3 } }
 
-    /// Nodes have the colour of their zone, or else one of their own.
+    /// Nodes have the color of their zone, or else one of their own.
     private func hue(_ index: Int) -> String {
         let zones: [String] = zones
         let number: Int = zones.count > 1 ? zones.firstIndex(of: nodes[index].zone) ?? 0 : index

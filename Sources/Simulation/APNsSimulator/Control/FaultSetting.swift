@@ -29,7 +29,7 @@ public enum FaultSetting: Sendable, Hashable {
     case denial(SimulatedReason?)
     /// Some connections stay open but fail their requests; nil for none.
     case sick(SickConnections?)
-    /// Misbehaviour that a checker has to notice; nil: none.
+    /// Misbehavior that a checker has to notice; nil: none.
     case sabotage(Faults.Sabotage?)
 
     var members: [JSONValue.Member] {

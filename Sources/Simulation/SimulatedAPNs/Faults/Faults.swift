@@ -42,7 +42,7 @@ public struct Faults: Hashable, Sendable {
     public var denial: SimulatedReason?
     /// Connections that stay open but fail their requests; nil for none.
     public var sick: SickConnections?
-    /// Deliberate misbehaviour of delivery and devices.
+    /// Deliberate misbehavior of delivery and devices.
     public var sabotage: Sabotage?
 
     /// Makes a set of faults, all disabled by default.

@@ -1,5 +1,5 @@
 /// One check of a request. Apple does not document the order of checks (Docs/APNs.md 3.4). Ours matches the observed
-/// behaviour that the send host checks the method before the credentials. The first check that fails gives the reason.
+/// behavior that the send host checks the method before the credentials. The first check that fails gives the reason.
 ///
 /// The cases are declared in the order in which they run, for every kind of request.
 public enum Check: String, Hashable, Sendable, CaseIterable {

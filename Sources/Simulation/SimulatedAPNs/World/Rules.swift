@@ -32,7 +32,7 @@ public struct Rules: Hashable, Sendable {
     /// How the phones behave.
     package var phones = SimulatedPhoneRules()
 
-    /// Apple's behaviour as far as known unless said otherwise.
+    /// Apple's behavior as far as known unless said otherwise.
     public init(
         environment: Environment = .sandbox, readings: Readings = Readings(), streamsMax: Int = 1000,
         streamsAtFirst: Int = 1,

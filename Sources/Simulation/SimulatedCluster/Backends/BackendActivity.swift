@@ -54,7 +54,7 @@ final class BackendActivity {
 
     /// The data changes only while `isChanging`, but the backend goes on polling it unless it `isHeld`.
     func step(isChanging: Bool, isHeld: Bool, _ dice: inout Dice) {
-        interruptions.lookForSilence(in: openRuns)
+        interruptions.checkSilence(in: openRuns)
         guard !awaitsRecovery, !isHeld else { return }
         if let repair { return carryOn(repair, &dice) }
         if isChanging || feed.readings.isEmpty {

@@ -59,7 +59,7 @@ final class Interruptions {
     }
 
     /// Call it at each step, with the runs that may be open. Each silence allows one restart of each.
-    func lookForSilence(in runs: Set<Int>) {
+    func checkSilence(in runs: Set<Int>) {
         guard endsWhenIdle, client.now - (calledAt ?? 0) + client.clockError >= Self.silenceMilliseconds else { return }
         silentAt = client.now
         for run in runs where countedRuns.insert(run).inserted { restarts[run, default: 0] += 1 }

@@ -1,4 +1,4 @@
-/// Checks I5 for the channel catalogue: once a name has been given a channel ID, it keeps the ID and shares it with no
+/// Checks I5 for the channel catalog: once a name has been given a channel ID, it keeps the ID and shares it with no
 /// other name. Also records the channels that another system made in the same bundle, which the cluster must not touch
 /// (I20).
 struct ChannelChecks: Sendable {

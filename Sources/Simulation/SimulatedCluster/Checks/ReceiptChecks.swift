@@ -133,8 +133,8 @@ struct ReceiptChecks: Sendable {
         confirmed.remove(mark)
     }
 
-    /// The acknowledgement has arrived at its producer.
-    mutating func heard(_ mark: EventMark, entry: Int, line: UInt64, at time: Int64) {
+    /// The acknowledgment has arrived at its producer.
+    mutating func noteReceived(_ mark: EventMark, entry: Int, line: UInt64, at time: Int64) {
         guard let owner = owners[mark] else { return }
         owed.append(
             Owed(

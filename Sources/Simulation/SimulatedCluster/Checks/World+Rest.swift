@@ -7,7 +7,7 @@ internal import Wire
 /// Checks at the end of a run, and the check that acknowledged events are durable.
 extension World {
     /// I14: an acknowledged event, or a newer one of its name, is stored on the required number of disks.
-    mutating func checkReplicas(of mark: EventMark, _ ack: Acknowledgement, mayBeOld: Bool, _ node: SimulatedNode) {
+    mutating func checkReplicas(of mark: EventMark, _ ack: Acknowledgment, mayBeOld: Bool, _ node: SimulatedNode) {
         // The answer to a repeat may wait for its shard until the name's time is over, and the event's rows are gone.
         if ack.isRepeated, checks.deliveries.isForgotten(mark) { return }
         let claimed = ack.replicaCount

@@ -55,7 +55,7 @@ extension World {
     }
 
     /// Judges a response to `status`, or asks again if a better one may yet come.
-    mutating func heardStatus(of mark: EventMark, _ response: ProducerResponse, from node: SimulatedNode) {
+    mutating func noteStatus(of mark: EventMark, _ response: ProducerResponse, from node: SimulatedNode) {
         let isAtRest = openQuestions.removeValue(forKey: mark) != nil
         switch response {
         case .outcome(let said) where said.id.bytes != whole(mark).eventID:

@@ -31,8 +31,8 @@ struct ProducerLines: Sendable {
         if let line = byProducer[producer] { return line }
         guard allows(last + 1, of: producer, now: now) else { return nil }
         last += 1
-        quotaTracker.heard(last, of: Seat.user(producer))
-        quotaTracker.hidden.heard(last, with: Seat.credential(producer))
+        quotaTracker.noteReceived(last, of: Seat.user(producer))
+        quotaTracker.hidden.noteReceived(last, with: Seat.credential(producer))
         byProducer[producer] = last
         requireHello(on: last)
         return last

@@ -210,9 +210,9 @@ final class SimulatedNode {
         loop.run(now: now)
     }
 
-    func hear(_ news: AppleNews, at time: Int64) {
+    func receive(_ news: AppleNews, at time: Int64) {
         let now = now(time)
-        loop.hear(news, now: now)
+        loop.receive(news, now: now)
         loop.run(now: now)
     }
 

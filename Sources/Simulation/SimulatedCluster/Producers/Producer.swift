@@ -76,7 +76,7 @@ final class Producer {
     var endConfirmedAt: [Int: Int64] = [:]
     /// The channel's ID, for a channel; tokens are made for each instance.
     var channelID: [UInt8]?
-    /// Since when it waits for an acknowledgement without getting any.
+    /// Since when it waits for an acknowledgment without getting any.
     var waitsSince: Int64?
     var isDone = false
 
@@ -141,7 +141,7 @@ final class Producer {
     func noteUse(at time: Int64) { usedAt = max(usedAt ?? 0, time) }
 
     /// The activity of a pair has whatever was acknowledged to the channel's producer.
-    func shareAcknowledgements(of source: Producer) {
+    func shareAcknowledgments(of source: Producer) {
         acknowledged = source.acknowledged
         ended = source.ended
     }
@@ -166,7 +166,7 @@ final class Producer {
         settle(event)
     }
 
-    /// Notes an acknowledged event. Acknowledgements come in any order, and some come twice.
+    /// Notes an acknowledged event. Acknowledgments come in any order, and some come twice.
     func remember(_ mark: EventMark) {
         guard !remembered.contains(mark) else { return }
         remembered.insert(mark, at: remembered.firstIndex { $0 > mark } ?? remembered.count)

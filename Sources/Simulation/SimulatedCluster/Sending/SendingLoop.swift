@@ -132,7 +132,7 @@ final class SendingLoop: SimulatedSenderIO {
     /// Whether the request still waits for its answer.
     func awaits(_ id: FlightID) -> Bool { streams[id] != nil }
 
-    func hear(_ news: AppleNews, now: Moment) {
+    func receive(_ news: AppleNews, now: Moment) {
         clocks = now
         let agreed: Moment = self.now
         switch news {

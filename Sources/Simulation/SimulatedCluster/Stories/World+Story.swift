@@ -84,7 +84,7 @@ extension World {
         if case .nack(let nack) = response, nack.known == .helloRequired {
             node.lines.requireHello(on: connection.number)
         }
-        if case .ack = response { report.acknowledgements += 1 }
+        if case .ack = response { report.acknowledgments += 1 }
         story.client.now = time
         story.client.receive(response)
         if let problem = story.client.problem { fail(problem.0, node, problem.1) }

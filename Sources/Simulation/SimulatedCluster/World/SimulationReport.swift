@@ -5,7 +5,7 @@ package struct SimulationReport: Sendable {
     /// Empty, or the one promise that did not hold.
     package var violations: [Violation] = []
     /// Events that were acknowledged.
-    package var acknowledgements = 0
+    package var acknowledgments = 0
     /// Requests written to APNs.
     package var sends = 0
     /// Times that another node became owner of a shard with names on it.

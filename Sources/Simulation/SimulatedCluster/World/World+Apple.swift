@@ -140,7 +140,7 @@ extension World {
 
     // MARK: News for the sending loops
 
-    mutating func hear(_ node: SimulatedNode, _ news: AppleNews) {
+    mutating func receive(_ node: SimulatedNode, _ news: AppleNews) {
         guard !node.loopThread.isStill(at: time) else {
             return agenda.plan(.apple(node.index, run: node.run, news), at: node.loopThread.stillUntil)
         }
@@ -151,7 +151,7 @@ extension World {
         } else if case .answered(let id, _) = news, node.loop.awaits(id) {
             checks.receipts.read(id, node: node.index, run: node.run)
         }
-        node.hear(news, at: time)
+        node.receive(news, at: time)
         carryOutSending(node)
     }
 
@@ -228,7 +228,7 @@ extension World {
         }
     }
 
-    mutating func heard(
+    mutating func noteReceived(
         _ node: SimulatedNode, _ intent: UInt64, _ response: AppleResponse?, _ kind: ManagementUnderWay.Kind
     ) {
         post(.input(.channel(.answered(intent: intent, response: Self.meaning(response, kind)))), to: node)

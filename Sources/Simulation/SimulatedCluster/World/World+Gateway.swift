@@ -119,7 +119,7 @@ extension World {
 
     // MARK: Answers and receipts
 
-    mutating func hearResponse(_ frames: [[UInt8]], _ connection: Connection, _ node: SimulatedNode) {
+    mutating func receiveResponse(_ frames: [[UInt8]], _ connection: Connection, _ node: SimulatedNode) {
         hash.mix(parts: frames)
         if let story { return respond(frames, to: story, connection, node) }
         guard case .success(let message) = GatewayMessage.decode(frames) else {
@@ -155,7 +155,7 @@ extension World {
         checks.receipts.written(half(mark, isChannel: places.first?.kind == .channel))
     }
 
-    mutating func hearReceipt(_ frames: [[UInt8]], _ connection: Connection, _ node: SimulatedNode) {
+    mutating func receiveReceipt(_ frames: [[UInt8]], _ connection: Connection, _ node: SimulatedNode) {
         hash.mix(parts: frames)
         if let story { return respond(frames, to: story, connection, node) }
         guard case .success(.receipt(let report)) = GatewayMessage.decode(frames),
@@ -193,9 +193,9 @@ extension World {
         }
     }
 
-    /// Checks that the copies which an acknowledgement claims are already durable.
+    /// Checks that the copies which an acknowledgment claims are already durable.
     private mutating func check(
-        _ ack: Acknowledgement, to origin: UInt64, isChannel: Bool, isHalf: Bool = false, _ node: SimulatedNode
+        _ ack: Acknowledgment, to origin: UInt64, isChannel: Bool, isHalf: Bool = false, _ node: SimulatedNode
     ) {
         guard let mark = EventMark(eventID: ack.eventID).map({ half($0, isChannel: isChannel) }) else { return }
         checkReplicas(of: mark, ack, mayBeOld: ack.isRepeated || isHalf, node)

@@ -118,7 +118,7 @@ extension World {
         switch (attempt.wish, response) {
         case (.publish(let mark), .acknowledged(_, let isRepeated)):
             for half in halves(mark) where !isRepeated {
-                checks.receipts.heard(half, entry: attempt.entry, line: attempt.line, at: attempt.sentAt)
+                checks.receipts.noteReceived(half, entry: attempt.entry, line: attempt.line, at: attempt.sentAt)
                 producer(of: half).noteUse(at: attempt.sentAt)
             }
             for half in halves(mark) {
@@ -127,7 +127,7 @@ extension World {
             }
             producer(of: mark).stay(with: attempt.entry)
             acknowledged(mark)
-        case (.status(let mark), _): heardStatus(of: mark, response, from: nodes[attempt.entry])
+        case (.status(let mark), _): noteStatus(of: mark, response, from: nodes[attempt.entry])
         case (.fan(let fan, let request), _): answered(request, of: fans[fan], response)
         case (.records(let producer), .records(let records)): checkRecords(records, of: producers[producer])
         case (.publish(let mark), .never): producer(of: mark).refuse(mark)
@@ -152,7 +152,7 @@ extension World {
     }
 
     private mutating func acknowledged(_ mark: EventMark) {
-        report.acknowledgements += 1
+        report.acknowledgments += 1
         hash.mix(mark.number)
         let producer = producer(of: mark)
         if let since = producer.waitsSince {
@@ -161,7 +161,7 @@ extension World {
         let instance = producer.instance
         producer.acknowledge(mark)
         if producer.instance != instance { producer.endConfirmedAt[instance] = time }
-        if let partner = producer.partner { producers[partner.index].shareAcknowledgements(of: producer) }
+        if let partner = producer.partner { producers[partner.index].shareAcknowledgments(of: producer) }
         expectServed(mark)
         producer.waitsSince = producer.unanswered.isEmpty ? nil : time
         if producer.instance != instance, !producer.startsByPush { addPhones(producer, instance: producer.instance) }

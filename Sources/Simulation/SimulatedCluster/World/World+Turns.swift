@@ -38,7 +38,7 @@ extension World {
             node.restsUntil = time + restEnd.milliseconds - now.boot.milliseconds
             report.spacedTurns += 1
         }
-        if node.pipeline.gateway.gaps.isDue(now: now.boot) { lookForGaps(node, now) }
+        if node.pipeline.gateway.gaps.isDue(now: now.boot) { checkGaps(node, now) }
         node.roomByOrigin.removeAll()
         noteForgotten(of: node.forgettable, node, now)
         if !node.pipeline.hasOffers, let problem = node.offerChecks.drained() { fail(problem.0, node, problem.1) }
@@ -62,7 +62,7 @@ extension World {
     }
 
     /// Tells the gateway to which living members the node's sockets have no connection, so that it takes detours.
-    private mutating func lookForGaps(_ node: SimulatedNode, _ now: Moment) {
+    private mutating func checkGaps(_ node: SimulatedNode, _ now: Moment) {
         let apart = nodes.filter { other in
             other !== node
                 && node.core.isOutOfReach(other.name) {
@@ -133,8 +133,8 @@ extension World: PipelineIO {
     mutating func perform(_ effect: NodeEffect, now: Moment) { carryOut(effect, node, now) }
 
     mutating func perform(_ effect: GatewayEffect, now: Moment) {
-        if case .response(let response, let connection) = effect { hearResponse(response.frames, connection, node) }
-        if case .receipt(let response, let connection) = effect { hearReceipt(response.frames, connection, node) }
+        if case .response(let response, let connection) = effect { receiveResponse(response.frames, connection, node) }
+        if case .receipt(let response, let connection) = effect { receiveReceipt(response.frames, connection, node) }
     }
 
     mutating func submit(_ input: NodeInput, to core: NodeCore, now: Moment) {

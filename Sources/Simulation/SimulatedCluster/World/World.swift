@@ -291,9 +291,9 @@ struct World {
         case .start(let node): start(nodes[node])
         case .push(let push): arrive(push)
         case .manage(let request): arrive(request)
-        case .apple(let node, let run, let news): if let node = running(node, run) { hear(node, news) }
+        case .apple(let node, let run, let news): if let node = running(node, run) { receive(node, news) }
         case .managed(let node, let run, let intent, let response, let kind):
-            if let node = running(node, run) { heard(node, intent, response, kind) }
+            if let node = running(node, run) { noteReceived(node, intent, response, kind) }
         case .deliver: deliver()
         case .publish(let producer): publish(producers[producer])
         case .retry(let wish): attempt(wish)

@@ -14,7 +14,7 @@ final class DeliveryLoad: Sendable {
         var published = 0
         /// Nanoseconds from due to the receipt that APNs accepted it; sorted.
         var deliveries: [Int64] = []
-        /// Nanoseconds from due to the acknowledgement; sorted.
+        /// Nanoseconds from due to the acknowledgment; sorted.
         var acks: [Int64] = []
         var superseded = 0
         var refused = 0

@@ -106,7 +106,7 @@ enum PlacementBenchmark {
     /// The plan as the state's placement, by way of the log's commands.
     private static func placed(_ plan: [[NodeID]], into state: inout ClusterState, _ count: Int) -> Placement {
         let enrolments = (0..<count).map { number in
-            ClusterCommand.enrol(
+            ClusterCommand.enroll(
                 Member(
                     id: node(number), incarnation: Incarnation(generation: 1), name: "n\(number)",
                     control: "tcp://127.0.0.1:1", data: "tcp://127.0.0.1:2"))

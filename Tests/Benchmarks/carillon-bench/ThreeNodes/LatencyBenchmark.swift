@@ -19,7 +19,7 @@ enum LatencyBenchmark {
     private static let noteBytes = 3_300
     /// So much is received when copies have begun to flow.
     private static let flowBytes: Int64 = 1_000_000
-    private static let lookMilliseconds: Int32 = 1000
+    private static let pollMilliseconds: Int32 = 1000
     private static let limitMilliseconds: Int64 = 600_000
 
     @Sendable
@@ -93,7 +93,7 @@ enum LatencyBenchmark {
             }
         }
         try measure(bench, names, &moving) { () throws(Fault) in
-            try bench.waitUntilHealthy(every: lookMilliseconds)
+            try bench.waitUntilHealthy(every: pollMilliseconds)
         }
     }
 
@@ -156,7 +156,7 @@ enum LatencyBenchmark {
         while Clock.bootMilliseconds() < deadline {
             let holds = try? condition()
             if holds == true { return }
-            poll(nil, 0, lookMilliseconds)
+            poll(nil, 0, pollMilliseconds)
         }
         throw Fault(.internalTrouble, "not in time: " + what)
     }

@@ -11,8 +11,8 @@ import Testing
             (true, [:], false, true), (false, [:], false, false), (true, ["NO_COLOR": "1"], false, false),
             (true, ["NO_COLOR": ""], false, true), (true, ["TERM": "dumb"], false, false), (true, [:], true, false),
         ] as [(Bool, [String: String], Bool, Bool)])
-    func colourPolicy(terminal: Bool, environment: [String: String], noColour: Bool, isOn: Bool) {
-        #expect(ColourPolicy.isOn(terminal: terminal, environment: environment, noColour: noColour) == isOn)
+    func colorPolicy(terminal: Bool, environment: [String: String], noColor: Bool, isOn: Bool) {
+        #expect(ColorPolicy.isOn(terminal: terminal, environment: environment, noColor: noColor) == isOn)
     }
 
     @Test func jsonForATerminalHasEscapesForItsControlCharacters() {

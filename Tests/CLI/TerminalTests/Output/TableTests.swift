@@ -30,12 +30,12 @@ import Testing
                 """)
     }
 
-    @Test func colourDoesNotMoveColumns() {
+    @Test func colorDoesNotMoveColumns() {
         let plain = table.text()
-        let coloured = table.text(painter: Painter(isOn: true))
-        #expect(coloured != plain)
-        #expect(coloured.contains("\u{1B}[32mup\u{1B}[0m"))
-        let stripped = ["1", "31", "32"].reduce(coloured) { $0.split(separator: "\u{1B}[\($1)m").joined() }
+        let colored = table.text(painter: Painter(isOn: true))
+        #expect(colored != plain)
+        #expect(colored.contains("\u{1B}[32mup\u{1B}[0m"))
+        let stripped = ["1", "31", "32"].reduce(colored) { $0.split(separator: "\u{1B}[\($1)m").joined() }
             .split(separator: "\u{1B}[0m").joined()
         #expect(stripped == plain)
     }

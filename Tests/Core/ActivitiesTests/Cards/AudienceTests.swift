@@ -68,7 +68,7 @@ import Wire
         #expect(stadium.publish(Stadium.start("again", user: "u99")) == ["superseded"])
         #expect(stadium.publish(Stadium.start("s0", user: "other")) == ["reused-id"])
         for event in [Stadium.start("s7", user: "u7"), Stadium.event("goal")] {
-            #expect(stadium.send(.publish(event)).acknowledgements.map(\.isRepeated) == [true])
+            #expect(stadium.send(.publish(event)).acknowledgments.map(\.isRepeated) == [true])
         }
         stadium.wait(3_600_000)
         #expect(stadium.driver.core.cards.records.plans.all.map(\.value.requests.count) == [1])

@@ -24,7 +24,7 @@ import Testing
         for _ in 0..<2 {
             #expect(plan.isPacked && plan.anchor?.isPacked == true)
             #expect(shop.driver.show()?.funnel == funnel && funnel?.tokenReported == 1)
-            #expect(shop.send(.publish(Stadium.start("s", user: "ann"))).acknowledgements.map(\.isRepeated) == [true])
+            #expect(shop.send(.publish(Stadium.start("s", user: "ann"))).acknowledgments.map(\.isRepeated) == [true])
         }
     }
 }

@@ -42,10 +42,10 @@ import Wire
         stadium.deliver(Stadium.start())
         stadium.run()
         let disk = stadium.driver.disk
-        stadium.driver.core.hear([list(of: "ann", [card(.running)])], now: stadium.driver.now)
+        stadium.driver.core.receive([list(of: "ann", [card(.running)])], now: stadium.driver.now)
         stadium.run(after: 20_000)
         #expect(stadium.driver.disk == disk)
-        stadium.driver.core.hear([list(of: "bob", [])], now: stadium.driver.now)
+        stadium.driver.core.receive([list(of: "bob", [])], now: stadium.driver.now)
         stadium.run()
         stadium.run(after: 20_000)
         #expect(stadium.cards == ["ann1", "bob1", "bob2"])
@@ -56,7 +56,7 @@ import Wire
         let late = list(of: "ann", [card(.running)])
         stadium.run()
         store([card(.dismissed)], of: "ann")
-        stadium.driver.core.hear([late], now: stadium.driver.now)
+        stadium.driver.core.receive([late], now: stadium.driver.now)
         stadium.run()
         #expect(stadium.driver.starts().contains("iphone dismissed"))
     }

@@ -71,7 +71,7 @@ import Wire
         airport.advance(to: 22)
         #expect(airport.schedule("new", at: 40) { $0.instance = 1 }.refusals.isEmpty)
         airport.crash()
-        #expect(airport.schedule("old", at: 30).acknowledgements.map(\.outcome) == [.superseded])
+        #expect(airport.schedule("old", at: 30).acknowledgments.map(\.outcome) == [.superseded])
         #expect(airport.timetable == ["new": 40])
         airport.advance(to: 40)
         airport.report("aa", 1)
@@ -158,7 +158,7 @@ import Wire
     mutating func aStartRightAfterTheEndIsFlagged(instance: UInt32?, hour: Int64) {
         airport.deliver(Stadium.event("end", .end))
         airport.advance(to: hour)
-        let flags: [Bool] = airport.schedule("s", at: 0) { $0.instance = instance }.acknowledgements.map(
+        let flags: [Bool] = airport.schedule("s", at: 0) { $0.instance = instance }.acknowledgments.map(
             \.reopensActivity)
         #expect(flags == [instance == nil && hour == 0])
     }
@@ -193,7 +193,7 @@ import Wire
             case (5, _): airport.handOff()
             case (6, _): try airport.migrate(resumes: true)
             case (7, let id?):
-                #expect(airport.schedule(id, for: user, at: time).acknowledgements.map(\.isRepeated) == [true])
+                #expect(airport.schedule(id, for: user, at: time).acknowledgments.map(\.isRepeated) == [true])
             default: airport.crash()
             }
             #expect(airport.timetable == Dictionary(uniqueKeysWithValues: plan.values.map { ($0.id, $0.hour) }))

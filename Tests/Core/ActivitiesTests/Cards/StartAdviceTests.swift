@@ -30,7 +30,7 @@ import Wire
 
     private func warns(_ event: PublishInput, in stadium: inout Stadium) -> Bool? {
         defer { stadium.run() }
-        return stadium.send(.publish(event)).acknowledgements.first?.hasUselessFallback
+        return stadium.send(.publish(event)).acknowledgments.first?.hasUselessFallback
     }
 
     private func fallback(_ id: String) -> PublishInput {

@@ -186,7 +186,7 @@ import Wire
         driver.restart()
         driver.wait(milliseconds: 2_000)
         driver.commit()
-        #expect(driver.publishDurably(CoreDriver.start("s")).acknowledgements.map(\.outcome) == [.unknown])
+        #expect(driver.publishDurably(CoreDriver.start("s")).acknowledgments.map(\.outcome) == [.unknown])
     }
 
     @Test func dismissalIsKeptEvenWhenTheTokenWasDeadBefore() {

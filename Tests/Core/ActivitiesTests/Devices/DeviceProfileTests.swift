@@ -152,7 +152,7 @@ import Wire
         (input.producer, input.tokensMax) = ([1], isOfProducer ? 1 : 9)
         #expect(refusals(.devices(input)) == [isOfProducer ? "1 producer-limit" : "1 overloaded"])
         send(.signingOut("u/", ends: false))
-        #expect(table.load == 0 && table.holdings[[1]] == 0)
+        #expect(table.load == 0 && table.producerUsage[[1]] == 0)
     }
 
     @Test mutating func aProfileAgesOutUnlessItsTokenIsInUse() {

@@ -107,8 +107,8 @@ import Wire
         driver.publishDurably(CoreDriver.event("e", .end))
         driver.wait(milliseconds: 1_000)
         let out = driver.publishDurably(CoreDriver.event("s", .start))
-        #expect(out.acknowledgements.map(\.instance) == [2])
-        #expect(driver.publishDurably(CoreDriver.event("u")).acknowledgements.map(\.instance) == [2])
+        #expect(out.acknowledgments.map(\.instance) == [2])
+        #expect(driver.publishDurably(CoreDriver.event("u")).acknowledgments.map(\.instance) == [2])
         #expect(driver.publish(CoreDriver.event("old", instance: 1)).refusals == ["ended"])
     }
 
@@ -120,7 +120,7 @@ import Wire
         driver.publishDurably(CoreDriver.event("e", key, .end))
         #expect(driver.publish(CoreDriver.event("u", key)).refusals == ["ended"])
         #expect(driver.publish(CoreDriver.event("u", key, instance: 3)).refusals == ["bad-field"])
-        #expect(driver.publishDurably(CoreDriver.event("n", key, instance: 2)).acknowledgements.map(\.instance) == [2])
+        #expect(driver.publishDurably(CoreDriver.event("n", key, instance: 2)).acknowledgments.map(\.instance) == [2])
         // The end of the first instance goes first; lanes see another key handle for the second.
         let end = driver.wait(milliseconds: 1_000).offers
         #expect(driver.report(end[0].item, end[0].destinations[0], .accepted).outcomes == ["e apns_accepted"])
@@ -157,7 +157,7 @@ import Wire
         #expect(driver.core.status.keyCount == 0)
         #expect(driver.core.status.tokenCount == 0)
         #expect(driver.disk.isEmpty)
-        #expect(driver.publishDurably(CoreDriver.event("again")).acknowledgements.count == 1)
+        #expect(driver.publishDurably(CoreDriver.event("again")).acknowledgments.count == 1)
     }
 
     @Test func fullNodeRefusesNewKeysOnly() {
@@ -175,7 +175,7 @@ import Wire
                         .overloaded, "this node has reached its limit of 2 channels and activities; raise limits.keys"),
                     retryMilliseconds: nil)
             ])
-        #expect(driver.publishDurably(CoreDriver.event("d", CoreDriver.activity("1"))).acknowledgements.count == 1)
+        #expect(driver.publishDurably(CoreDriver.event("d", CoreDriver.activity("1"))).acknowledgments.count == 1)
         #expect(driver.core.counters.overloaded == 1)
     }
 

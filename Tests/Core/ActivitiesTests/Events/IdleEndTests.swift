@@ -119,7 +119,7 @@ import Wire
         stadium.crash()
         let effects = stadium.send(.publish(event("b")))
         #expect(effects.refusals == (reopens ? [] : ["ended"]))
-        #expect(effects.acknowledgements.map { $0.instance == 2 && $0.followsIdleEnd } == (reopens ? [true] : []))
+        #expect(effects.acknowledgments.map { $0.instance == 2 && $0.followsIdleEnd } == (reopens ? [true] : []))
     }
 
     @Test func anOldRevisionOrTheEndedInstanceReopensNothing() {

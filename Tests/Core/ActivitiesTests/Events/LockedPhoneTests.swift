@@ -110,7 +110,7 @@ import Wire
         var stadium = stadium(fans: ["ann", other])
         let lowered = (1...5).map { number -> LoweredPriority? in
             defer { stadium.run() }
-            return stadium.send(.publish(update("\(number)", priority: 10))).acknowledgements.first?.loweredPriority
+            return stadium.send(.publish(update("\(number)", priority: 10))).acknowledgments.first?.loweredPriority
         }
         let partly: LoweredPriority? = other == "bob" ? .forSomeDevices : nil
         #expect(lowered == [nil, partly, partly, partly, .forAll])

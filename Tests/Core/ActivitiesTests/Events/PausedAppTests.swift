@@ -22,7 +22,7 @@ import Wire
         setPaused(true)
         stadium.deliver(Stadium.event("older"))
         stadium.deliver(Stadium.event("latest", kind))
-        #expect(stadium.effects.acknowledgements.count == 2 && stadium.arrived.isEmpty)
+        #expect(stadium.effects.acknowledgments.count == 2 && stadium.arrived.isEmpty)
         setPaused(false)
         #expect(stadium.receivers(of: "state-latest") == ["tann"] && stadium.receivers(of: "state-older").isEmpty)
     }

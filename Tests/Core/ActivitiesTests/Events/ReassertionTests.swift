@@ -49,7 +49,7 @@ import Wire
         // The event stays settled for its producer.
         driver.report(offers[0], .accepted)
         driver.commitAll()
-        #expect(driver.publish(CoreDriver.event("goal", key)).acknowledgements.map(\.outcome) == [.apnsAccepted])
+        #expect(driver.publish(CoreDriver.event("goal", key)).acknowledgments.map(\.outcome) == [.apnsAccepted])
     }
 
     /// A settled end goes to all again; before its lane comes to it, the next instance begins and the timestamp is too

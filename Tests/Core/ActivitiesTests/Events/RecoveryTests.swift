@@ -144,7 +144,7 @@ import Wire
         driver.commit()
         #expect(driver.summary.records == 0)
         let out = driver.publishDurably(CoreDriver.event("a"))
-        #expect(out.acknowledgements.map(\.isRepeated) == [false])
+        #expect(out.acknowledgments.map(\.isRepeated) == [false])
         #expect(out.offers.count == 1)
     }
 
@@ -186,7 +186,7 @@ import Wire
         #expect(driver.summary.startsUnknown == 1)
         #expect((driver.effects.offers + driver.wait(milliseconds: 5_000).offers).isEmpty)
         let again = driver.publishDurably(CoreDriver.start("s"))
-        #expect(again.acknowledgements.map(\.outcome) == [.unknown])
+        #expect(again.acknowledgments.map(\.outcome) == [.unknown])
     }
 
     @Test func unreadableRowsAreLeftOutAndNamed() {

@@ -31,7 +31,7 @@ import Wire
         for (notBefore, expiresAt) in good {
             var driver = CoreDriver()
             let event = CoreDriver.event("a", notBefore: notBefore, expiresAt: expiresAt)
-            #expect(driver.publishDurably(event).acknowledgements.count == 1, "\(notBefore ?? 0) \(expiresAt ?? 0)")
+            #expect(driver.publishDurably(event).acknowledgments.count == 1, "\(notBefore ?? 0) \(expiresAt ?? 0)")
         }
         for (notBefore, expiresAt, place, word) in wrong {
             var driver = CoreDriver()
@@ -104,7 +104,7 @@ import Wire
         driver.publishDurably(CoreDriver.event("n", instance: 2))
         #expect(driver.publish(timed("later", driver)).refusals == ["overloaded"])
         driver.report(end.item, end.destinations[0], .accepted)
-        #expect(driver.publishDurably(timed("later", driver)).acknowledgements.count == 1)
+        #expect(driver.publishDurably(timed("later", driver)).acknowledgments.count == 1)
     }
 
     @Test func callersAreGivenTheStateThatCounts() {

@@ -24,7 +24,7 @@ import Testing
     }
 
     private func isEnded(_ driver: inout CoreDriver) -> Bool {
-        driver.publishDurably(CoreDriver.event("late")).acknowledgements.isEmpty
+        driver.publishDurably(CoreDriver.event("late")).acknowledgments.isEmpty
     }
 
     @Test(arguments: [25, 24 * 365, -25] as [Int64])
@@ -103,7 +103,7 @@ import Testing
         driver.now.wall -= Self.hour
         if restarts { driver.restart() }
         driver.wait(milliseconds: 60_000)
-        #expect(driver.publishDurably(first).acknowledgements.map(\.instance) == [2])
+        #expect(driver.publishDurably(first).acknowledgments.map(\.instance) == [2])
     }
 
     @Test func aTokenRegisteredUnderAFastClockCanDie() throws {

@@ -18,7 +18,7 @@ import Wire
             for destination in destinations { driver.report(item, destination, .accepted) }
         }
         driver.register("late")
-        #expect(driver.publishDurably(CoreDriver.event("n", instance: 2)).acknowledgements.map(\.instance) == [2])
+        #expect(driver.publishDurably(CoreDriver.event("n", instance: 2)).acknowledgments.map(\.instance) == [2])
         return driver
     }
 
@@ -126,7 +126,7 @@ import Wire
         }
         driver.commit()
         #expect(!driver.disk.keys.contains { $0.kind == StoredKind.beside.rawValue })
-        #expect(driver.publishDurably(CoreDriver.event("m", instance: 3)).acknowledgements.map(\.instance) == [3])
+        #expect(driver.publishDurably(CoreDriver.event("m", instance: 3)).acknowledgments.map(\.instance) == [3])
     }
 
     /// The start could not be sent and goes again, and its activity has ended meanwhile, followed by nobody.
@@ -139,7 +139,7 @@ import Wire
         driver.wait(milliseconds: 1_000)
         driver.report(start.item, phone, .overloaded)
         driver.publishDurably(CoreDriver.event("e2", .end, instance: 2))
-        #expect(driver.publishDurably(CoreDriver.event("m", instance: 3)).acknowledgements.map(\.instance) == [3])
+        #expect(driver.publishDurably(CoreDriver.event("m", instance: 3)).acknowledgments.map(\.instance) == [3])
     }
 
     @Test func thirdInstanceWaitsUntilTwoEndsHaveArrived() {
@@ -150,13 +150,13 @@ import Wire
                 for destination in destinations { driver.report(item, destination, .accepted) }
             }
         }
-        #expect(driver.publishDurably(CoreDriver.event("m", instance: 3)).acknowledgements.map(\.instance) == [3])
+        #expect(driver.publishDurably(CoreDriver.event("m", instance: 3)).acknowledgments.map(\.instance) == [3])
     }
 
     @Test func settledEndDoesNotHoldAKeyForEver() {
         var driver = endedTwice()
         driver.wait(milliseconds: 61_000)
-        #expect(driver.publishDurably(CoreDriver.event("m", instance: 3)).acknowledgements.map(\.instance) == [3])
+        #expect(driver.publishDurably(CoreDriver.event("m", instance: 3)).acknowledgments.map(\.instance) == [3])
     }
 
     @Test func aTokenThatComesAfterTheNextInstanceGetsTheEndWhileThatIsKept() {

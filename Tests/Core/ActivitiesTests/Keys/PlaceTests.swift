@@ -32,7 +32,7 @@ import Testing
         driver.publishDurably(CoreDriver.start("s"))
         let later = driver.now.wall.milliseconds + 600_000
         let out = driver.publishDurably(CoreDriver.event("e2", CoreDriver.activity(), .end, notBefore: later))
-        #expect(out.acknowledgements.count == 1 && driver.starts() == ["phone sending"])
+        #expect(out.acknowledgments.count == 1 && driver.starts() == ["phone sending"])
     }
 
     @Test func aStartInItsLaneKeepsItsPlaceAgainstAnImportantUpdate() throws {

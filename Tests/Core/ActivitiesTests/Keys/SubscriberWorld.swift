@@ -71,7 +71,7 @@ struct SubscriberWorld {
             "\(last + 1)", key, alerts: dice.chance(percent: 50), important: dice.chance(percent: 30),
             notBefore: notBefore, expiresAt: expires)
         let out = driver.publishDurably(event)
-        if !out.acknowledgements.isEmpty {
+        if !out.acknowledgments.isEmpty {
             last += 1
             acknowledged.append(last)
             if expires != nil { mayExpire.insert(last) }
@@ -110,7 +110,7 @@ struct SubscriberWorld {
                 out += lanes.takeEffects()
             }
         }
-        lanes.dispatch(Outlet(app: 0, broadcast: key.kind == .channel), atMost: 10, now: driver.now)
+        lanes.dispatch(LaneGroup(app: 0, broadcast: key.kind == .channel), atMost: 10, now: driver.now)
         out += lanes.takeEffects()
         handle(out, isKind: isKind)
     }

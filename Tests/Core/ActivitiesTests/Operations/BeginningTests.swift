@@ -17,17 +17,17 @@ import Wire
             return event
         }
         // Where nothing has ended it says nothing.
-        #expect(driver.publishDurably(event("a")).acknowledgements.map(\.instance) == [1])
+        #expect(driver.publishDurably(event("a")).acknowledgments.map(\.instance) == [1])
         driver.wait(milliseconds: 2_000)
-        #expect(driver.publishDurably(event("b")).acknowledgements.map(\.instance) == [1])
+        #expect(driver.publishDurably(event("b")).acknowledgments.map(\.instance) == [1])
         driver.wait(milliseconds: 2_000)
         driver.publishDurably(CoreDriver.event("e", key, .end))
         driver.wait(milliseconds: 120_000)
         #expect(driver.publish(CoreDriver.event("late", key)).refusals == ["ended"])
-        #expect(driver.publishDurably(event("next")).acknowledgements.map(\.instance) == [2])
-        #expect(driver.publishDurably(event("next")).acknowledgements.map(\.isRepeated) == [true])
+        #expect(driver.publishDurably(event("next")).acknowledgments.map(\.instance) == [2])
+        #expect(driver.publishDurably(event("next")).acknowledgments.map(\.isRepeated) == [true])
         driver.wait(milliseconds: 2_000)
-        #expect(driver.publishDurably(CoreDriver.event("on", key)).acknowledgements.map(\.instance) == [2])
+        #expect(driver.publishDurably(CoreDriver.event("on", key)).acknowledgments.map(\.instance) == [2])
     }
 
     /// A backend that names its events alike in each instance.
@@ -40,17 +40,17 @@ import Wire
         // All may come again after a lost connection.
         var begins = CoreDriver.event("kick-off")
         begins.begins = true
-        #expect(driver.publishDurably(begins).acknowledgements.map(\.isRepeated) == [true])
-        let named = driver.publishDurably(CoreDriver.event("goal", instance: 2)).acknowledgements
+        #expect(driver.publishDurably(begins).acknowledgments.map(\.isRepeated) == [true])
+        let named = driver.publishDurably(CoreDriver.event("goal", instance: 2)).acknowledgments
         #expect(named.map(\.isRepeated) == [false] && named.map(\.instance) == [2])
-        let again = driver.publishDurably(CoreDriver.event("goal", instance: 2)).acknowledgements
+        let again = driver.publishDurably(CoreDriver.event("goal", instance: 2)).acknowledgments
         #expect(again.map(\.isRepeated) == [true])
         driver.wait(milliseconds: 2_000)
         driver.publishDurably(CoreDriver.event("end", .end, instance: 2))
         driver.wait(milliseconds: 60_000)
-        let next = driver.publishDurably(begins).acknowledgements
+        let next = driver.publishDurably(begins).acknowledgments
         #expect(next.map(\.isRepeated) == [false] && next.map(\.instance) == [3])
-        #expect(driver.publishDurably(begins).acknowledgements.map(\.isRepeated) == [true])
+        #expect(driver.publishDurably(begins).acknowledgments.map(\.isRepeated) == [true])
     }
 
     /// Every match has a `goal-1`, and mostly with the same payload.
@@ -60,11 +60,11 @@ import Wire
             for restarts in [false, true] {
                 var driver = CoreDriver()
                 if key.kind == .channel { driver.makeChannel(key) }
-                func publish(_ id: String, _ kind: EventKind = .update, begins: Bool = false) -> [Acknowledgement] {
+                func publish(_ id: String, _ kind: EventKind = .update, begins: Bool = false) -> [Acknowledgment] {
                     var event = CoreDriver.event(id, key, kind)
                     event.begins = begins
                     driver.wait(milliseconds: 2_000)
-                    return driver.publishDurably(event).acknowledgements
+                    return driver.publishDurably(event).acknowledgments
                 }
                 for id in ["kick-off", "goal-1"] { _ = publish(id) }
                 _ = publish("full-time", .end)
@@ -88,14 +88,14 @@ import Wire
         var event = CoreDriver.event("goal")
         event.payload = Array(#"{"aps":{"timestamp":100,"event":"update","content-state":{"home":1}}}"#.utf8)
         event.layout = PayloadLayout(stampOffset: 20, stampLength: 3, stampInsertion: .replace)
-        #expect(driver.publishDurably(event).acknowledgements.count == 1)
+        #expect(driver.publishDurably(event).acknowledgments.count == 1)
         var renewed = event
         renewed.payload = Array(#"{"aps":{"timestamp":1000,"event":"update","content-state":{"home":1}}}"#.utf8)
         renewed.layout.stampLength = 4
         var other = event
         other.payload = Array(#"{"aps":{"timestamp":100,"event":"update","content-state":{"home":2}}}"#.utf8)
         for _ in 0..<2 {
-            #expect(driver.publishDurably(renewed).acknowledgements.map(\.isRepeated) == [true])
+            #expect(driver.publishDurably(renewed).acknowledgments.map(\.isRepeated) == [true])
             #expect(driver.publish(other).refusals == ["reused-id"])
             driver.restart()
             driver.commit()

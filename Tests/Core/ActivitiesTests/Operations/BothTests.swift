@@ -17,7 +17,7 @@ import Wire
         return driver.send(.publishToBoth(channel: channel, activity: activity))
     }
 
-    private func halves(_ effects: [OwnerEffect]) -> [(Acknowledgement, Acknowledgement)] {
+    private func halves(_ effects: [OwnerEffect]) -> [(Acknowledgment, Acknowledgment)] {
         effects.replies.compactMap {
             if case .acknowledgedBoth(let channel, let activity) = $0 { (channel, activity) } else { nil }
         }

@@ -55,7 +55,7 @@ import Wire
         driver.send(.channelChanged(key: key, nil))
         #expect(driver.core.status.keyCount == 0)
         driver.makeChannel(key, id: "CH2")
-        #expect(driver.publishDurably(CoreDriver.event("n", key)).acknowledgements.map(\.instance) == [1])
+        #expect(driver.publishDurably(CoreDriver.event("n", key)).acknowledgments.map(\.instance) == [1])
     }
 
     @Test func anAppMayHaveItsEndedChannelsDeleted() {
@@ -99,7 +99,7 @@ import Wire
         // Nothing has come of the request: there was no coordinator.
         #expect(!driver.wait(milliseconds: 10_000).contains(.channelOver(key)))
         driver.publish(begins)
-        #expect(driver.commitAll().acknowledgements.map(\.instance) == [2])
+        #expect(driver.commitAll().acknowledgments.map(\.instance) == [2])
         for _ in 0..<20 { #expect(!driver.wait(milliseconds: Self.hour / 4).contains(.channelOver(key))) }
     }
 
@@ -113,7 +113,7 @@ import Wire
         #expect(driver.publish(CoreDriver.event("b", other)).refusals == ["overloaded"])
         #expect(driver.send(.forget(origin: 1, key: CoreDriver.activity())).replies.isEmpty)
         #expect(driver.commit().replies == [.unregistered(wasKnown: true, instance: 1, tokens: 0)])
-        #expect(driver.publishDurably(CoreDriver.event("b", other)).acknowledgements.count == 1)
+        #expect(driver.publishDurably(CoreDriver.event("b", other)).acknowledgments.count == 1)
         // Late reports from lanes about the forgotten name are ignored.
         driver.report(first.item, first.destinations[0], .stale)
         #expect(driver.wait(milliseconds: 2_000).offers.isEmpty)

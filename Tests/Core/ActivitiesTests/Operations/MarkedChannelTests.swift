@@ -50,7 +50,7 @@ import Wire
         driver.makeChannel(marks: .permanent)
         if restarts { driver.restart() }
         #expect(waitOvernight() == [false, false])
-        #expect(driver.publishDurably(CoreDriver.event("next", key)).acknowledgements.map(\.instance) == [1])
+        #expect(driver.publishDurably(CoreDriver.event("next", key)).acknowledgments.map(\.instance) == [1])
     }
 
     @Test(arguments: [ChannelMarks.adopted, .permanent])

@@ -21,7 +21,7 @@ import Wire
 
     private mutating func instances(afterHours hours: Int64) -> [UInt32] {
         site.wait(hours * Stadium.hour)
-        return site.send(.publish(start)).acknowledgements.map(\.instance)
+        return site.send(.publish(start)).acknowledgments.map(\.instance)
     }
 
     @Test(arguments: [(19, 19, 1), (20, 20, 2), (1, 21, 2)] as [(Int64, Int64, UInt32)])
@@ -70,7 +70,7 @@ import Wire
         var (other, named) = (start, start)
         (other.eventID, named.instance, named.replaces) = (Array("other".utf8), 1, false)
         site.deliver(other)
-        let acks = [start, named, other].flatMap { site.send(.publish($0)).acknowledgements }
+        let acks = [start, named, other].flatMap { site.send(.publish($0)).acknowledgments }
         #expect(acks.map(\.matchesEarlierRun) == [true, false, false])
     }
 }

@@ -49,8 +49,8 @@ import Wire
         return event
     }
 
-    @discardableResult private mutating func publish(_ event: PublishInput) -> Acknowledgement? {
-        stadium.send(.publish(event)).acknowledgements.first
+    @discardableResult private mutating func publish(_ event: PublishInput) -> Acknowledgment? {
+        stadium.send(.publish(event)).acknowledgments.first
     }
 
     private mutating func listed() -> ActivityList.Entry? {
@@ -130,7 +130,7 @@ import Wire
     @Test(arguments: [false, true], [false, true])
     mutating func theOldCardsGoAndLaterEventsReachTheNewRun(hasScheduledEnd: Bool, crashes: Bool) {
         if hasScheduledEnd { stadium.deliver(scheduled("paid", .end)) }
-        let ack: Acknowledgement? = publish(Self.replacement("second"))
+        let ack: Acknowledgment? = publish(Self.replacement("second"))
         #expect(ack?.instance == 2 && ack?.reopensActivity == false)
         if crashes {
             // No push has left yet.

@@ -7,12 +7,12 @@ import LiveActivity
 import Testing
 import Wire
 
-/// Acknowledgements, repeated event IDs, revisions, `get` and `status`.
+/// Acknowledgments, repeated event IDs, revisions, `get` and `status`.
 @Suite struct ResponseTests {
-    @Test func acknowledgementWaitsForTheDisk() {
+    @Test func acknowledgmentWaitsForTheDisk() {
         var driver = CoreDriver()
-        #expect(driver.publish(CoreDriver.event("a")).acknowledgements.isEmpty)
-        let response = driver.commit().acknowledgements
+        #expect(driver.publish(CoreDriver.event("a")).acknowledgments.isEmpty)
+        let response = driver.commit().acknowledgments
         #expect(response.map(\.version) == [Version(epoch: 1, sequence: 1)])
         #expect(response.map(\.replicaCount) == [1])
         #expect(response.map(\.isRepeated) == [false])
@@ -36,16 +36,16 @@ import Wire
         driver.register("t1")
         let first = driver.publishDurably(CoreDriver.event("a"))
         let again = driver.publishDurably(CoreDriver.event("a"))
-        #expect(again.acknowledgements.map(\.version) == first.acknowledgements.map(\.version))
-        #expect(again.acknowledgements.map(\.isRepeated) == [true])
+        #expect(again.acknowledgments.map(\.version) == first.acknowledgments.map(\.version))
+        #expect(again.acknowledgments.map(\.isRepeated) == [true])
         #expect(driver.wait(milliseconds: 3_000).offers.isEmpty)
     }
 
     @Test func repeatedEventThatIsNotDurableYetWaitsToo() {
         var driver = CoreDriver()
         driver.publish(CoreDriver.event("a"))
-        #expect(driver.publish(CoreDriver.event("a")).acknowledgements.isEmpty)
-        #expect(driver.commit().acknowledgements.count == 2)
+        #expect(driver.publish(CoreDriver.event("a")).acknowledgments.isEmpty)
+        #expect(driver.commit().acknowledgments.count == 2)
     }
 
     @Test func repeatedEventIsKnownAfterARestartAndWithItsOutcome() {
@@ -56,25 +56,25 @@ import Wire
         driver.restart()
         driver.commit()
         let again = driver.publishDurably(CoreDriver.event("a"))
-        #expect(again.acknowledgements.map(\.isRepeated) == [true])
-        #expect(again.acknowledgements.map(\.outcome) == [.apnsAccepted])
+        #expect(again.acknowledgments.map(\.isRepeated) == [true])
+        #expect(again.acknowledgments.map(\.outcome) == [.apnsAccepted])
         #expect(driver.wait(milliseconds: 3_000).offers.isEmpty)
     }
 
     @Test func sixteenEventsAreRemembered() {
         var driver = CoreDriver()
         for step in 0..<17 { driver.publishDurably(CoreDriver.event("e\(step)")) }
-        #expect(driver.publishDurably(CoreDriver.event("e1")).acknowledgements.map(\.isRepeated) == [true])
-        #expect(driver.publishDurably(CoreDriver.event("e0")).acknowledgements.map(\.isRepeated) == [false])
+        #expect(driver.publishDurably(CoreDriver.event("e1")).acknowledgments.map(\.isRepeated) == [true])
+        #expect(driver.publishDurably(CoreDriver.event("e0")).acknowledgments.map(\.isRepeated) == [false])
     }
 
     @Test func lowerRevisionIsSuperseded() {
         var driver = CoreDriver()
         driver.publishDurably(CoreDriver.event("a", revision: 7))
         #expect(driver.publish(CoreDriver.event("b", revision: 6)).refusals == ["superseded"])
-        #expect(driver.publishDurably(CoreDriver.event("c", revision: 7)).acknowledgements.count == 1)
+        #expect(driver.publishDurably(CoreDriver.event("c", revision: 7)).acknowledgments.count == 1)
         // An event without a revision does not lower the bar.
-        #expect(driver.publishDurably(CoreDriver.event("d")).acknowledgements.count == 1)
+        #expect(driver.publishDurably(CoreDriver.event("d")).acknowledgments.count == 1)
         #expect(driver.publish(CoreDriver.event("e", revision: 6)).refusals == ["superseded"])
         driver.restart()
         driver.commit()
@@ -85,7 +85,7 @@ import Wire
         var driver = CoreDriver()
         driver.publishDurably(CoreDriver.event("a", revision: 7))
         driver.publishDurably(CoreDriver.event("e", .end, revision: 8))
-        #expect(driver.publishDurably(CoreDriver.event("n", instance: 2, revision: 1)).acknowledgements.count == 1)
+        #expect(driver.publishDurably(CoreDriver.event("n", instance: 2, revision: 1)).acknowledgments.count == 1)
     }
 
     @Test func unknownAppAndChannelAreRefused() {

@@ -47,7 +47,7 @@ import Wire
             site.respond()
             site.wait(400)
         }
-        return out.acknowledgements.first.map { "\($0.instance)\($0.isRepeated ? " again" : "")" }
+        return out.acknowledgments.first.map { "\($0.instance)\($0.isRepeated ? " again" : "")" }
             ?? out.refusals.joined()
     }
 
@@ -55,7 +55,7 @@ import Wire
         site = Self.site { $0.appsReusingIDs = reusesIDs ? [0] : [] }
         for event in [start("s1"), Stadium.event("picked-up"), Stadium.event("delivered", .end)] { publish(event) }
         publish(start("s2"), after: 5 * Stadium.hour)
-        let ack = site.send(.publish(Stadium.event("picked-up"))).acknowledgements.first
+        let ack = site.send(.publish(Stadium.event("picked-up"))).acknowledgments.first
         #expect(ack?.isRepeated == !reusesIDs && ack?.matchesEarlierRun == !reusesIDs)
         #expect(keyState?.silencedEventID == (reusesIDs ? nil : Array("picked-up".utf8)))
     }

@@ -57,7 +57,7 @@ import Wire
             for _ in 0..<3 { driver.wait(milliseconds: 1_000) }
         }
         #expect(driver.summary.rowsUnreadable == 0)
-        #expect(driver.publishDurably(CoreDriver.event("e", .end)).acknowledgements.count == 1)
+        #expect(driver.publishDurably(CoreDriver.event("e", .end)).acknowledgments.count == 1)
         driver.wait(milliseconds: 25 * 3_600_000)
         #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) >= 0)
     }
@@ -109,6 +109,6 @@ import Wire
             driver.wait(milliseconds: 1_000)
         }
         driver.wait(milliseconds: 25 * 3_600_000)
-        #expect(driver.publishDurably(CoreDriver.event("alive")).acknowledgements.count == 1)
+        #expect(driver.publishDurably(CoreDriver.event("alive")).acknowledgments.count == 1)
     }
 }

@@ -57,7 +57,7 @@ import Wire
         #expect(driver.summary.unsettled == 1)
         #expect(again.offered == ["a"] && again.offers[0].item.keyHandle != offers[0].item.keyHandle)
         #expect(driver.report(offers[0], .accepted).isEmpty)
-        #expect(driver.publish(CoreDriver.event("a", one)).acknowledgements.map(\.isRepeated) == [true])
+        #expect(driver.publish(CoreDriver.event("a", one)).acknowledgments.map(\.isRepeated) == [true])
     }
 
     /// Lanes that APNs does not let send may still hold the end of an instance that two others have followed.
@@ -99,13 +99,13 @@ import Wire
     @Test func versionsHaveTheEpochAndCountOn() {
         var driver = owner()
         driver.publish(CoreDriver.event("a", one))
-        let first = driver.commitAll().acknowledgements[0].version
+        let first = driver.commitAll().acknowledgments[0].version
         driver.relinquish([driver.shard(one)])
         driver.adopt([driver.shard(one)], epoch: 5, replicaCount: 2)
         driver.publish(CoreDriver.event("b", one))
         driver.core.renew(driver.shard(one), epoch: 6, replicaCount: 1)
         driver.publish(CoreDriver.event("c", one))
-        let acks = driver.commitAll().acknowledgements
+        let acks = driver.commitAll().acknowledgments
         #expect(first == Version(epoch: 1, sequence: 1))
         #expect(acks.map(\.version) == [Version(epoch: 5, sequence: 2), Version(epoch: 6, sequence: 3)])
         #expect(acks.map(\.replicaCount) == [2, 1])
@@ -132,11 +132,11 @@ import Wire
         driver.publish(CoreDriver.event("a", one))
         driver.publish(CoreDriver.event("b", two))
         let out = driver.commit(driver.shard(two))
-        #expect(out.acknowledgements.map(\.eventID) == [Array("b".utf8)])
+        #expect(out.acknowledgments.map(\.eventID) == [Array("b".utf8)])
         #expect(out.offered == ["b"])
         #expect(driver.core.heldBackCount == 2)
         let late = driver.commit(driver.shard(one))
-        #expect(late.acknowledgements.map(\.eventID) == [Array("a".utf8)] && late.offered == ["a"])
+        #expect(late.acknowledgments.map(\.eventID) == [Array("a".utf8)] && late.offered == ["a"])
         #expect(driver.core.heldBackCount == 0)
     }
 
@@ -148,14 +148,14 @@ import Wire
             batches.append(driver.uncommitted.last!.batch)
         }
         let shard = driver.shard(one)
-        #expect(driver.send(.committed(shard: shard, upTo: batches[0] - 1)).acknowledgements.isEmpty)
+        #expect(driver.send(.committed(shard: shard, upTo: batches[0] - 1)).acknowledgments.isEmpty)
         let first = driver.send(.committed(shard: shard, upTo: batches[1]))
-        #expect(first.acknowledgements.map(\.eventID) == [Array("a".utf8), Array("b".utf8)])
+        #expect(first.acknowledgments.map(\.eventID) == [Array("a".utf8), Array("b".utf8)])
         // Neither a repeated commit nor another shard's commit releases anything.
         #expect(driver.send(.committed(shard: shard, upTo: batches[0])).isEmpty)
         #expect(driver.send(.committed(shard: driver.shard(two), upTo: batches[2])).isEmpty)
         #expect(driver.send(.committed(shard: 60_000, upTo: batches[2])).isEmpty)
-        #expect(driver.send(.committed(shard: shard, upTo: batches[2])).acknowledgements.count == 1)
+        #expect(driver.send(.committed(shard: shard, upTo: batches[2])).acknowledgments.count == 1)
     }
 
     @Test func fullShardLeavesRoomForOthers() {
@@ -165,7 +165,7 @@ import Wire
         for number in 0..<4 { driver.publish(CoreDriver.event("a\(number)", one)) }
         #expect(driver.publish(CoreDriver.event("more", one)).refusals == ["overloaded"])
         #expect(driver.publish(CoreDriver.event("b", two)).refusals.isEmpty)
-        #expect(driver.commit(driver.shard(two)).acknowledgements.count == 1)
+        #expect(driver.commit(driver.shard(two)).acknowledgments.count == 1)
         driver.commit(driver.shard(one))
         #expect(driver.publish(CoreDriver.event("more", one)).refusals.isEmpty)
     }
@@ -182,7 +182,7 @@ import Wire
         #expect(retry == driver.core.settings.moveRetryMilliseconds)
         // The offer went with them; the other shard's effects are there.
         #expect(held == 5 && driver.core.heldBackCount == 2)
-        #expect(driver.commitAll().acknowledgements.map(\.eventID) == [Array("b".utf8)])
+        #expect(driver.commitAll().acknowledgments.map(\.eventID) == [Array("b".utf8)])
     }
 
     @Test func onlyAcknowledgedEventsAreSaidToHaveMoved() {
@@ -236,7 +236,7 @@ import Wire
             [Adoption(shard: shard, epoch: 2, rows: driver.rows(of: shard))], now: driver.now)
         driver.core.handle(.publish(CoreDriver.event("b", one)), now: driver.now)
         driver.endTurn()
-        #expect(driver.commitAll().acknowledgements.map(\.version) == [Version(epoch: 2, sequence: 1)])
+        #expect(driver.commitAll().acknowledgments.map(\.version) == [Version(epoch: 2, sequence: 1)])
     }
 
     // MARK: Two shards
@@ -301,7 +301,7 @@ import Wire
         // Copies elsewhere may commit it all the same, or the rows are written again.
         #expect(driver.commitAll().offered == ["a"])
         driver.send(.storeRecovered)
-        #expect(driver.publish(CoreDriver.event("a", one)).acknowledgements.map(\.isRepeated) == [true])
+        #expect(driver.publish(CoreDriver.event("a", one)).acknowledgments.map(\.isRepeated) == [true])
     }
 
     @Test func nothingIsReleasedWithoutALease() {

@@ -16,12 +16,12 @@ import Wire
 
     @Test func keysAreCountedForWhoeverBeganThem() {
         var driver = CoreDriver()
-        for name in ["a", "b"] { #expect(driver.publishDurably(event(name, by: "p1")).acknowledgements.count == 1) }
+        for name in ["a", "b"] { #expect(driver.publishDurably(event(name, by: "p1")).acknowledgments.count == 1) }
         #expect(driver.publish(event("c", by: "p1")).refusals == ["producer-limit"])
-        #expect(driver.publishDurably(event("c", by: "p2")).acknowledgements.count == 1)
+        #expect(driver.publishDurably(event("c", by: "p2")).acknowledgments.count == 1)
         var next = event("a", by: "p1")
         next.eventID = [1]
-        #expect(driver.publishDurably(next).acknowledgements.count == 1, "what it has goes on")
+        #expect(driver.publishDurably(next).acknowledgments.count == 1, "what it has goes on")
         driver.restart()
         #expect(driver.publish(event("d", by: "p1")).refusals == ["producer-limit"])
         for name in ["a", "b"] {
@@ -31,7 +31,7 @@ import Wire
         }
         driver.wait(milliseconds: driver.settings.activityKeepMilliseconds + 60_000)
         driver.wait(milliseconds: 60_000)
-        #expect(driver.publishDurably(event("d", by: "p1")).acknowledgements.count == 1, "forgotten names are free")
+        #expect(driver.publishDurably(event("d", by: "p1")).acknowledgments.count == 1, "forgotten names are free")
     }
 
     /// The node holds the shards of a node that is away, and these shards take new names as before.
@@ -39,7 +39,7 @@ import Wire
         var driver = CoreDriver()
         driver.core.membersCount = 2
         for name in ["a", "b", "c", "d"] {
-            #expect(driver.publishDurably(event(name, by: "p1")).acknowledgements.count == 1)
+            #expect(driver.publishDurably(event(name, by: "p1")).acknowledgments.count == 1)
         }
         #expect(driver.publish(event("e", by: "p1")).refusals == ["producer-limit"])
     }

@@ -22,8 +22,8 @@ import Wire
         driver.registerStart("phone", "s3")
         #expect(driver.effects.refusals == [])
         #expect(driver.register("u3", device: "phone").refusals == [])
-        #expect(driver.publishDurably(CoreDriver.event("b")).acknowledgements.count == 1)
-        #expect(driver.publishDurably(CoreDriver.event("c", .end)).acknowledgements.count == 1)
+        #expect(driver.publishDurably(CoreDriver.event("b")).acknowledgments.count == 1)
+        #expect(driver.publishDurably(CoreDriver.event("c", .end)).acknowledgments.count == 1)
         driver.core.memoryRoom = .unlimited
         #expect(driver.publishDurably(CoreDriver.event("a", CoreDriver.activity("new"))).refusals == [])
     }

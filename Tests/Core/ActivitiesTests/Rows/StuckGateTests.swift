@@ -51,7 +51,7 @@ import Wire
         pass(seconds: 60, &driver)
         #expect(driver.core.heldBackCount == 2 && driver.core.backlog == 0)
         let late = driver.commit(driver.shard(one))
-        #expect(late.acknowledgements.map(\.eventID) == [Array("a".utf8)] && late.offered == ["a"])
+        #expect(late.acknowledgments.map(\.eventID) == [Array("a".utf8)] && late.offered == ["a"])
         #expect(driver.publish(CoreDriver.event("b", one)).refusals.isEmpty)
         #expect(driver.core.backlog == driver.core.heldBackCount)
     }
@@ -73,7 +73,7 @@ import Wire
         pass(seconds: 6, &driver)
         #expect(driver.publish(CoreDriver.event("b", two)).refusals.isEmpty)
         let out = driver.commit(driver.shard(two))
-        #expect(out.acknowledgements.count == 1 && out.offered == ["b"])
+        #expect(out.acknowledgments.count == 1 && out.offered == ["b"])
     }
 
     @Test func whatIsLeftOutIsBounded() {

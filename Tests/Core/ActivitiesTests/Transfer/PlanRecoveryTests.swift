@@ -33,7 +33,7 @@ import Wire
     @discardableResult private mutating func schedule(_ event: PublishInput, at minute: Int64) -> [Bool] {
         var event: PublishInput = event
         event.notBeforeMilliseconds = WallTime(milliseconds: Self.time(minute))
-        return site.send(.publish(event)).acknowledgements.map(\.isRepeated)
+        return site.send(.publish(event)).acknowledgments.map(\.isRepeated)
     }
 
     private mutating func register(_ token: String) {
@@ -132,7 +132,7 @@ import Wire
             TimelineEntry(atMilliseconds: Self.time($0), payload: Stadium.event("\($0)").payload)
         }
         defer { site.run() }
-        return site.send(.publish(event)).acknowledgements.map(\.isRepeated)
+        return site.send(.publish(event)).acknowledgments.map(\.isRepeated)
     }
 
     @Test(arguments: Disaster.allCases) mutating func aTimelineKeepsItsFutureEntries(disaster: Disaster) throws {
@@ -155,7 +155,7 @@ import Wire
         site.deliver(start)
         try suffer(disaster, until: 10)
         site.deliver(Stadium.event("newer"))
-        #expect(site.send(.publish(start)).acknowledgements.map(\.isRepeated) == [true])
+        #expect(site.send(.publish(start)).acknowledgments.map(\.isRepeated) == [true])
         site.run()
         #expect(site.started.isEmpty && lost == ["timeline s~1"])
     }

@@ -68,7 +68,7 @@ import Wire
         target.run()
         #expect(target.arrived.isEmpty && target.driver.summary.rowsUnreadable == 0)
         #expect(target.driver.show()?.funnel == source.driver.show()?.funnel)
-        #expect(target.send(.publish(Stadium.goal("goal"))).acknowledgements.map(\.isRepeated) == [true])
+        #expect(target.send(.publish(Stadium.goal("goal"))).acknowledgments.map(\.isRepeated) == [true])
         #expect(target.publish(Stadium.goal("late", revision: 6)) == ["superseded"])
         target.publish(Stadium.goal("next", revision: 8))
         target.run()

@@ -8,22 +8,22 @@ import Wire
 @testable import CarillonActivityTypes
 @testable import CarillonChannels
 
-/// The catalogue gives a name to a channel that already exists at APNs.
+/// The catalog gives a name to a channel that already exists at APNs.
 @Suite struct ChannelAdoptionTests {
-    private typealias Effects = [ChannelCatalogue.Effect]
+    private typealias Effects = [ChannelCatalog.Effect]
 
     private let key = CoreDriver.channel()
-    private let catalogue = ChannelCatalogue(settings: OwnerSettings(apps: ["shop"]))
+    private let catalog = ChannelCatalog(settings: OwnerSettings(apps: ["shop"]))
 
     private func adopt(_ name: String = "match", id: UInt8 = 65, policy: StoragePolicy? = nil) -> Effects {
         let key = CoreDriver.channel(name)
-        catalogue.handle(.adopt(origin: 1, app: 0, key: key, channelID: [id], policy: policy), now: 1_000)
-        return catalogue.takeEffects()
+        catalog.handle(.adopt(origin: 1, app: 0, key: key, channelID: [id], policy: policy), now: 1_000)
+        return catalog.takeEffects()
     }
 
     private func answer(_ response: ChannelAnswer = .policy(.mostRecent)) -> Effects {
-        catalogue.handle(.answered(intent: catalogue.lastIntent, response: response), now: 1_000)
-        return catalogue.takeEffects()
+        catalog.handle(.answered(intent: catalog.lastIntent, response: response), now: 1_000)
+        return catalog.takeEffects()
     }
 
     private func stored(_ effects: Effects) -> ChannelEntry? {
@@ -46,7 +46,7 @@ import Wire
     }
 
     @Test func aConfirmedChannelIsStoredBeforeAnyoneIsTold() throws {
-        catalogue.wallMilliseconds = 5_000
+        catalog.wallMilliseconds = 5_000
         #expect(adopt() == [.manage(intent: 1, app: 0, .read(channelID: [65]))])
         let effects = answer()
         let entry = try #require(stored(effects))
@@ -60,7 +60,7 @@ import Wire
     @Test func aFailedNameTakesTheChannelAndKeepsItsDate() {
         var failed = ChannelEntry(app: 0, policy: .none, state: .failed)
         failed.createdAt = 77
-        catalogue.restore(key, failed)
+        catalog.restore(key, failed)
         _ = adopt()
         let effects = answer()
         #expect(effects.first == .write(key, nil))
@@ -77,7 +77,7 @@ import Wire
         expectRefusal(outcome(.refused(reason: "400 BadChannelId")), .badField, at: "channel_id")
         expectRefusal(outcome(.refused(reason: "403 Forbidden")), .channelFailed)
         expectRefusal(outcome(.unavailable(reason: "503")), .channelFailed, retry: true)
-        #expect(catalogue.entries.isEmpty)
+        #expect(catalog.entries.isEmpty)
     }
 
     @Test func aNameOrIDInUseIsRefusedWithoutAskingAPNs() {
@@ -86,12 +86,12 @@ import Wire
         expectRefusal(adopt(id: 66), .badField, at: "channel_id")
         expectRefusal(adopt("other"), .badField, at: "channel_id")
         expectRefusal(adopt(policy: StoragePolicy.none), .badField, at: "storage")
-        catalogue.unloaded[[67]] = CoreDriver.channel("unloaded")
+        catalog.unloaded[[67]] = CoreDriver.channel("unloaded")
         expectRefusal(adopt("other", id: 67), .badField, at: "channel_id")
     }
 
     @Test func aNameThatIsBeingDeletedMustWait() {
-        catalogue.restore(key, ChannelEntry(app: 0, policy: .none, state: .deleting))
+        catalog.restore(key, ChannelEntry(app: 0, policy: .none, state: .deleting))
         expectRefusal(adopt(), .channelFailed, retry: true)
     }
 
@@ -103,9 +103,9 @@ import Wire
     }
 
     @Test func waitingAdoptionsAreBounded() {
-        var settings = catalogue.settings
+        var settings = catalog.settings
         settings.channelsPerAppMax = 1
-        catalogue.use(settings)
+        catalog.use(settings)
         _ = adopt()
         #expect(adopt("second", id: 66).isEmpty)
         expectRefusal(adopt("third", id: 67), .overloaded, retry: true)

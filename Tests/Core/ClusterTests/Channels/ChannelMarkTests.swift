@@ -13,21 +13,21 @@ import Wire
     private static let hour: Int64 = 3_600_000
 
     private let key: Key = CoreDriver.channel()
-    private let catalogue: ChannelCatalogue
+    private let catalog: ChannelCatalog
 
     init() {
         var settings = OwnerSettings(apps: ["shop"])
         settings.endedChannelMilliseconds = [0: Self.hour]
         settings.lifecycles[0] = LifecycleOptions(endAfterIdleSeconds: 28_800)
-        catalogue = ChannelCatalogue(settings: settings)
+        catalog = ChannelCatalog(settings: settings)
     }
 
     /// Also passes APNs' `response` to the request that the input causes.
     @discardableResult
-    private func send(_ input: ChannelInput, _ response: ChannelAnswer? = nil) -> [ChannelCatalogue.Effect] {
-        catalogue.handle(input, now: 1_000)
-        if let response { catalogue.handle(.answered(intent: catalogue.lastIntent, response: response), now: 1_000) }
-        return catalogue.takeEffects()
+    private func send(_ input: ChannelInput, _ response: ChannelAnswer? = nil) -> [ChannelCatalog.Effect] {
+        catalog.handle(input, now: 1_000)
+        if let response { catalog.handle(.answered(intent: catalog.lastIntent, response: response), now: 1_000) }
+        return catalog.takeEffects()
     }
 
     private var create: ChannelInput { .create(origin: 1, app: 0, key: key, policy: .none) }
@@ -40,7 +40,7 @@ import Wire
         .adopt(origin: 1, app: 0, key: key, channelID: [65], policy: nil, marks: marks)
     }
 
-    private func stored(_ effects: [ChannelCatalogue.Effect]) -> ChannelMarks? {
+    private func stored(_ effects: [ChannelCatalog.Effect]) -> ChannelMarks? {
         for effect in effects.reversed() {
             if case .write(_, let row?) = effect { return ChannelEntry(row: row, app: 0)?.marks }
             if case .writeBoth(_, let row?, _) = effect { return ChannelEntry(row: row, app: 0)?.marks }
@@ -48,14 +48,14 @@ import Wire
         return nil
     }
 
-    private func summary(_ effects: [ChannelCatalogue.Effect]) -> ChannelSummary? {
+    private func summary(_ effects: [ChannelCatalog.Effect]) -> ChannelSummary? {
         for case .response(_, .channel(let summary, _)) in effects { return summary }
         return nil
     }
 
     @Test func aNewPermanentChannelStaysSoAfterAPlainCreate() {
         #expect(stored(send(permanent(StoragePolicy.none), .created(channelID: [65]))) == .permanent)
-        catalogue.wallMilliseconds = WallTime(milliseconds: Self.hour)
+        catalog.wallMilliseconds = WallTime(milliseconds: Self.hour)
         let again = send(create)
         #expect(stored(again) == .permanent && summary(again)?.marks == .permanent)
     }
@@ -66,7 +66,7 @@ import Wire
         let effects = send(permanent())
         #expect(stored(effects) == .permanent && summary(effects)?.channelID == [65])
         #expect(stored(send(permanent())) == nil)
-        catalogue.wallMilliseconds = WallTime(milliseconds: 100 * Self.hour)
+        catalog.wallMilliseconds = WallTime(milliseconds: 100 * Self.hour)
         #expect(send(.over(key)).isEmpty && send(.unwanted(key)).isEmpty)
         send(.delete(origin: 1, app: 0, key: key), .deleted)
         #expect(stored(send(create, .created(channelID: [66]))) == [])
@@ -77,18 +77,18 @@ import Wire
         // A failure makes the next operations wait.
         let other = ChannelInput.create(origin: 2, app: 0, key: CoreDriver.channel("other"), policy: .none)
         if isQueued { send(other, .unavailable(reason: "ServiceUnavailable")) }
-        catalogue.wallMilliseconds = WallTime(milliseconds: 100 * Self.hour)
+        catalog.wallMilliseconds = WallTime(milliseconds: 100 * Self.hour)
         send(.over(key))
-        #expect(catalogue.entries[key]?.state == .deleting)
+        #expect(catalog.entries[key]?.state == .deleting)
         #expect(summary(send(permanent()))?.channelID == (isQueued ? [65] : nil))
-        #expect(catalogue.entries[key]?.isPermanent == isQueued)
+        #expect(catalog.entries[key]?.isPermanent == isQueued)
     }
 
     @Test func anAdoptedChannelIsDeletedWhenItsOwnerFirstAsks() {
         send(adopt(.adopted), .policy(.none))
-        catalogue.wallMilliseconds = WallTime(milliseconds: 2 * Self.hour)
+        catalog.wallMilliseconds = WallTime(milliseconds: 2 * Self.hour)
         send(.over(key))
-        #expect(catalogue.entries[key]?.state == .deleting)
+        #expect(catalog.entries[key]?.state == .deleting)
     }
 
     @Test func aChannelThatIsBeingCreatedBecomesPermanent() {
@@ -117,9 +117,9 @@ import Wire
     @Test(arguments: [ChannelDeletionCause.requested, .ended, .activityOver, .resumed])
     func everyDeletionIsReportedWithItsCause(cause: ChannelDeletionCause) {
         var entry = ChannelEntry(app: 0, policy: .none, state: cause == .resumed ? .deleting : .live)
-        (entry.channelID, entry.keptUntil, catalogue.wallMilliseconds) = ([65], 1, 2)
-        catalogue.restore(key, entry)
-        _ = catalogue.finishRestore()
+        (entry.channelID, entry.keptUntil, catalog.wallMilliseconds) = ([65], 1, 2)
+        catalog.restore(key, entry)
+        _ = catalog.finishRestore()
         let input: ChannelInput =
             switch cause {
             case .requested: .delete(origin: 1, app: 0, key: key)

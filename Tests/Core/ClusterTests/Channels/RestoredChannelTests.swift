@@ -7,45 +7,45 @@ import Wire
 
 @testable import CarillonChannels
 
-/// A new coordinator's catalogue with one stored name, whose channel is `current`.
+/// A new coordinator's catalog with one stored name, whose channel is `current`.
 @Suite final class RestoredChannelTests {
     private let key = CoreDriver.channel()
     private let current: [UInt8] = [65]
     private let former: [UInt8] = [66]
-    private let catalogue = ChannelCatalogue(settings: OwnerSettings(apps: ["shop"]))
+    private let catalog = ChannelCatalog(settings: OwnerSettings(apps: ["shop"]))
     private var now = BootTime(milliseconds: 1_000)
 
     private func load(_ state: ChannelState = .live, formerIsServed: Bool? = nil) {
         var entry = ChannelEntry(app: 0, policy: .none, state: state)
         (entry.channelID, entry.replacements) = (state == .failed ? nil : current, 1)
-        catalogue.restore(key, entry)
+        catalog.restore(key, entry)
         guard let formerIsServed else { return }
         var formers = FormerChannels()
         formers.add(former, isServed: formerIsServed)
-        catalogue.restore(key, formers)
+        catalog.restore(key, formers)
     }
 
-    @discardableResult private func send(_ input: ChannelInput) -> [ChannelCatalogue.Effect] {
-        catalogue.handle(input, now: now)
-        return catalogue.takeEffects()
+    @discardableResult private func send(_ input: ChannelInput) -> [ChannelCatalog.Effect] {
+        catalog.handle(input, now: now)
+        return catalog.takeEffects()
     }
 
-    @discardableResult private func respond(_ response: ChannelAnswer) -> [ChannelCatalogue.Effect] {
-        send(.answered(intent: catalogue.lastIntent, response: response))
+    @discardableResult private func respond(_ response: ChannelAnswer) -> [ChannelCatalog.Effect] {
+        send(.answered(intent: catalog.lastIntent, response: response))
     }
 
     /// Returns what APNs is asked afterwards.
     private func wait(seconds: Int64) -> [ChannelOperation] {
         now += seconds * 1_000
-        catalogue.advance(now: now)
-        return operations(catalogue.takeEffects())
+        catalog.advance(now: now)
+        return operations(catalog.takeEffects())
     }
 
-    private func operations(_ effects: [ChannelCatalogue.Effect]) -> [ChannelOperation] {
+    private func operations(_ effects: [ChannelCatalog.Effect]) -> [ChannelOperation] {
         effects.compactMap { if case .manage(_, _, let operation) = $0 { operation } else { nil } }
     }
 
-    private func channel(_ effects: [ChannelCatalogue.Effect]) -> ChannelSummary? {
+    private func channel(_ effects: [ChannelCatalog.Effect]) -> ChannelSummary? {
         for case .response(_, .channel(let summary, _)) in effects { return summary }
         for case .response(_, .channels(let summaries)) in effects { return summaries.first }
         return nil
@@ -85,9 +85,9 @@ import Wire
     @Test func runningAndQueuedRestoresAreToldToRetryWhenLeadershipEnds() {
         load()
         for origin: UInt64 in [1, 2] { send(.restore(origin: origin, app: 0, key: key, channelID: former)) }
-        catalogue.reset()
+        catalog.reset()
         var told: [UInt64] = []
-        for case .response(let origin, .refused(_, .some)) in catalogue.takeEffects() { told.append(origin) }
+        for case .response(let origin, .refused(_, .some)) in catalog.takeEffects() { told.append(origin) }
         #expect(told.sorted() == [1, 2])
     }
 
@@ -101,7 +101,7 @@ import Wire
         func use(bundleID: String) {
             var settings = OwnerSettings(apps: ["shop"])
             settings.channelScopes[0] = ChannelScope(environment: "sandbox", bundleID: bundleID, isSimulator: false)
-            catalogue.use(settings)
+            catalog.use(settings)
         }
         load()
         use(bundleID: "com.example.shpo")

@@ -258,8 +258,8 @@ import Wire
         var check = DirectoryCheck(
             kept: Incarnation(generation: 7), isRestored: false, voters: VoterSet(voters: ids), me: ids[0], now: 0)
         check.distrust()
-        let byOneThatWaits = check.hear(Incarnation(generation: 7), .unconfirmed, from: ids[1])
-        let byOneThatNeverKnewIt = check.hear(Incarnation(generation: 0), .confirmed, from: ids[2])
+        let byOneThatWaits = check.receive(Incarnation(generation: 7), .unconfirmed, from: ids[1])
+        let byOneThatNeverKnewIt = check.receive(Incarnation(generation: 0), .confirmed, from: ids[2])
         #expect(!byOneThatWaits && byOneThatNeverKnewIt && !check.isDone)
     }
 }

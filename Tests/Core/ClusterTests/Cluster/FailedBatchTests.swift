@@ -24,7 +24,7 @@ import Wire
         #expect(driver.uncommitted.isEmpty)
         #expect(driver.wait(milliseconds: 1_000).offers.map(\.item.eventName) == ["a"])
         // The producer's repetition finds it stored.
-        #expect(driver.publishDurably(CoreDriver.event("a", key)).acknowledgements.map(\.isRepeated) == [true])
+        #expect(driver.publishDurably(CoreDriver.event("a", key)).acknowledgments.map(\.isRepeated) == [true])
     }
 
     @Test func nothingBehindItCountsAsStored() {

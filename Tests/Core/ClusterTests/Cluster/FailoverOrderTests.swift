@@ -25,7 +25,7 @@ import Wire
         var (node, unread) = try restarted()
         #expect(node.core.route(unread, now: node.now) == .here)
         node.core.handle(.request(.publish(CoreDriver.event("b", unread))), now: node.now)
-        let responses = node.publishDurably(CoreDriver.event("c", unread)).acknowledgements
+        let responses = node.publishDurably(CoreDriver.event("c", unread)).acknowledgments
         #expect(responses.map(\.version.sequence) == [2, 3] && responses.map(\.eventID) == [[98], [99]])
     }
 

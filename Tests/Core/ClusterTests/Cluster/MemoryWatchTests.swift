@@ -23,7 +23,7 @@ import Wire
         watch.measure(load(100), now: 0)
         #expect(watch.room.bytes == 800 << 20)
         for mebibytes: UInt16 in [0, 5, 0] {
-            _ = watch.hear(mebibytes, from: peer, now: 1_000)
+            _ = watch.receive(mebibytes, from: peer, now: 1_000)
             #expect(watch.room.bytes == Int(mebibytes) << 20)
         }
         watch.measure(load(100), now: 15_000)

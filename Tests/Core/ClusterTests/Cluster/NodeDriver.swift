@@ -9,7 +9,7 @@ import Wire
 @testable import CarillonCluster
 @testable import CarillonCoreTypes
 
-/// A cluster of one with a disk in memory, for what the catalogue of channels, the owner and the disk do together.
+/// A cluster of one with a disk in memory, for what the catalog of channels, the owner and the disk do together.
 /// Every input is one turn; `commit` makes what was written durable. Only effects that callers and APNs see are
 /// returned.
 struct NodeDriver {
@@ -129,7 +129,7 @@ extension [NodeEffect] {
 
     var offers: [(item: PushItem, destinations: [Destination])] { ofOwner.offers }
     var replies: [Reply] { ofOwner.replies }
-    var acknowledgements: [Acknowledgement] { ofOwner.acknowledgements }
+    var acknowledgments: [Acknowledgment] { ofOwner.acknowledgments }
     var refusals: [String] { ofOwner.refusals }
     var outcomes: [String] { ofOwner.outcomes }
     var notices: [Notice] { ofOwner.notices }

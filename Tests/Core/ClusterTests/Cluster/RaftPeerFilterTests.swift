@@ -123,35 +123,35 @@ import Wire
         let names = ConsensusDriver.names
         var node = ConsensusDriver(voters: 3)
         var peerFilter = RaftPeerFilter(names: ["n1", "n2", "n3"], now: 0)
-        func hears(_ number: Int, _ name: String?, at now: Int64, isRemoved: Bool = false) -> Bool {
+        func accepts(_ number: Int, _ name: String?, at now: Int64, isRemoved: Bool = false) -> Bool {
             let raftPeer = RaftPeerFilter.RaftPeer(node: names[number - 1], name: name, isRemoved: isRemoved)
             let message = ConsensusMessage.append(
                 term: 1, previousIndex: 0, previousTerm: 0, entries: [], committed: 0, round: 1)
-            return peerFilter.hears(
+            return peerFilter.accepts(
                 message, from: raftPeer, consensus: node.consensus, isRecovered: false, now: BootTime(milliseconds: now)
             )
         }
-        #expect(hears(2, nil, at: 1) && !hears(4, "n4", at: 1))
-        #expect(hears(4, "n3", at: 1), "a voter with a new disk")
-        #expect(hears(4, "n4", at: RaftPeerFilter.newcomerMilliseconds), "nothing can be lost yet")
+        #expect(accepts(2, nil, at: 1) && !accepts(4, "n4", at: 1))
+        #expect(accepts(4, "n3", at: 1), "a voter with a new disk")
+        #expect(accepts(4, "n4", at: RaftPeerFilter.newcomerMilliseconds), "nothing can be lost yet")
         node.append(term: 1, entries: [.test(1, 1)])
-        #expect(!hears(4, "n4", at: 1 << 40), "there is a coordinator")
+        #expect(!accepts(4, "n4", at: 1 << 40), "there is a coordinator")
         node.tick(after: 2_000)
-        #expect(!hears(4, "n4", at: RaftPeerFilter.timeoutMilliseconds - 1))
-        #expect(hears(4, "n4", at: RaftPeerFilter.timeoutMilliseconds))
-        #expect(!hears(2, "n2", at: 1 << 40, isRemoved: true))
+        #expect(!accepts(4, "n4", at: RaftPeerFilter.timeoutMilliseconds - 1))
+        #expect(accepts(4, "n4", at: RaftPeerFilter.timeoutMilliseconds))
+        #expect(!accepts(2, "n2", at: 1 << 40, isRemoved: true))
     }
 
     /// A learner may have voted in a later term once. It cannot unseat one coordinator after the other with that.
     @Test func aLearnerNamesALaterTermOnceAMinute() {
         let node = ConsensusDriver(voters: 3)
         var peerFilter = RaftPeerFilter(names: [], now: 0)
-        func hears(_ term: UInt64, at now: BootTime) -> Bool {
+        func accepts(_ term: UInt64, at now: BootTime) -> Bool {
             let raftPeer = RaftPeerFilter.RaftPeer(node: ConsensusDriver.names[3], name: "n4", isRemoved: false)
             let message = ConsensusMessage.appended(term: term, matched: 0, isRejected: true, hint: 0, round: 0)
-            return peerFilter.hears(message, from: raftPeer, consensus: node.consensus, isRecovered: false, now: now)
+            return peerFilter.accepts(message, from: raftPeer, consensus: node.consensus, isRecovered: false, now: now)
         }
-        #expect(hears(0, at: 1) && hears(5, at: 1) && hears(0, at: 2) && !hears(6, at: 2))
-        #expect(hears(6, at: 1 + RaftPeerFilter.laterTermMilliseconds))
+        #expect(accepts(0, at: 1) && accepts(5, at: 1) && accepts(0, at: 2) && !accepts(6, at: 2))
+        #expect(accepts(6, at: 1 + RaftPeerFilter.laterTermMilliseconds))
     }
 }

@@ -13,7 +13,7 @@ import Wire
     @Test func aResponseCountsOnlyOnceTheCopyHasItsVersion() {
         var watch = RegistryWatch()
         for count in UInt64(1)...100 {
-            watch.hear(version(10 * count), askedAt: BootTime(milliseconds: Int64(500 * count)))
+            watch.receive(version(10 * count), askedAt: BootTime(milliseconds: Int64(500 * count)))
         }
         watch.noteCopy(at: version(9))
         #expect(watch.completeUntil == nil && watch.committed == .zero)

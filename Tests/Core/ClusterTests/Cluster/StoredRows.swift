@@ -96,7 +96,7 @@ enum StoredRows {
         let entry = ShardEntry(epoch: 1, replicas: [me], learners: [other], former: [me])
         let channel = ChannelEntry(app: 0, policy: .none, state: .intended)
         return [
-            .enrol(member(me, "n1")), .enrol(member(other, "n2")), .generation(me, 10), .describe(member(me, "n1")),
+            .enroll(member(me, "n1")), .enroll(member(other, "n2")), .generation(me, 10), .describe(member(me, "n1")),
             .place([PlacedShard(shard: 1, entry: entry)]), .confirm([Progress.ShardEpoch(shard: 1, epoch: 1)]),
             .channel(key: [1, 2], value: channel.row), .channel(key: [3], value: nil), .remove(other),
         ]

@@ -46,7 +46,7 @@ struct ConsensusDriver {
         return next
     }
 
-    mutating func hear(_ message: ConsensusMessage, from: Int) {
+    mutating func receive(_ message: ConsensusMessage, from: Int) {
         consensus.handle(message, from: Self.names[from - 1], now: now)
     }
 
@@ -89,15 +89,15 @@ struct ConsensusDriver {
     /// Makes it the leader of the next term.
     mutating func win() {
         tick(after: 1_200)
-        hear(.vote(term: consensus.term + 1, isGranted: true, isTrial: true), from: 2)
+        receive(.vote(term: consensus.term + 1, isGranted: true, isTrial: true), from: 2)
         save()
-        hear(.vote(term: consensus.term, isGranted: true, isTrial: false), from: 2)
+        receive(.vote(term: consensus.term, isGranted: true, isTrial: false), from: 2)
         precondition(consensus.role == .leader)
     }
 
     /// Says that a member has everything.
     mutating func agree(_ member: Int) {
-        hear(
+        receive(
             .appended(
                 term: consensus.term, matched: consensus.lastIndex, isRejected: false, hint: 0,
                 round: UInt64(now.milliseconds)),
@@ -108,7 +108,7 @@ struct ConsensusDriver {
         term: UInt64, after index: UInt64 = 0, _ previousTerm: UInt64 = 0, entries: [LogEntry] = [],
         committed: UInt64 = 0, from: Int = 2
     ) {
-        hear(
+        receive(
             .append(
                 term: term, previousIndex: index, previousTerm: previousTerm, entries: entries, committed: committed,
                 round: 9), from: from)

@@ -10,7 +10,7 @@ import Testing
     func onlyARejectionOfTheLatestAppendLowersTheMatchIndex(round: Int64, matchIndex: UInt64) {
         var peer = ConsensusPeer(nextIndex: 10)
         peer.agreed(upTo: 9)
-        peer.heard(100)
+        peer.noteReceived(100)
         peer.rejected(hint: 4, round: BootTime(milliseconds: round))
         #expect(peer.matchIndex == matchIndex && peer.nextIndex == matchIndex + 1)
     }

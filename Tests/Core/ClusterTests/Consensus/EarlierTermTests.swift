@@ -31,7 +31,7 @@ import Wire
                     }
                     for (message, to, _) in nodes[from - 1].sent() where group.contains(to) {
                         wasQuiet = false
-                        nodes[to - 1].hear(message, from: from)
+                        nodes[to - 1].receive(message, from: from)
                         if isDone(self) { return }
                     }
                 }

@@ -20,7 +20,7 @@ import Wire
         #expect(node.consensus.role == .candidate && node.consensus.term == 0)
         #expect(node.sent().map(\.isAfterSave) == [false, false])
         #expect(node.effects == [.roleChanged])
-        node.hear(.vote(term: 0, isGranted: false, isTrial: true), from: 2)
+        node.receive(.vote(term: 0, isGranted: false, isTrial: true), from: 2)
         node.waitOut()
         #expect(node.consensus.term == 0)
         #expect(node.sent().count == 2)
@@ -30,10 +30,10 @@ import Wire
         var node = ConsensusDriver()
         node.tick(after: 1_200)
         _ = node.sent()
-        node.hear(.vote(term: 1, isGranted: true, isTrial: true), from: 3)
+        node.receive(.vote(term: 1, isGranted: true, isTrial: true), from: 3)
         #expect(node.consensus.term == 1)
         #expect(node.sent().map(\.isAfterSave) == [true, true])
-        node.hear(.vote(term: 1, isGranted: true, isTrial: false), from: 3)
+        node.receive(.vote(term: 1, isGranted: true, isTrial: false), from: 3)
         #expect(node.consensus.role == .candidate, "its own vote could still be lost")
         node.save()
         #expect(node.consensus.role == .leader)
@@ -42,8 +42,8 @@ import Wire
     @Test func anEarlierSaveDoesNotMakeACandidatesVoteDurable() {
         var node = ConsensusDriver()
         node.tick(after: 1_200)
-        node.hear(.vote(term: 1, isGranted: true, isTrial: true), from: 3)
-        node.hear(.vote(term: 1, isGranted: true, isTrial: false), from: 3)
+        node.receive(.vote(term: 1, isGranted: true, isTrial: true), from: 3)
+        node.receive(.vote(term: 1, isGranted: true, isTrial: false), from: 3)
         node.consensus.saved(mark: 0, now: node.now)
         #expect(node.consensus.role == .candidate)
     }
@@ -60,11 +60,11 @@ import Wire
     @Test func votesOfOthersTermsOrStrangersDoNotCount() {
         var node = ConsensusDriver()
         node.tick(after: 1_200)
-        node.hear(.vote(term: 1, isGranted: true, isTrial: true), from: 5)
-        node.hear(.vote(term: 9, isGranted: true, isTrial: true), from: 2)
-        node.hear(.vote(term: 0, isGranted: true, isTrial: false), from: 2)
+        node.receive(.vote(term: 1, isGranted: true, isTrial: true), from: 5)
+        node.receive(.vote(term: 9, isGranted: true, isTrial: true), from: 2)
+        node.receive(.vote(term: 0, isGranted: true, isTrial: false), from: 2)
         #expect(node.consensus.term == 0 && node.consensus.counters.fromStrangers == 1)
-        node.hear(.vote(term: 9, isGranted: false, isTrial: true), from: 2)
+        node.receive(.vote(term: 9, isGranted: false, isTrial: true), from: 2)
         #expect(node.consensus.term == 9 && node.consensus.role == .follower)
     }
 
@@ -73,14 +73,14 @@ import Wire
         node.now += 600
         let request = ConsensusMessage.voteRequest(
             term: 3, lastIndex: 0, lastTerm: 0, isTrial: false, isTransfer: false)
-        node.hear(request, from: 2)
+        node.receive(request, from: 2)
         node.save()
         #expect(node.sent().first?.message == .vote(term: 3, isGranted: true, isTrial: false))
         node = node.restarted()
         node.now += 600
-        node.hear(request, from: 3)
+        node.receive(request, from: 3)
         #expect(node.sent().first?.message == .vote(term: 3, isGranted: false, isTrial: false))
-        node.hear(request, from: 2)
+        node.receive(request, from: 2)
         #expect(node.sent().first?.message == .vote(term: 3, isGranted: true, isTrial: false))
     }
 
@@ -89,15 +89,15 @@ import Wire
         let request = { (isTransfer: Bool) in
             ConsensusMessage.voteRequest(term: 8, lastIndex: 9, lastTerm: 7, isTrial: false, isTransfer: isTransfer)
         }
-        node.hear(request(false), from: 3)
+        node.receive(request(false), from: 3)
         let responses = node.sent()
         #expect(node.consensus.term == 0 && responses.isEmpty, "it has just started")
         node.now += 600
         node.append(term: 1)
         node.now += 599
-        node.hear(request(false), from: 3)
+        node.receive(request(false), from: 3)
         #expect(node.consensus.term == 1 && node.consensus.counters.votesIgnored == 2)
-        node.hear(request(true), from: 3)
+        node.receive(request(true), from: 3)
         #expect(node.consensus.term == 8, "the leader itself asked for it")
     }
 
@@ -108,7 +108,7 @@ import Wire
         node.now += 600
         _ = node.sent()
         for (index, term, isGranted) in [(9, 1, false), (1, 2, false), (2, 2, true)] as [(UInt64, UInt64, Bool)] {
-            node.hear(
+            node.receive(
                 .voteRequest(term: 5, lastIndex: index, lastTerm: term, isTrial: false, isTransfer: false), from: 3)
             node.save()
             #expect(node.sent().last?.message == .vote(term: 5, isGranted: isGranted, isTrial: false))
@@ -132,7 +132,7 @@ import Wire
         node.win()
         let sentAt = UInt64(node.now.milliseconds)
         node.now += 500
-        node.hear(.appended(term: 1, matched: 1, isRejected: false, hint: 0, round: sentAt), from: 2)
+        node.receive(.appended(term: 1, matched: 1, isRejected: false, hint: 0, round: sentAt), from: 2)
         #expect(node.consensus.hasQuorum(now: node.now) && !node.consensus.hasQuorum(now: node.now + 40))
     }
 
@@ -157,9 +157,9 @@ import Wire
 
         var target = ConsensusDriver(3)
         target.append(term: 1, from: 1)
-        target.hear(.transfer(term: 1), from: 2)
+        target.receive(.transfer(term: 1), from: 2)
         #expect(target.consensus.role == .follower, "only the leader may ask")
-        target.hear(.transfer(term: 1), from: 1)
+        target.receive(.transfer(term: 1), from: 1)
         let request = ConsensusMessage.voteRequest(term: 2, lastIndex: 0, lastTerm: 0, isTrial: false, isTransfer: true)
         #expect(target.sent().last?.message == request)
     }
@@ -179,15 +179,15 @@ import Wire
     @Test func aLateVoteWinsItsTermOnce() {
         var node = ConsensusDriver()
         node.tick(after: 1_200)
-        node.hear(.vote(term: 1, isGranted: true, isTrial: true), from: 3)
+        node.receive(.vote(term: 1, isGranted: true, isTrial: true), from: 3)
         node.save()
         node.waitOut()
-        node.hear(.vote(term: 1, isGranted: true, isTrial: false), from: 3)
+        node.receive(.vote(term: 1, isGranted: true, isTrial: false), from: 3)
         #expect(node.consensus.role == .leader && node.consensus.term == 1)
         node.save()
         node.tick(after: 1_300)
         node.waitOut()
-        for voter in [2, 3] { node.hear(.vote(term: 1, isGranted: true, isTrial: false), from: voter) }
+        for voter in [2, 3] { node.receive(.vote(term: 1, isGranted: true, isTrial: false), from: voter) }
         #expect(node.consensus.role == .candidate, "it has resigned from that term")
     }
 }

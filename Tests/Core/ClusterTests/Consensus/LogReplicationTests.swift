@@ -25,7 +25,7 @@ import Wire
         node.save()
         node.win()
         node.save()
-        node.hear(.appended(term: 2, matched: 1, isRejected: false, hint: 0, round: 0), from: 2)
+        node.receive(.appended(term: 2, matched: 1, isRejected: false, hint: 0, round: 0), from: 2)
         #expect(node.consensus.commitIndex == 0)
         node.agree(2)
         #expect(node.consensus.commitIndex == 2)
@@ -79,7 +79,7 @@ import Wire
         node.agree(2)
         for byte in [UInt8](0..<3) { _ = node.consensus.propose([byte], now: node.now) }
         _ = node.sent()
-        node.hear(.appended(term: 1, matched: 0, isRejected: true, hint: 1, round: 0), from: 2)
+        node.receive(.appended(term: 1, matched: 0, isRejected: true, hint: 1, round: 0), from: 2)
         let again = node.sent().compactMap { sent -> [UInt64]? in
             if case .append(_, 1, _, let entries, _, _) = sent.message { entries.map(\.index) } else { nil }
         }
@@ -130,7 +130,7 @@ import Wire
             .snapshot(term: 3, index: 9, lastTerm: 3, voters: VoterSet(voters: []), offset: 0, bytes: [], isLast: true),
         ]
         for (count, message) in illegal.enumerated() {
-            node.hear(message, from: 2)
+            node.receive(message, from: 2)
             #expect(node.consensus.counters.illegal == UInt64(count + 1), "\(message)")
         }
         node.append(term: 3, from: 3)
@@ -156,10 +156,10 @@ import Wire
         var node = ConsensusDriver()
         node.win()
         node.save()
-        node.hear(.appended(term: 1, matched: 2, isRejected: false, hint: 0, round: 0), from: 2)
-        node.hear(.appended(term: 1, matched: 1, isRejected: false, hint: 0, round: .max), from: 2)
-        node.hear(.appended(term: 1, matched: 1, isRejected: false, hint: .max, round: 0), from: 2)
-        node.hear(.appended(term: 1, matched: 1, isRejected: false, hint: 0, round: 0), from: 5)
+        node.receive(.appended(term: 1, matched: 2, isRejected: false, hint: 0, round: 0), from: 2)
+        node.receive(.appended(term: 1, matched: 1, isRejected: false, hint: 0, round: .max), from: 2)
+        node.receive(.appended(term: 1, matched: 1, isRejected: false, hint: .max, round: 0), from: 2)
+        node.receive(.appended(term: 1, matched: 1, isRejected: false, hint: 0, round: 0), from: 5)
         node.append(term: 1)
         #expect(node.consensus.counters.illegal == 4 && node.consensus.counters.fromStrangers == 1)
         #expect(node.consensus.commitIndex == 0 && node.consensus.role == .leader)
@@ -171,7 +171,7 @@ import Wire
         for _ in 0..<60 {
             var node = ConsensusDriver(1 + Int(dice.below(4)))
             for _ in 0..<100 {
-                node.hear(dice.message(), from: 1 + Int(dice.below(5)))
+                node.receive(dice.message(), from: 1 + Int(dice.below(5)))
                 if dice.chance(percent: 20) { node.save() }
                 if dice.chance(percent: 20) { node.tick(after: dice.between(0, 900)) }
                 if dice.chance(percent: 5), node.consensus.applied > 0 {
@@ -190,10 +190,10 @@ import Wire
         node.save()
         for byte in [UInt8](0..<3) { _ = node.consensus.propose([byte], now: node.now) }
         let round = UInt64(node.now.milliseconds)
-        node.hear(.appended(term: 1, matched: 2, isRejected: false, hint: 0, round: round), from: 2)
+        node.receive(.appended(term: 1, matched: 2, isRejected: false, hint: 0, round: round), from: 2)
         _ = node.sent()
         func sentAgain(round: UInt64) -> [UInt64] {
-            node.hear(.appended(term: 1, matched: 0, isRejected: true, hint: 0, round: round), from: 2)
+            node.receive(.appended(term: 1, matched: 0, isRejected: true, hint: 0, round: round), from: 2)
             return node.sent().flatMap { sent -> [UInt64] in
                 if case .append(_, _, _, let entries, _, _) = sent.message { entries.map(\.index) } else { [] }
             }

@@ -22,14 +22,14 @@ import Wire
             (piece(0, [1, 2, 3]), 3),
         ]
         for (message, taken) in steps {
-            node.hear(message, from: 2)
+            node.receive(message, from: 2)
             guard case .snapshotTaken(2, _, let offset) = node.sent().first?.message else {
                 Issue.record("no answer to \(message)")
                 return
             }
             #expect(offset == taken)
         }
-        node.hear(piece(3, [4], isLast: true), from: 2)
+        node.receive(piece(3, [4], isLast: true), from: 2)
         #expect(node.effects.contains(.install(state: [1, 2, 3, 4], index: 5)))
         let responses = node.sent()
         #expect(responses.last?.message == .appended(term: 2, matched: 5, isRejected: false, hint: 0, round: 0))
@@ -43,8 +43,8 @@ import Wire
         var settings = ConsensusSettings()
         settings.snapshotBytesMax = 3
         var node = ConsensusDriver(settings: settings)
-        node.hear(piece(0, [1, 2]), from: 2)
-        node.hear(piece(2, [3, 4], isLast: true), from: 2)
+        node.receive(piece(0, [1, 2]), from: 2)
+        node.receive(piece(2, [3, 4], isLast: true), from: 2)
         #expect(node.consensus.counters.snapshotsOverflown == 1 && node.consensus.commitIndex == 0)
     }
 
@@ -53,7 +53,7 @@ import Wire
         var node = ConsensusDriver()
         node.append(term: 2, entries: (1...7).map { .test(term, $0) })
         node.save()
-        node.hear(piece(0, [1], isLast: true), from: 2)
+        node.receive(piece(0, [1], isLast: true), from: 2)
         node.save()
         #expect(node.consensus.lastIndex == last)
         node = node.restarted()
@@ -71,17 +71,17 @@ import Wire
         node.save()
         node.agree(2)
         _ = node.sent()
-        node.hear(.appended(term: 2, matched: 0, isRejected: true, hint: 0, round: 0), from: 3)
+        node.receive(.appended(term: 2, matched: 0, isRejected: true, hint: 0, round: 0), from: 3)
         var bytes: [UInt8] = []
         while case .snapshot(_, 4, 1, _, let offset, let part, _) = node.sent().last?.message {
             #expect(Int(offset) == bytes.count)
             bytes += part
-            node.hear(.snapshotTaken(term: 2, index: 4, offset: UInt32(bytes.count)), from: 3)
+            node.receive(.snapshotTaken(term: 2, index: 4, offset: UInt32(bytes.count)), from: 3)
         }
         #expect(bytes == [1, 2, 3, 4, 5])
-        node.hear(.snapshotTaken(term: 2, index: 4, offset: 99), from: 3)
+        node.receive(.snapshotTaken(term: 2, index: 4, offset: 99), from: 3)
         #expect(node.consensus.counters.illegal == 1)
-        node.hear(.appended(term: 2, matched: 4, isRejected: false, hint: 0, round: 0), from: 3)
+        node.receive(.appended(term: 2, matched: 4, isRejected: false, hint: 0, round: 0), from: 3)
         guard case .append(_, 4, 1, let entries, _, _) = node.sent().last?.message else {
             Issue.record("the log does not go on")
             return
@@ -99,7 +99,7 @@ import Wire
         node.win()
         node.save()
         _ = node.sent()
-        node.hear(.appended(term: 2, matched: 0, isRejected: true, hint: 2, round: 0), from: 3)
+        node.receive(.appended(term: 2, matched: 0, isRejected: true, hint: 2, round: 0), from: 3)
         guard case .append(_, 2, 1, let entries, _, _) = node.sent().last?.message else {
             Issue.record("no entries")
             return

@@ -83,7 +83,7 @@ import Wire
 
         node.tick(after: 5_000)
         #expect(node.consensus.role == .follower)
-        node.hear(.voteRequest(term: 9, lastIndex: 99, lastTerm: 8, isTrial: false, isTransfer: false), from: 2)
+        node.receive(.voteRequest(term: 9, lastIndex: 99, lastTerm: 8, isTrial: false, isTransfer: false), from: 2)
         node.save()
         #expect(node.sent().last?.message == .vote(term: 9, isGranted: false, isTrial: false))
 

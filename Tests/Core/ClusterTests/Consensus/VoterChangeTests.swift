@@ -88,10 +88,10 @@ import Wire
         #expect(node.consensus.role == .candidate)
         let request = ConsensusMessage.voteRequest(term: 2, lastIndex: 2, lastTerm: 1, isTrial: true, isTransfer: false)
         #expect(node.sent().map(\.message) == [request])
-        node.hear(.vote(term: 2, isGranted: true, isTrial: true), from: 2)
+        node.receive(.vote(term: 2, isGranted: true, isTrial: true), from: 2)
         node.save()
         #expect(node.consensus.role == .candidate, "its own vote does not count")
-        node.hear(.vote(term: 2, isGranted: true, isTrial: false), from: 2)
+        node.receive(.vote(term: 2, isGranted: true, isTrial: false), from: 2)
         #expect(node.consensus.role == .leader)
     }
 

@@ -15,7 +15,7 @@ import Wire
         let voters: [NodeID]
         var now: Int64 = 50_000
 
-        mutating func ask(_ number: Int, ahead: Int64 = 0, isProven: Bool = true) -> ClockWatch.Judgement {
+        mutating func ask(_ number: Int, ahead: Int64 = 0, isProven: Bool = true) -> ClockWatch.Judgment {
             now += 10
             return watch.judge(
                 voters[number - 1], wallMilliseconds: 1_800_000_000_000 + now + ahead, isProven: isProven,

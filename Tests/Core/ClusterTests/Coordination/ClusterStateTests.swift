@@ -23,12 +23,12 @@ import Wire
     @Test func membersGetNumbersThatAreNeverUsedAgain() {
         var state = ClusterState()
         #expect(
-            apply(&state, .enrol(member(1)), .enrol(member(2))) == [.enrolled(node(1)), .enrolled(node(2))])
-        #expect(apply(&state, .enrol(member(1))).isEmpty)
+            apply(&state, .enroll(member(1)), .enroll(member(2))) == [.enrolled(node(1)), .enrolled(node(2))])
+        #expect(apply(&state, .enroll(member(1))).isEmpty)
         #expect(apply(&state, .remove(node(2))) == [.removed(node(2))])
         #expect(apply(&state, .remove(node(2)), .remove(node(7))).isEmpty)
-        #expect(apply(&state, .enrol(member(2))).isEmpty, "a removed node never comes back")
-        #expect(apply(&state, .enrol(member(3))) == [.enrolled(node(3))])
+        #expect(apply(&state, .enroll(member(2))).isEmpty, "a removed node never comes back")
+        #expect(apply(&state, .enroll(member(3))) == [.enrolled(node(3))])
         #expect(state.members[node(3)]?.number == 3)
         #expect(state.present.map(\.number) == [1, 3])
     }
@@ -36,40 +36,40 @@ import Wire
     /// A node that joins with a new identity every few seconds would use up all member numbers in two days.
     @Test func numbersDoNotRunOut() throws {
         var state = ClusterState()
-        _ = apply(&state, .enrol(member(1)), .enrol(member(2)), .remove(node(2)))
+        _ = apply(&state, .enroll(member(1)), .enroll(member(2)), .remove(node(2)))
         var bytes = state.encode()
         bytes.replaceSubrange(1...2, with: [0xff, 0xff])
         state = try #require(ClusterState(bytes: bytes))
-        #expect(apply(&state, .enrol(member(3)), .enrol(member(4))) == [.enrolled(node(3)), .enrolled(node(4))])
+        #expect(apply(&state, .enroll(member(3)), .enroll(member(4))) == [.enrolled(node(3)), .enrolled(node(4))])
         #expect(state.present.map(\.number) == [1, 3, 4])
         #expect(ClusterState(bytes: state.encode()) == state)
     }
 
     @Test func aNameBelongsToOneMember() {
         var state = ClusterState()
-        _ = apply(&state, .enrol(member(1, name: "a")), .enrol(member(2, name: "b")))
-        #expect(apply(&state, .enrol(member(3, name: "a"))).isEmpty)
+        _ = apply(&state, .enroll(member(1, name: "a")), .enroll(member(2, name: "b")))
+        #expect(apply(&state, .enroll(member(3, name: "a"))).isEmpty)
         #expect(apply(&state, .describe(member(2, name: "a"))).isEmpty)
         #expect(
-            apply(&state, .remove(node(1)), .enrol(member(3, name: "a"))) == [.removed(node(1)), .enrolled(node(3))])
+            apply(&state, .remove(node(1)), .enroll(member(3, name: "a"))) == [.removed(node(1)), .enrolled(node(3))])
         #expect(state.member(named: "a")?.number == 3)
     }
 
     @Test(arguments: [FeatureLevel.release09, .release010])
     func aReplacementIsRememberedUntilTheNameIsRemoved(level: FeatureLevel) {
         var state = ClusterState()
-        _ = apply(&state, .upgrade(level), .enrol(member(1, name: "a")))
-        _ = apply(&state, .remove(node(1)), .enrol(member(2, name: "a")))
+        _ = apply(&state, .upgrade(level), .enroll(member(1, name: "a")))
+        _ = apply(&state, .remove(node(1)), .enroll(member(2, name: "a")))
         #expect(state.members[node(1)]?.isReplaced == (level == .release010))
         #expect(ClusterState(bytes: state.encode()) == state)
         _ = apply(&state, .remove(node(2)))
-        _ = apply(&state, .enrol(member(3, name: "a")))
+        _ = apply(&state, .enroll(member(3, name: "a")))
         #expect(state.members.values.filter(\.isReplaced).isEmpty)
     }
 
     @Test func aNewGenerationRaisesTheEpochsOfWhatTheNodeOwns() {
         var state = ClusterState()
-        _ = apply(&state, .enrol(member(1)), .enrol(member(2)))
+        _ = apply(&state, .enroll(member(1)), .enroll(member(2)))
         _ = apply(
             &state,
             .place([
@@ -85,7 +85,7 @@ import Wire
 
     @Test func placingIsIdempotentAndKnowsTheMembers() {
         var state = ClusterState()
-        _ = apply(&state, .enrol(member(1)), .enrol(member(2)))
+        _ = apply(&state, .enroll(member(1)), .enroll(member(2)))
         let place = ClusterCommand.place([PlacedShard(shard: 1, entry: ShardEntry(epoch: 1, replicas: [node(1)]))])
         #expect(apply(&state, place) == [.placed(shards: [1])])
         #expect(apply(&state, place).isEmpty)
@@ -114,7 +114,7 @@ import Wire
                     epoch: 3, replicas: [node(1), node(2)], learners: [node(9)], former: $0 % 2 == 0 ? [node(1)] : []))
         }
         _ = apply(
-            &state, .enrol(member(1)), .enrol(member(2)), .enrol(member(9)), .place(list), .remove(node(2)),
+            &state, .enroll(member(1)), .enroll(member(2)), .enroll(member(9)), .place(list), .remove(node(2)),
             .channel(key: [1, 2], value: Array("row".utf8)), .channel(key: [], value: []))
         return state
     }
@@ -132,7 +132,7 @@ import Wire
 
     @Test func everyCommandComesBackFromItsBytes() throws {
         let commands: [ClusterCommand] = [
-            .enrol(member(1)), .describe(member(9)), .remove(node(3)), .generation(node(1), .max),
+            .enroll(member(1)), .describe(member(9)), .remove(node(3)), .generation(node(1), .max),
             .place([PlacedShard(shard: 4096, entry: ShardEntry(epoch: 1, replicas: [node(1)], former: [node(2)]))]),
             .confirm([Progress.ShardEpoch(shard: 3, epoch: 9)]), .channel(key: [1], value: nil),
             .channel(key: [2], value: Array(repeating: 1, count: ClusterCommand.valueBytesMax)),
@@ -157,7 +157,7 @@ import Wire
     @Test func mutatedBytesNeverTrap() {
         var dice = Dice(seed: 99)
         let command = ClusterCommand.encode([
-            .enrol(member(1)), .place([PlacedShard(shard: 1, entry: ShardEntry(epoch: 1, replicas: [node(1)]))]),
+            .enroll(member(1)), .place([PlacedShard(shard: 1, entry: ShardEntry(epoch: 1, replicas: [node(1)]))]),
             .confirm([Progress.ShardEpoch(shard: 3, epoch: 9)]), .channel(key: [1], value: [2]),
         ])
         var state = ClusterState()

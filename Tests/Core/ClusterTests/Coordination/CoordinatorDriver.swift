@@ -125,20 +125,20 @@ struct CoordinatorDriver {
         for member in living {
             let wall = now.wall.milliseconds + (clocksOff[member.id] ?? 0)
             if !busy.contains(member.id) {
-                hear(.leaseRequest(request: 1, member, wallMilliseconds: wall, isProven: true), from: member)
+                receive(.leaseRequest(request: 1, member, wallMilliseconds: wall, isProven: true), from: member)
             }
-            if let progress = reports[member.id] { hear(.progress(progress), from: member) }
+            if let progress = reports[member.id] { receive(.progress(progress), from: member) }
             let waits =
                 waiting.sorted().filter { state.placement[$0].owner == member.id }
                 + (copyingRegistry.contains(member.id) ? [Shard.registry] : [])
-            hear(.waiting(waits.map { .init(shard: $0, epoch: state.placement[$0].epoch) }), from: member)
+            receive(.waiting(waits.map { .init(shard: $0, epoch: state.placement[$0].epoch) }), from: member)
         }
         coordinator.tick(
             state: state, view: view, voters: voters, bootstrapConfig: bootstrapConfig, hasQuorum: true, now: now)
         carryOut()
     }
 
-    private func hear(_ message: CoordinationMessage, from member: Member) {
+    private func receive(_ message: CoordinationMessage, from member: Member) {
         let header = MeshHeader(
             cluster: bootstrapConfig.cluster, sender: member.id, generation: member.incarnation.generation)
         coordinator.noteHeard(header, now: now.boot)

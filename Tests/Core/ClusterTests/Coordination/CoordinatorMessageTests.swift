@@ -18,7 +18,7 @@ import Wire
 
     private func state() -> ClusterState {
         var state = ClusterState()
-        _ = state.apply(ClusterCommand.encode([.enrol(member(me)), .enrol(member(other))]))
+        _ = state.apply(ClusterCommand.encode([.enroll(member(me)), .enroll(member(other))]))
         return state
     }
 
@@ -28,7 +28,7 @@ import Wire
         return coordinator
     }
 
-    private func hear(
+    private func receive(
         _ coordinator: inout Coordinator, _ message: CoordinationMessage, sender: NodeID, generation: UInt64 = 5,
         hasQuorum: Bool = true
     ) -> [CoordinatorEffect] {
@@ -47,17 +47,17 @@ import Wire
     @Test func onlyTheLeaderWithAMajorityGivesLeases() {
         var idle = Coordinator(settings: CoordinatorSettings(), me: me, shardSeed: (1, 2))
         #expect(
-            hear(&idle, request(member(other)), sender: other)
+            receive(&idle, request(member(other)), sender: other)
                 == [.send(.notCoordinator(request: 8, coordinator: .none), to: other)])
         idle.know(coordinator: other)
         #expect(
-            hear(&idle, request(member(other)), sender: other)
+            receive(&idle, request(member(other)), sender: other)
                 == [.send(.notCoordinator(request: 8, coordinator: other), to: other)])
         var coordinator = leading()
-        #expect(hear(&coordinator, request(member(other)), sender: other, hasQuorum: false).isEmpty)
+        #expect(receive(&coordinator, request(member(other)), sender: other, hasQuorum: false).isEmpty)
         #expect(coordinator.leaseEnd(of: other) == nil)
         #expect(
-            hear(&coordinator, request(member(other)), sender: other)
+            receive(&coordinator, request(member(other)), sender: other)
                 == [.send(.lease(request: 8, term: 3, milliseconds: 2000, index: 40), to: other)])
         #expect(coordinator.leaseEnd(of: other) == 52_100)
         coordinator.end()
@@ -67,33 +67,33 @@ import Wire
 
     @Test func aLeaseIsForOneRunOfANode() {
         var coordinator = leading()
-        _ = hear(&coordinator, request(member(other)), sender: other)
-        #expect(hear(&coordinator, request(member(other, generation: 4)), sender: other, generation: 4).isEmpty)
+        _ = receive(&coordinator, request(member(other)), sender: other)
+        #expect(receive(&coordinator, request(member(other, generation: 4)), sender: other, generation: 4).isEmpty)
         #expect(
-            hear(&coordinator, request(member(other, generation: 6)), sender: other, generation: 6)
+            receive(&coordinator, request(member(other, generation: 6)), sender: other, generation: 6)
                 == [.send(.leaseRefused(request: 8, term: 3, .notEnrolled), to: other)])
         #expect(coordinator.leaseEnd(of: other) == nil, "the new run proves the old one over")
-        #expect(hear(&coordinator, request(member(other)), sender: other).isEmpty)
+        #expect(receive(&coordinator, request(member(other)), sender: other).isEmpty)
     }
 
     @Test func whoSpeaksForOthersIsIgnored() {
         var coordinator = leading()
-        #expect(hear(&coordinator, request(member(other)), sender: me).isEmpty)
-        #expect(hear(&coordinator, request(member(other)), sender: other, generation: 9).isEmpty)
-        #expect(hear(&coordinator, .handoff(term: 9, []), sender: other).isEmpty)
-        #expect(hear(&coordinator, .lease(request: 1, term: 9, milliseconds: 1, index: 0), sender: other).isEmpty)
+        #expect(receive(&coordinator, request(member(other)), sender: me).isEmpty)
+        #expect(receive(&coordinator, request(member(other)), sender: other, generation: 9).isEmpty)
+        #expect(receive(&coordinator, .handoff(term: 9, []), sender: other).isEmpty)
+        #expect(receive(&coordinator, .lease(request: 1, term: 9, milliseconds: 1, index: 0), sender: other).isEmpty)
         let odd = Progress(
             active: [Progress.ShardEpoch(shard: 65_535, epoch: 1)],
             synced: [Progress.ShardMember(shard: 4097, epoch: 1, member: me)],
             released: [Progress.ShardEpoch(shard: 3, epoch: 0)])
-        #expect(hear(&coordinator, .progress(odd), sender: other).isEmpty)
+        #expect(receive(&coordinator, .progress(odd), sender: other).isEmpty)
     }
 
     @Test func strangersAreBounded() {
         var coordinator = leading()
         for number in 0..<UInt64(3000) {
             let stranger = NodeID(high: 1000 + number, low: 1)
-            _ = hear(&coordinator, request(member(stranger)), sender: stranger)
+            _ = receive(&coordinator, request(member(stranger)), sender: stranger)
         }
         #expect(coordinator.asks.count == ClusterState.membersMax + Coordinator.strangersMax)
     }

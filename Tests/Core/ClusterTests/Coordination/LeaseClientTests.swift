@@ -20,7 +20,7 @@ import Wire
         return (request, node)
     }
 
-    private func hear(
+    private func receive(
         _ client: inout LeaseClient, _ message: CoordinationMessage, from node: NodeID, at now: Int64
     ) -> [LeaseEffect] {
         var effects: [LeaseEffect] = []
@@ -35,7 +35,7 @@ import Wire
         var client = LeaseClient(settings: settings, random: 77)
         let (request, node) = try #require(ask(&client, at: 1000))
         #expect(!client.isHeld(at: 1000))
-        let effects = hear(
+        let effects = receive(
             &client, .lease(request: request, term: 3, milliseconds: 2000, index: 1), from: node, at: 1400)
         #expect(effects == [.renewed(until: BootTime(milliseconds: 1000 + 2000 - 100 - settings.marginMilliseconds))])
         #expect(client.isHeld(at: 1400))
@@ -48,7 +48,7 @@ import Wire
         for (term, milliseconds) in [(3, 10_000), (4, 2_000)] as [(UInt64, UInt32)] {
             let now = 1_000 * Int64(term)
             let (request, node) = try #require(ask(&client, at: now))
-            _ = hear(
+            _ = receive(
                 &client, .lease(request: request, term: term, milliseconds: milliseconds, index: 1), from: node, at: now
             )
             #expect(client.longestLease(now: BootTime(milliseconds: now)) == 10_000)
@@ -103,22 +103,24 @@ import Wire
         let (request, node) = try #require(ask(&client, at: 1000))
         let other = voters.first { $0 != node } ?? me.id
         #expect(
-            hear(&client, .lease(request: request + 1, term: 3, milliseconds: 2000, index: 1), from: node, at: 1010)
+            receive(&client, .lease(request: request + 1, term: 3, milliseconds: 2000, index: 1), from: node, at: 1010)
                 .isEmpty)
         #expect(
-            hear(&client, .lease(request: request, term: 3, milliseconds: 2000, index: 1), from: other, at: 1010)
+            receive(&client, .lease(request: request, term: 3, milliseconds: 2000, index: 1), from: other, at: 1010)
                 .isEmpty)
         #expect(
-            !hear(&client, .lease(request: request, term: 3, milliseconds: 2000, index: 1), from: node, at: 1010)
+            !receive(&client, .lease(request: request, term: 3, milliseconds: 2000, index: 1), from: node, at: 1010)
                 .isEmpty)
         #expect(
-            hear(&client, .lease(request: request, term: 3, milliseconds: 9000, index: 1), from: node, at: 1010).isEmpty
+            receive(&client, .lease(request: request, term: 3, milliseconds: 9000, index: 1), from: node, at: 1010)
+                .isEmpty
         )
         let (next, same) = try #require(ask(&client, at: 1300))
         #expect(same == node)
         #expect(
-            hear(&client, .lease(request: next, term: 2, milliseconds: 2000, index: 1), from: node, at: 1310).isEmpty)
-        #expect(hear(&client, .progress(Progress()), from: node, at: 1310).isEmpty)
+            receive(&client, .lease(request: next, term: 2, milliseconds: 2000, index: 1), from: node, at: 1310).isEmpty
+        )
+        #expect(receive(&client, .progress(Progress()), from: node, at: 1310).isEmpty)
     }
 
     @Test func itAsksEveryVoterInTurnAndFollowsHints() throws {
@@ -129,18 +131,18 @@ import Wire
         let (request, node) = try #require(ask(&client, at: 900))
         let leader = voters.first { $0 != node } ?? me.id
         #expect(
-            hear(&client, .notCoordinator(request: request, coordinator: leader), from: node, at: 910).isEmpty)
+            receive(&client, .notCoordinator(request: request, coordinator: leader), from: node, at: 910).isEmpty)
         #expect(client.nextDeadline < 1000)
         let (second, followed) = try #require(ask(&client, at: 1000))
         #expect(followed == leader)
-        _ = hear(&client, .notCoordinator(request: second, coordinator: .none), from: leader, at: 1010)
+        _ = receive(&client, .notCoordinator(request: second, coordinator: .none), from: leader, at: 1010)
         #expect(client.coordinator == nil)
     }
 
     @Test func aSilentCoordinatorIsGivenUp() throws {
         var client = LeaseClient(settings: settings, random: 77)
         let (request, node) = try #require(ask(&client, at: 0))
-        _ = hear(&client, .lease(request: request, term: 1, milliseconds: 2000, index: 1), from: node, at: 10)
+        _ = receive(&client, .lease(request: request, term: 1, milliseconds: 2000, index: 1), from: node, at: 10)
         let asked8 = try #require(ask(&client, at: 300))
         #expect(asked8.1 == node)
         let asked9 = try #require(ask(&client, at: 600))
@@ -154,11 +156,11 @@ import Wire
         var client = LeaseClient(settings: settings, random: .max)
         let (request, node) = try #require(ask(&client, at: 0))
         #expect(
-            hear(&client, .leaseRefused(request: request, term: 1, .clockOff), from: node, at: 10)
+            receive(&client, .leaseRefused(request: request, term: 1, .clockOff), from: node, at: 10)
                 == [.refused(.clockOff)])
         #expect(ask(&client, at: 100) == nil)
         let (second, _) = try #require(ask(&client, at: 300))
-        _ = hear(&client, .lease(request: second, term: 1, milliseconds: 2000, index: 1), from: node, at: 310)
+        _ = receive(&client, .lease(request: second, term: 1, milliseconds: 2000, index: 1), from: node, at: 310)
         client.end()
         #expect(!client.isHeld(at: 310))
         client.know(coordinator: voters[2], now: 320)

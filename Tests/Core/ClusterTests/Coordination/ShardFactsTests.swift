@@ -18,7 +18,7 @@ import Wire
         }
         let entry = ShardEntry(epoch: 2, replicas: [ids[0], ids[1]], learners: [ids[2]], former: [])
         let shards = [0, Shard.registry].map { PlacedShard(shard: $0, entry: entry) }
-        _ = state.apply(ClusterCommand.encode(members.map(ClusterCommand.enrol) + [.place(shards)]))
+        _ = state.apply(ClusterCommand.encode(members.map(ClusterCommand.enroll) + [.place(shards)]))
         facts.follow(state.placement, now: 10)
     }
 

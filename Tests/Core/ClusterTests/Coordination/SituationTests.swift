@@ -15,7 +15,7 @@ import Wire
         init(_ describe: (inout Member) -> Void = { _ in }) {
             var second = Self.member(2)
             describe(&second)
-            apply(.enrol(Self.member(1)), .enrol(second))
+            apply(.enroll(Self.member(1)), .enroll(second))
             coordinator.begin(term: 1, now: Moment(wallMilliseconds: 0, bootMilliseconds: 0))
         }
 

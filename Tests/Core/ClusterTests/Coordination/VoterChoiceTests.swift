@@ -32,7 +32,7 @@ import Wire
                     control: "c", data: "d")
                 if leaving.contains(number) { member.weight = 0 }
                 member.isDraining = (draining + leaving).contains(number)
-                return ClusterCommand.enrol(member)
+                return ClusterCommand.enroll(member)
             }
             var state = ClusterState()
             _ = state.apply(ClusterCommand.encode(members + [.place([PlacedShard(shard: 0, entry: shard)])]))

@@ -40,7 +40,7 @@ import Wire
     @Test func aNodeLeftAloneForgetsTheFirstClusterWhenAnotherCalls() {
         var bench = MembershipBench(cluster: .none)
         bench.join(second)
-        bench.hear(.leave(second.incarnation), from: second)
+        bench.receive(.leave(second.incarnation), from: second)
         bench.live(milliseconds: 1_000)
         bench.join(fourth, cluster: .none)
         #expect(bench.state(2) == .left)
@@ -61,7 +61,7 @@ import Wire
         let doubt = bench.verdict(.suspect, bench.membership.me)
         bench.gossip([.alive(second), .alive(third), doubt], from: second, cluster: .none)
         let rows = [MemberRow(member: fourth, state: .alive)]
-        bench.hear(.exchange(rows: rows, isReply: true, Gossip(wallMilliseconds: 0)), from: second, cluster: .none)
+        bench.receive(.exchange(rows: rows, isReply: true, Gossip(wallMilliseconds: 0)), from: second, cluster: .none)
         #expect(bench.membership.rows.map(\.member.id.low) == [1, 2])
         #expect(bench.membership.me.incarnation.counter == 1)
     }
@@ -72,7 +72,7 @@ import Wire
             .join(clusterName: "test", second), .refused(code: .nameTaken, detail: ""),
             .gossip(Gossip(updates: [.alive(second)], wallMilliseconds: 0)),
         ]
-        for message in messages { bench.hear(message, from: second, target: third.id) }
+        for message in messages { bench.receive(message, from: second, target: third.id) }
         #expect(bench.effects.isEmpty && bench.membership.counters.misaddressed == 3)
         #expect(bench.membership.knownCluster == .none && !bench.membership.isDuplicate)
     }

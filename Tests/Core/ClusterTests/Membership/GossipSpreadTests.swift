@@ -18,7 +18,7 @@ extension MembershipBench {
     /// The updates in the ack to a ping from this member.
     mutating func updates(toldTo number: UInt64) -> [MemberUpdate] {
         effects = []
-        hear(.ping(sequence: 1, Gossip(wallMilliseconds: 0)), from: Self.member(number))
+        receive(.ping(sequence: 1, Gossip(wallMilliseconds: 0)), from: Self.member(number))
         for case .ack(_, let gossip) in sent(to: number) { return gossip.updates }
         Issue.record("no ack")
         return []
@@ -79,7 +79,7 @@ extension MembershipBench {
             var bench = MembershipBench.quiet(members: 3)
             bench.gossip([.alive(odd)], from: second)
             let rows = [MemberRow(member: odd, state: .alive)]
-            bench.hear(.exchange(rows: rows, isReply: true, Gossip(wallMilliseconds: 0)), from: second)
+            bench.receive(.exchange(rows: rows, isReply: true, Gossip(wallMilliseconds: 0)), from: second)
             #expect(bench.state(4) == nil && bench.membership.counters.malformed == 2)
             bench.gossip([.alive(odd)], from: odd)
             bench.gossip([bench.verdict(.suspect, odd)], from: second)

@@ -54,12 +54,12 @@ struct MembershipBench {
             now = now.advanced(byMilliseconds: delay)
             for case .send(.ping(let sequence, _), let member) in pings {
                 guard let skew = skew(member) else { continue }
-                hear(.ack(sequence: sequence, Gossip(wallMilliseconds: now.wall.milliseconds + skew)), from: member)
+                receive(.ack(sequence: sequence, Gossip(wallMilliseconds: now.wall.milliseconds + skew)), from: member)
             }
         }
     }
 
-    mutating func hear(
+    mutating func receive(
         _ message: MembershipMessage, from sender: Member, cluster: NodeID = Self.cluster, target: NodeID? = nil,
         targetGeneration: UInt64? = nil
     ) {
@@ -72,11 +72,11 @@ struct MembershipBench {
     }
 
     mutating func join(_ member: Member, cluster: NodeID = Self.cluster, name: String = "test") {
-        hear(.join(clusterName: name, member), from: member, cluster: cluster, target: NodeID.none)
+        receive(.join(clusterName: name, member), from: member, cluster: cluster, target: NodeID.none)
     }
 
     mutating func gossip(_ updates: [MemberUpdate], from sender: Member, cluster: NodeID = Self.cluster) {
-        hear(.gossip(Gossip(updates: updates, wallMilliseconds: 0)), from: sender, cluster: cluster)
+        receive(.gossip(Gossip(updates: updates, wallMilliseconds: 0)), from: sender, cluster: cluster)
     }
 
     func verdict(_ state: MemberState, _ member: Member, by: UInt64 = 9) -> MemberUpdate {
@@ -177,16 +177,16 @@ struct MembershipBench {
         var bench = trio()
         bench.membership.setRemoved([second.id])
         bench.effects = []
-        bench.hear(.gossip(Gossip(wallMilliseconds: 0)), from: MembershipBench.member(2, generation: 99))
+        bench.receive(.gossip(Gossip(wallMilliseconds: 0)), from: MembershipBench.member(2, generation: 99))
         guard case .send(.refused(.removed, _), let told)? = bench.effects.last else {
             Issue.record("no refusal")
             return
         }
         #expect(told.incarnation.generation == 99, "the run that spoke must hear it")
         bench.effects = []
-        bench.hear(.wrongGeneration(third), from: third, targetGeneration: 7)
+        bench.receive(.wrongGeneration(third), from: third, targetGeneration: 7)
         #expect(bench.sent(to: 3).isEmpty)
-        bench.hear(.nack(sequence: 1), from: third, targetGeneration: 7)
+        bench.receive(.nack(sequence: 1), from: third, targetGeneration: 7)
         #expect(bench.sent(to: 3).count == 1)
     }
 
@@ -214,7 +214,7 @@ struct MembershipBench {
         #expect(bench.membership.row(second.id) == MemberRow(member: moved, state: .alive))
         // Verdicts about the run before, and messages of it, say nothing.
         bench.gossip([bench.verdict(.dead, second)], from: third)
-        bench.hear(.leave(second.incarnation), from: second)
+        bench.receive(.leave(second.incarnation), from: second)
         #expect(bench.state(2) == .alive)
         #expect(bench.membership.counters.oldRuns == 1)
     }
@@ -243,18 +243,18 @@ struct MembershipBench {
         bench.membership.setRemoved([unknown.id])
         bench.gossip([.alive(unknown)], from: second)
         let rows = [MemberRow(member: unknown, state: .alive), MemberRow(member: unknown, state: .dead)]
-        bench.hear(.exchange(rows: rows, isReply: true, Gossip(wallMilliseconds: 0)), from: second)
+        bench.receive(.exchange(rows: rows, isReply: true, Gossip(wallMilliseconds: 0)), from: second)
         #expect(bench.state(7) == nil)
         bench.membership.setRemoved([])
-        bench.hear(.exchange(rows: [rows[1]], isReply: true, Gossip(wallMilliseconds: 0)), from: second)
+        bench.receive(.exchange(rows: [rows[1]], isReply: true, Gossip(wallMilliseconds: 0)), from: second)
         #expect(bench.state(7) == .dead)
     }
 
     @Test func whoSpeaksToAnEarlierRunIsTold() {
         var bench = trio()
-        bench.hear(.ping(sequence: 1, Gossip(wallMilliseconds: 0)), from: second, targetGeneration: 99)
+        bench.receive(.ping(sequence: 1, Gossip(wallMilliseconds: 0)), from: second, targetGeneration: 99)
         #expect(bench.sent(to: 2) == [.wrongGeneration(bench.membership.me)])
-        bench.hear(.wrongGeneration(MembershipBench.member(2, generation: 12)), from: second)
+        bench.receive(.wrongGeneration(MembershipBench.member(2, generation: 12)), from: second)
         #expect(bench.membership.row(second.id)?.member.incarnation.generation == 12)
     }
 
@@ -268,7 +268,7 @@ struct MembershipBench {
         bench.live(milliseconds: 1_500)
         let state = bench.membership.row(node.id)?.state
         #expect(state == .suspect)
-        bench.hear(.ack(sequence: sequence, Gossip(wallMilliseconds: 0)), from: node)
+        bench.receive(.ack(sequence: sequence, Gossip(wallMilliseconds: 0)), from: node)
         #expect(bench.membership.row(node.id)?.state == .suspect)
         #expect(bench.membership.counters.staleAcks == 1)
     }
@@ -282,7 +282,7 @@ struct MembershipBench {
         var bench = trio()
         bench.gossip([bench.verdict(.suspect, second)], from: third)
         bench.effects = []
-        bench.hear(.ping(sequence: 4, Gossip(wallMilliseconds: 0)), from: second)
+        bench.receive(.ping(sequence: 4, Gossip(wallMilliseconds: 0)), from: second)
         guard case .ack(4, let gossip)? = bench.sent(to: 2).first else {
             Issue.record("no ack")
             return
@@ -292,26 +292,27 @@ struct MembershipBench {
 
     @Test func relaysRespondOrSayThatTheyAreWell() {
         var bench = trio()
-        bench.hear(.pingRequest(sequence: 77, node: third.id, Gossip(wallMilliseconds: 0)), from: second)
+        bench.receive(.pingRequest(sequence: 77, node: third.id, Gossip(wallMilliseconds: 0)), from: second)
         guard let (sequence, node) = firstPing(bench.effects), node.id == third.id else {
             Issue.record("no ping")
             return
         }
         bench.live(milliseconds: 210)
         #expect(bench.sent(to: 2).contains(.nack(sequence: 77)))
-        bench.hear(.ack(sequence: sequence, Gossip(wallMilliseconds: 0)), from: third)
+        bench.receive(.ack(sequence: sequence, Gossip(wallMilliseconds: 0)), from: third)
         guard case .ack(77, _)? = bench.sent(to: 2).last else {
             Issue.record("no ack")
             return
         }
         // Nobody to ask: it says so at once.
-        bench.hear(.pingRequest(sequence: 78, node: NodeID(high: 5, low: 5), Gossip(wallMilliseconds: 0)), from: second)
+        bench.receive(
+            .pingRequest(sequence: 78, node: NodeID(high: 5, low: 5), Gossip(wallMilliseconds: 0)), from: second)
         #expect(bench.sent(to: 2) == [.nack(sequence: 78)])
     }
 
     @Test func whoLeavesIsNotMissed() {
         var bench = trio()
-        bench.hear(.leave(second.incarnation), from: second)
+        bench.receive(.leave(second.incarnation), from: second)
         #expect(bench.state(2) == .left)
         bench.membership.leave(now: bench.now)
         bench.effects += bench.membership.takeEffects()
@@ -378,7 +379,7 @@ struct MembershipBench {
         for _ in 0..<40 {
             var bench = MembershipBench(settings: GossipSettings(membersMax: 6))
             for _ in 0..<250 {
-                bench.hear(
+                bench.receive(
                     message(&dice), from: member(&dice),
                     cluster: dice.chance(percent: 80) ? MembershipBench.cluster : .none,
                     target: dice.chance(percent: 90) ? nil : NodeID.none,

@@ -55,7 +55,7 @@ import Wire
     @Test func callsBackOffUntilTheNodeIsAloneAgain() {
         var bench = bench(members: 2, seeds: ["n9"])
         #expect((1...36).filter { _ in !joins(&bench).isEmpty } == [1, 2, 4, 8, 16, 26, 36])
-        bench.hear(.leave(second.incarnation), from: second)
+        bench.receive(.leave(second.incarnation), from: second)
         bench.live(milliseconds: 10_000)
         #expect(joins(&bench, seconds: 5).count == 5)
     }

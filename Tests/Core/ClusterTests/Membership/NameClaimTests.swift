@@ -54,7 +54,7 @@ import Wire
         var bench = MembershipBench.quiet(members: 2)
         bench.join(run(11))
         bench.ack(bench.membership.sequence, from: second.id)
-        bench.hear(.leave(second.incarnation), from: second)
+        bench.receive(.leave(second.incarnation), from: second)
         for _ in 0..<30 {
             bench.gossip([.alive(run(11))], from: run(11))
             #expect(bench.state(2) == .left)
@@ -67,7 +67,7 @@ import Wire
     @Test(arguments: [RefusalReason.running, .nameTaken])
     func aRefusedDuplicateIgnoresJoinsForHalfAMinute(reason: RefusalReason) {
         var bench = MembershipBench()
-        for _ in 0..<2 { bench.hear(.refused(code: reason, detail: ""), from: second) }
+        for _ in 0..<2 { bench.receive(.refused(code: reason, detail: ""), from: second) }
         #expect(bench.effects.count == 1, "it is logged once")
         bench.live(milliseconds: 29_000)
         bench.join(second)

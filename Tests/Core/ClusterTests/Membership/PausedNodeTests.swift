@@ -48,7 +48,7 @@ import Wire
 
     @Test func aPausedRelaySendsNoNack() {
         var bench = MembershipBench.quiet(members: 3)
-        bench.hear(.pingRequest(sequence: 77, node: third.id, Gossip(wallMilliseconds: 0)), from: second)
+        bench.receive(.pingRequest(sequence: 77, node: third.id, Gossip(wallMilliseconds: 0)), from: second)
         bench.tick(after: 1_000)
         #expect(!bench.sent(to: 2).contains(.nack(sequence: 77)))
     }

@@ -12,7 +12,7 @@ extension MembershipBench {
     }
 
     mutating func ack(_ sequence: UInt32, from node: NodeID) {
-        hear(.ack(sequence: sequence, Gossip(wallMilliseconds: now.wall.milliseconds)), from: Self.member(node.low))
+        receive(.ack(sequence: sequence, Gossip(wallMilliseconds: now.wall.milliseconds)), from: Self.member(node.low))
     }
 }
 
@@ -47,9 +47,9 @@ extension MembershipBench {
         let relays = try #require(bench.membership.probe).relays
         try #require(relays.count == 3 && !relays.contains(probe.node))
         for node in [relays[0], relays[0], probe.node] {
-            bench.hear(.nack(sequence: probe.sequence), from: MembershipBench.member(node.low))
+            bench.receive(.nack(sequence: probe.sequence), from: MembershipBench.member(node.low))
         }
-        bench.hear(.nack(sequence: probe.sequence + 1), from: MembershipBench.member(relays[1].low))
+        bench.receive(.nack(sequence: probe.sequence + 1), from: MembershipBench.member(relays[1].low))
         bench.live(milliseconds: 250)
         #expect(bench.membership.health == 2 && bench.state(probe.node.low) == .suspect)
     }
@@ -60,7 +60,7 @@ extension MembershipBench {
         for member in [second, third] { bench.join(member) }
         func ask(_ sequence: UInt32) -> [MembershipMessage] {
             bench.effects = []
-            bench.hear(.pingRequest(sequence: sequence, node: third.id, Gossip(wallMilliseconds: 0)), from: second)
+            bench.receive(.pingRequest(sequence: sequence, node: third.id, Gossip(wallMilliseconds: 0)), from: second)
             return bench.sent(to: 2)
         }
         #expect(ask(1).isEmpty)

@@ -20,7 +20,7 @@ import Wire
         bench.join(second)
         bench.membership.setEnrolled([bench.membership.me.id, second.id])
         for state in [MemberState.alive, .suspect, .dead, .left] {
-            bench.hear(exchange(rows(10..<900, state)), from: second)
+            bench.receive(exchange(rows(10..<900, state)), from: second)
         }
         bench.gossip([.alive(third)], from: second)
         #expect(bench.membership.rows.count == 2 && bench.membership.counters.hearsay == 4 * 890 + 1)
@@ -46,7 +46,7 @@ import Wire
         var bench = MembershipBench()
         let second = MembershipBench.member(2)
         bench.join(second)
-        bench.hear(exchange(rows(10..<2_000)), from: second)
+        bench.receive(exchange(rows(10..<2_000)), from: second)
         #expect(bench.membership.rows.count == 1_024)
         bench.join(MembershipBench.member(3))
         #expect(bench.state(3) == .alive)

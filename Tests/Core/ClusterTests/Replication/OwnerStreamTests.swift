@@ -4,7 +4,7 @@ import Wire
 @testable import CarillonCoreTypes
 @testable import CarillonReplication
 
-/// What an owner concludes from a replica's acknowledgements, refusals and silence.
+/// What an owner concludes from a replica's acknowledgments, refusals and silence.
 @Suite struct OwnerStreamTests {
     private let owner = ShardDriver().lead()
     private let shard = ShardDriver.shard
@@ -58,7 +58,7 @@ import Wire
         #expect(owner.write(2).effects.isEmpty && owner.set.counters.writesDropped == 1)
     }
 
-    @Test func anAcknowledgementCoversOnlyTheMessagesUpToIt() {
+    @Test func anAcknowledgmentCoversOnlyTheMessagesUpToIt() {
         for key in 1...3 as ClosedRange<UInt8> { owner.write(key) }
         owner.store()
         owner.receive(.copied(stream: owner.stream(to: 1) - 1, refused: []))
@@ -66,7 +66,7 @@ import Wire
     }
 
     @Test(arguments: [0, 1 << 32 + 9] as [UInt64])
-    func anAcknowledgementOfAnEarlierStreamOrAnUnsentMessageIsIgnored(stream: UInt64) {
+    func anAcknowledgmentOfAnEarlierStreamOrAnUnsentMessageIsIgnored(stream: UInt64) {
         owner.write(1)
         owner.store()
         owner.receive(.copied(stream: stream, refused: []))

@@ -227,18 +227,18 @@ import Wire
             _ = turn(owner, batch: UInt64(key)) { $0.write([write(key, value)], batch: UInt64(key), now: 0) }
         }
         owner.stored(upTo: 12, now: 0)
-        func hear(_ message: ReplicationMessage) {
+        func receive(_ message: ReplicationMessage) {
             _ = turn(owner, batch: 13) { $0.handle(message, from: Self.ids[1], generation: 2, batch: 13, now: 0) }
         }
         func report(_ count: UInt64) {
             let watermark = ShardVersion(epoch: 1, count: count)
-            hear(.promised([PromiseResponse(shard: shard, epoch: 1, watermark: watermark, isValid: true)]))
+            receive(.promised([PromiseResponse(shard: shard, epoch: 1, watermark: watermark, isValid: true)]))
         }
         // A transfer of three pieces expires, and one of a single piece follows.
         report(1)
         owner.tick(batch: 13, now: 2_000)
         report(3)
-        hear(.rowsTaken(shard: shard, epoch: 1, piece: 0, to: owner.watermark(shard)))
+        receive(.rowsTaken(shard: shard, epoch: 1, piece: 0, to: owner.watermark(shard)))
         #expect(owner.committed(shard).count == 1)
         report(4)
         #expect(owner.committed(shard).count == 4)
@@ -271,18 +271,18 @@ import Wire
         #expect(hole == [.send(.copied(stream: 1 << 32, refused: []), to: Self.ids[0])])
     }
 
-    /// Copies stand on rows that come after them in the same turn: the acknowledgement must not claim those copies.
+    /// Copies stand on rows that come after them in the same turn: the acknowledgment must not claim those copies.
     @Test func aRefusalStaysUntilWhatWasRefusedIsHere() {
         let set = set(1)
         _ = turn(set, batch: 1) { $0.place(shard, entry: entry(1, [0, 1, 2]), batch: 1, now: 0) }
-        func hear(_ messages: [ReplicationMessage], batch: UInt64) -> [ShardEffect] {
+        func receive(_ messages: [ReplicationMessage], batch: UInt64) -> [ShardEffect] {
             turn(set, batch: batch) { set in
                 for message in messages {
                     set.handle(message, from: Self.ids[0], generation: 1, batch: batch, now: 0)
                 }
             }
         }
-        _ = hear([.promise([PromiseRequest(shard: shard, epoch: 1)])], batch: 1)
+        _ = receive([.promise([PromiseRequest(shard: shard, epoch: 1)])], batch: 1)
         func section(_ count: UInt64) -> ReplicationSection {
             ReplicationSection(
                 shard: shard, version: ShardVersion(epoch: 1, count: count),
@@ -294,12 +294,12 @@ import Wire
             shard: shard, epoch: 1, from: .zero, to: watermark, base: .zero, isWhole: false, piece: 0, isLast: true,
             purge: .zero, rows: [row])
         let stream: UInt64 = 1 << 32 + 1
-        let first = hear([.copies(stream: stream, sections: [section(3)]), .rows(piece)], batch: 2)
+        let first = receive([.copies(stream: stream, sections: [section(3)]), .rows(piece)], batch: 2)
         let refusal = SectionRefusal(shard: shard, watermark: watermark, promised: 1)
         #expect(set.watermark(shard) == watermark)
         #expect(messages(first, to: 0).contains(.copied(stream: stream, refused: [refusal])))
         // What follows is taken, and what was refused is not missing any more.
-        let second = hear([.copies(stream: stream + 1, sections: [section(3)])], batch: 3)
+        let second = receive([.copies(stream: stream + 1, sections: [section(3)])], batch: 3)
         #expect(messages(second, to: 0) == [.copied(stream: stream + 1, refused: [])])
     }
 
@@ -307,7 +307,7 @@ import Wire
     @Test func rowsThatWereOutrunDoNotTakeATableBack() {
         let set = set(1)
         _ = turn(set, batch: 1) { $0.place(shard, entry: entry(1, [0, 1, 2]), batch: 1, now: 0) }
-        func hear(_ message: ReplicationMessage, batch: UInt64) -> [ShardEffect] {
+        func receive(_ message: ReplicationMessage, batch: UInt64) -> [ShardEffect] {
             turn(set, batch: batch) {
                 $0.handle(message, from: Self.ids[0], generation: 1, batch: batch, now: 0)
             }
@@ -318,13 +318,13 @@ import Wire
                 shard: shard, epoch: 1, from: .zero, to: row.version, base: .zero, isWhole: true, piece: 0,
                 isLast: true, purge: .zero, rows: [row])
         }
-        _ = hear(.promise([PromiseRequest(shard: shard, epoch: 1)]), batch: 1)
-        _ = hear(.rows(whole(upTo: 6)), batch: 2)
+        _ = receive(.promise([PromiseRequest(shard: shard, epoch: 1)]), batch: 1)
+        _ = receive(.rows(whole(upTo: 6)), batch: 2)
         let next = ReplicationSection(
             shard: shard, version: ShardVersion(epoch: 1, count: 7), previous: ShardVersion(epoch: 1, count: 6),
             rows: [ShardRow(kind: 1, key: [2], version: ShardVersion(epoch: 1, count: 7), value: [7])])
-        _ = hear(.copies(stream: 1 << 32 + 1, sections: [next]), batch: 3)
-        #expect(hear(.rows(whole(upTo: 2)), batch: 4).isEmpty)
+        _ = receive(.copies(stream: 1 << 32 + 1, sections: [next]), batch: 3)
+        #expect(receive(.rows(whole(upTo: 2)), batch: 4).isEmpty)
         #expect(set.watermark(shard) == ShardVersion(epoch: 1, count: 7))
         #expect(set.rows(of: shard).map(\.value) == [[6], [7]])
         #expect(set.counters.chunksDropped == 1)
@@ -333,27 +333,28 @@ import Wire
     @Test(arguments: [true, false]) func rowsOfAnUnknownKindAreNotAcknowledged(isStreamed: Bool) {
         let set = set(1)
         _ = turn(set, batch: 1) { $0.place(shard, entry: entry(1, [0, 1, 2]), batch: 1, now: 0) }
-        func hear(_ message: ReplicationMessage) -> [ReplicationMessage] {
+        func receive(_ message: ReplicationMessage) -> [ReplicationMessage] {
             let effects = turn(set, batch: 2) { $0.handle(message, from: Self.ids[0], generation: 1, batch: 2, now: 0) }
             return messages(effects, to: 0)
         }
-        _ = hear(.promise([PromiseRequest(shard: shard, epoch: 1)]))
+        _ = receive(.promise([PromiseRequest(shard: shard, epoch: 1)]))
         let version = ShardVersion(epoch: 1, count: 1)
         let rows = [UInt8(1), 31].map { ShardRow(kind: $0, key: [1], version: version, value: [7]) }
         if isStreamed {
             let stream: UInt64 = 1 << 32 + 1
             let section = ReplicationSection(shard: shard, version: version, previous: .zero, rows: rows)
             let refusal = SectionRefusal(shard: shard, watermark: .zero, promised: 1)
-            #expect(hear(.copies(stream: stream, sections: [section])) == [.copied(stream: stream, refused: [refusal])])
+            #expect(
+                receive(.copies(stream: stream, sections: [section])) == [.copied(stream: stream, refused: [refusal])])
         } else {
             let piece = RowsPiece(
                 shard: shard, epoch: 1, from: .zero, to: version, base: .zero, isWhole: true, piece: 0, isLast: true,
                 purge: .zero, rows: rows)
-            #expect(hear(.rows(piece)).isEmpty)
+            #expect(receive(.rows(piece)).isEmpty)
         }
         #expect(set.watermark(shard) == .zero && set.rowCount == 0 && set.tooNewCount == 1)
-        #expect(hear(.promise([PromiseRequest(shard: shard, epoch: 1)])).isEmpty, "the rows would come again")
-        #expect(hear(.promise([PromiseRequest(shard: shard, epoch: 2)])).count == 1, "the next epoch tries anew")
+        #expect(receive(.promise([PromiseRequest(shard: shard, epoch: 1)])).isEmpty, "the rows would come again")
+        #expect(receive(.promise([PromiseRequest(shard: shard, epoch: 2)])).count == 1, "the next epoch tries anew")
         #expect(set.tooNewCount == 0)
     }
 

@@ -100,7 +100,7 @@ final class LoneNode {
     private func withPeer(_ body: () -> Void) {
         guard hasPeer else { return body() }
         let state = core.state
-        _ = core.log.apply(ClusterCommand.encode([.enrol(other)]))
+        _ = core.log.apply(ClusterCommand.encode([.enroll(other)]))
         body()
         _ = core.log.install(state, now: .zero)
     }
@@ -153,7 +153,7 @@ final class LoneNode {
         leftovers messages: [ProducerMessage], of sender: Principal, on connection: Connection, age: BootTime = .zero,
         wasCut: Bool = false
     ) {
-        let leftover = Leftover(of: sender, since: BootTime(milliseconds: now.boot - age), wasCut: wasCut)
+        let leftover = LateMessage(of: sender, since: BootTime(milliseconds: now.boot - age), wasCut: wasCut)
         for message in messages { gateway.receive(.success(message), from: connection, as: leftover, core, now: now) }
         gateway.ended(connection.number)
         _ = responses()

@@ -190,7 +190,7 @@ import Testing
         #expect(released == [1])
     }
 
-    @Test func notBeforeIsHonouredWhenTheWallClockSteps() {
+    @Test func notBeforeIsHonoredWhenTheWallClockSteps() {
         var admission = admission()
         let wanted = moment(5_000).wall
         admission.request(

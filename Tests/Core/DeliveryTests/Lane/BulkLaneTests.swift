@@ -3,9 +3,9 @@ import Testing
 
 @testable import CarillonDelivery
 
-/// A large audience (key handle 1) and small updates (key handle 2) share an outlet.
+/// A large audience (key handle 1) and small updates (key handle 2) share a lane group.
 @Suite struct BulkLaneTests {
-    private let outlet = Outlet(app: 0, broadcast: false)
+    private let laneGroup = LaneGroup(app: 0, broadcast: false)
 
     private func offerBulk(_ bench: inout LaneBench) {
         var bulk = item(1, at: bench.now)
@@ -15,7 +15,7 @@ import Testing
 
     private func sentKeyHandles(_ bench: inout LaneBench) -> [UInt64] {
         var keyHandles: [UInt64] = []
-        while let request = bench.send(outlet) { keyHandles.append(request.item.keyHandle) }
+        while let request = bench.send(laneGroup) { keyHandles.append(request.item.keyHandle) }
         return keyHandles
     }
 
@@ -23,7 +23,7 @@ import Testing
         var bench = LaneBench()
         offerBulk(&bench)
         for number in 10..<13 { bench.offer(item(1, keyHandle: 2), to: token(number)) }
-        #expect(bench.table.readyCount(outlet) == 8)
+        #expect(bench.table.readyCount(laneGroup) == 8)
         #expect(sentKeyHandles(&bench) == [2, 1, 2, 1, 2, 1, 1, 1])
     }
 

@@ -80,7 +80,7 @@ struct LaneWorld {
 
     mutating func dispatch() {
         table.dispatch(
-            Outlet(app: 0, broadcast: true), atMost: Int(random.below(6)), now: now)
+            LaneGroup(app: 0, broadcast: true), atMost: Int(random.below(6)), now: now)
         effects += table.takeEffects()
         look()
     }
@@ -197,7 +197,7 @@ struct LaneWorld {
         for _ in 0..<20_000 {
             dispatch()
             respondToSomething(kindly: true)
-            if flights.isEmpty, table.readyCount(Outlet(app: 0, broadcast: true)) == 0 {
+            if flights.isEmpty, table.readyCount(LaneGroup(app: 0, broadcast: true)) == 0 {
                 guard let deadline = table.nextDeadline else { break }
                 passTime(max(1, deadline - now.boot))
             }
@@ -260,7 +260,7 @@ struct LaneWorld {
                 effects += table.takeEffects()
             case 2:
                 table.dispatch(
-                    Outlet(app: UInt16(random.below(2)), broadcast: !random.once(in: 5)),
+                    LaneGroup(app: UInt16(random.below(2)), broadcast: !random.once(in: 5)),
                     atMost: Int(random.below(8)) - 1, now: now)
                 effects += table.takeEffects()
             case 3:

@@ -20,22 +20,22 @@ import Testing
         bench.offer(item(2))
         #expect(try bench.sent().item.sequence == 2)
         #expect(bench.reports().last == "1: failed(status: 404, reason: \"HTTP 404\")")
-        let start = Outlet(app: 0, broadcast: false)
+        let start = LaneGroup(app: 0, broadcast: false)
         bench.offer(item(1, event: .start), to: token(kind: .startToken))
         try bench.respond(bench.sent(start).id, 400, "SomethingNew")
         #expect(bench.reports() == ["1: failed(status: 400, reason: \"SomethingNew\")"])
     }
 
-    @Test func anOutletKnowsWhetherEverythingIsRefused() throws {
-        let outlet = Outlet(app: 0, broadcast: true)
+    @Test func aLaneGroupKnowsWhetherEverythingIsRefused() throws {
+        let laneGroup = LaneGroup(app: 0, broadcast: true)
         var bench = LaneBench()
         func refused() -> Int64? {
-            bench.table.record(of: outlet)?.refusedMilliseconds(now: bench.now.boot, within: 60_000)
+            bench.table.record(of: laneGroup)?.refusedMilliseconds(now: bench.now.boot, within: 60_000)
         }
         for number in 1...2 {
             bench.offer(item(1, at: bench.now), to: channel(number))
             try bench.respond(bench.sent().id, 413, "PayloadTooLarge")
-            #expect(bench.table.record(of: outlet)?.streak?.isWide == (number == 2))
+            #expect(bench.table.record(of: laneGroup)?.streak?.isWide == (number == 2))
             bench.wait(10_000)
         }
         #expect(refused() == 20_000)
@@ -66,10 +66,10 @@ import Testing
         let phone = token(kind: .ordinaryToken)
         bench.offer(item(1, event: .start, important: true, expiresAt: moment(60_000).wall), to: phone)
         bench.wait(30_000)
-        let request = try bench.sent(Outlet(phone))
+        let request = try bench.sent(LaneGroup(phone))
         bench.respond(request.id, 503)
         bench.wait(31_000)
-        #expect(bench.send(Outlet(phone)) == nil)
+        #expect(bench.send(LaneGroup(phone)) == nil)
         #expect(bench.reports().last == "1: expired")
     }
 
@@ -79,7 +79,7 @@ import Testing
             bench.offer(item(1), to: channel(number))
             try bench.respond(bench.sent().id, 429, "TooManyRequests")
         }
-        let streak = bench.table.record(of: Outlet(app: 0, broadcast: true))?.streak
+        let streak = bench.table.record(of: LaneGroup(app: 0, broadcast: true))?.streak
         #expect(streak?.isWide == true && streak?.reason == "TooManyRequests")
     }
 }

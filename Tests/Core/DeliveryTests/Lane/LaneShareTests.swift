@@ -42,7 +42,7 @@ import Testing
         var bench = filled(apps: 2)
         bench.offer(item(1), to: channel(app: 1))
         bench.wait(11_000)
-        #expect(bench.send(Outlet(app: 1, broadcast: true)) == nil)
+        #expect(bench.send(LaneGroup(app: 1, broadcast: true)) == nil)
         #expect(bench.reports() == ["1: stale"])
         bench.offer(item(2, at: bench.now), to: channel(200))
         #expect(bench.reports() == ["2: overloaded"])

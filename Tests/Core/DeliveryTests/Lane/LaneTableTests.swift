@@ -20,9 +20,9 @@ struct LaneBench {
         effects += table.takeEffects()
     }
 
-    /// Dispatches one request of the broadcast outlet and returns it.
-    mutating func send(_ outlet: Outlet = Outlet(app: 0, broadcast: true)) -> (id: SendID, item: PushItem)? {
-        table.dispatch(outlet, atMost: 1, now: now)
+    /// Dispatches one request of the broadcast lane group and returns it.
+    mutating func send(_ laneGroup: LaneGroup = LaneGroup(app: 0, broadcast: true)) -> (id: SendID, item: PushItem)? {
+        table.dispatch(laneGroup, atMost: 1, now: now)
         effects += table.takeEffects()
         guard case .send(let id, _, let item)? = effects.last else { return nil }
         effects.removeLast()
@@ -30,8 +30,10 @@ struct LaneBench {
     }
 
     /// The same where a request must go out.
-    mutating func sent(_ outlet: Outlet = Outlet(app: 0, broadcast: true)) throws -> (id: SendID, item: PushItem) {
-        let request = send(outlet)
+    mutating func sent(_ laneGroup: LaneGroup = LaneGroup(app: 0, broadcast: true)) throws -> (
+        id: SendID, item: PushItem
+    ) {
+        let request = send(laneGroup)
         return try #require(request)
     }
 
@@ -116,13 +118,13 @@ struct LaneBench {
     /// A busy lane is always fresh when its turn comes. An end is not, and would wait anew for as long as they last.
     @Test func anItemThatGrewStaleInTheQueueDoesNotWaitAgain() {
         var bench = LaneBench()
-        let outlet = Outlet(app: 0, broadcast: false)
+        let laneGroup = LaneGroup(app: 0, broadcast: false)
         bench.offer(item(1, event: .end), to: token(0))
         bench.wait(11_000)
         for number in 1...3 { bench.offer(item(5, at: bench.now), to: token(number)) }
-        #expect(bench.send(outlet)?.item.sequence == 5 && bench.reports() == ["1: stale"])
+        #expect(bench.send(laneGroup)?.item.sequence == 5 && bench.reports() == ["1: stale"])
         bench.offer(item(2, event: .end, at: bench.now), to: token(0))
-        #expect(bench.send(outlet)?.item.event == .end)
+        #expect(bench.send(laneGroup)?.item.event == .end)
     }
 
     /// The core holds newer events back meanwhile, so it has to hear when that is of no use any more.
@@ -220,7 +222,7 @@ struct LaneBench {
 
     @Test func aStartIsSentOnceAndStartsDoNotConflate() throws {
         var bench = LaneBench()
-        let start = Outlet(app: 0, broadcast: false)
+        let start = LaneGroup(app: 0, broadcast: false)
         bench.offer(item(1, event: .start, keyHandle: 1), to: token(kind: .startToken))
         bench.offer(item(1, event: .start, keyHandle: 2), to: token(kind: .startToken))
         let first = try bench.sent(start)

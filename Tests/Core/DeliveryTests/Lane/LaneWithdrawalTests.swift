@@ -154,7 +154,7 @@ import Testing
             case 4, 5: bench.wait(random.below(3_000))
             case 6:
                 bench.table.dispatch(
-                    Outlet(app: 0, broadcast: true), atMost: 2, now: bench.now)
+                    LaneGroup(app: 0, broadcast: true), atMost: 2, now: bench.now)
                 bench.effects += bench.table.takeEffects()
             default:
                 guard !flights.isEmpty else { continue }
@@ -171,7 +171,7 @@ import Testing
         for _ in 0..<50 {
             bench.wait(10_000)
             look(&bench)
-            bench.table.dispatch(Outlet(app: 0, broadcast: true), atMost: 9, now: bench.now)
+            bench.table.dispatch(LaneGroup(app: 0, broadcast: true), atMost: 9, now: bench.now)
             bench.effects += bench.table.takeEffects()
             look(&bench)
             for flight in flights { bench.respond(flight.id) }

@@ -16,7 +16,7 @@ import Testing
         bench.effects += bench.table.takeEffects()
         bench.offer(item(2))
         #expect(bench.table.nextDeadline == bench.now.boot + 1_800_000)
-        let told = bench.table.record(of: Outlet(app: 0, broadcast: true))?.streak?.reason ?? ""
+        let told = bench.table.record(of: LaneGroup(app: 0, broadcast: true))?.streak?.reason ?? ""
         if status == 429 { #expect(told.contains("Retry-After, backing off until ")) }
     }
 

@@ -4,7 +4,7 @@ import Testing
 
 /// A request that is open each time a connection falls silent may be the cause, so it is sent apart from others.
 @Suite struct StuckLaneTests {
-    private let stuck = Outlet(app: 0, broadcast: true, trust: .stuck)
+    private let stuck = LaneGroup(app: 0, broadcast: true, trust: .stuck)
     private var patient: LaneSettings {
         var settings = LaneSettings()
         settings.timestampAgeMaxMilliseconds = 1_000_000

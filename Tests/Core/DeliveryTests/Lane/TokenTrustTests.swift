@@ -4,9 +4,9 @@ import Testing
 
 /// Bad tokens go their own way.
 @Suite struct TokenTrustTests {
-    private let proven = Outlet(app: 0, broadcast: false)
-    private let new = Outlet(app: 0, broadcast: false, trust: .new)
-    private let doubtful = Outlet(app: 0, broadcast: false, trust: .doubtful)
+    private let proven = LaneGroup(app: 0, broadcast: false)
+    private let new = LaneGroup(app: 0, broadcast: false, trust: .new)
+    private let doubtful = LaneGroup(app: 0, broadcast: false, trust: .doubtful)
 
     private func bench() -> LaneBench {
         var settings = LaneSettings()

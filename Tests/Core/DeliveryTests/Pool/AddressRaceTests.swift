@@ -77,7 +77,7 @@ private struct Course {
     @Test func whoRespondsHasMoreTime() {
         var course = Course("a", "b")
         #expect(course.steps() == [.open("a")])
-        course.race.heard("a")
+        course.race.noteReceived("a")
         #expect(course.steps(after: 999) == [])
         #expect(course.steps(after: 1) == [.open("b")])
     }

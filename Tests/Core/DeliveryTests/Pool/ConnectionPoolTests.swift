@@ -251,7 +251,7 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         #expect(bench.said().isEmpty)
         bench.pool.pong(connection(1), now: bench.now)
         bench.begin()
-        bench.pool.heard(connection(1), now: bench.now)
+        bench.pool.noteReceived(connection(1), now: bench.now)
         bench.wait(3_000)
         // By then its request is late, so that it is left as sick; whether it is dead tells how it ends.
         #expect(

@@ -26,14 +26,14 @@ import Testing
         return bench.now.boot - began
     }
 
-    private func bench(max: Int, _ trust: Outlet.Trust = .proven) -> PoolBench {
+    private func bench(max: Int, _ trust: LaneGroup.Trust = .proven) -> PoolBench {
         PoolBench(max: max) {
             $0.streamsMax = 10
             $0.narrow(for: trust)
         }
     }
 
-    @Test(arguments: [Outlet.Trust.proven, .new]) func itGrowsQuicklyShrinksAndGrowsAgain(trust: Outlet.Trust) {
+    @Test(arguments: [LaneGroup.Trust.proven, .new]) func itGrowsQuicklyShrinksAndGrowsAgain(trust: LaneGroup.Trust) {
         var bench = bench(max: 10, trust)
         for _ in 0..<2 {
             #expect(send(1_000, &bench) <= 800, "ten open connections need 500 ms")
@@ -51,7 +51,7 @@ import Testing
         _ = send(400, &bench)
         #expect(bench.pool.liveCount == 4)
         bench.wait(5_000)
-        bench.pool.heard(connection(1), now: bench.now)
+        bench.pool.noteReceived(connection(1), now: bench.now)
         #expect(send(400, &bench) <= 550)
         #expect(bench.pool.counters.connects == 4)
     }

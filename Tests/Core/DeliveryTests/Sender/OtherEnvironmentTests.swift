@@ -45,7 +45,7 @@ import Testing
         route.pool.opened(connection, limit: nil, now: moment(1))
         sender.answered(try #require(dispatch(at: 1).first).id, ProviderResponse(status: status), now: moment(2))
         #expect(sender.takeReports().map(\.outcome) == [.environmentUnavailable])
-        #expect(sender.problem(of: route) == nil && sender.lanes.record(of: Outlet(token()))?.streak == nil)
+        #expect(sender.problem(of: route) == nil && sender.lanes.record(of: LaneGroup(token()))?.streak == nil)
         #expect(route.watch?.failure != nil)
         sender.lanes.offer(item(2), to: token().with(.sandbox), now: moment(3))
         sender.answered(try #require(dispatch(at: 3).first).id, ProviderResponse(status: 200), now: moment(4))

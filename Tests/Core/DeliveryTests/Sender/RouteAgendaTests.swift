@@ -40,7 +40,7 @@ import Testing
 
     @Test func parkedRoutesKeepTheirDeadlines() throws {
         let deadline: Int64 = try #require(sender.routes[0].pool.nextDeadline).milliseconds
-        sender.routes[0].pool.heard(links[0].connection, now: moment(5))
+        sender.routes[0].pool.noteReceived(links[0].connection, now: moment(5))
         #expect(turn(at: deadline - 1).isEmpty && sender.nextDeadline?.milliseconds == deadline)
         #expect(turn(at: deadline) == links.dropFirst().map { .ping($0) })
         #expect(sender.nextDeadline?.milliseconds == deadline + 5)

@@ -71,12 +71,12 @@ import Testing
         #expect(sender.takeReports().map(\.outcome) == [.accepted])
     }
 
-    @Test(arguments: [false, true]) func everyOutletHasExactlyOneRoute(broadcastsApart: Bool) {
+    @Test(arguments: [false, true]) func everyLaneGroupHasExactlyOneRoute(broadcastsApart: Bool) {
         var lanes = LaneSettings()
         lanes.provesTokens = true
         let sender = Sender(lanes: lanes, timeoutMilliseconds: 1_000, seed: 1)
         sender.addApp(0, pool: PoolSettings(), broadcastsApart: broadcastsApart, now: moment(0))
-        #expect(sender.routes.flatMap(\.outlets).map(\.index).sorted() == Array(0..<6))
+        #expect(sender.routes.flatMap(\.laneGroups).map(\.index).sorted() == Array(0..<6))
         #expect(sender.routes.count(where: \.isBroadcastHost) == (broadcastsApart ? 2 : 0))
         #expect(sender.takeEffects().count == (broadcastsApart ? 2 : 1), "only proven routes connect at once")
     }

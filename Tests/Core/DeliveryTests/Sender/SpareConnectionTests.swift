@@ -152,7 +152,7 @@ private final class BusySender {
             offered += count
             let share = Int.random(in: 0...4, using: &random)
             try busy.accept { _ in Int.random(in: 0..<4, using: &random) < share }
-            let small = busy.route.outlets.reduce(0) { $0 + busy.sender.lanes.smallReadyCount($1) }
+            let small = busy.route.laneGroups.reduce(0) { $0 + busy.sender.lanes.smallReadyCount($1) }
             #expect(small == 0 || busy.route.pool.room == 0)
             #expect(busy.sender.waiting(for: busy.route) == 0 || busy.route.pool.room <= 50)
         }

@@ -57,8 +57,8 @@ import Wire
     @Test func nothingOfAShardPassesWhatLeftByAnotherWay() {
         var table = ForwardTable()
         let (owner, third, fourth) = (member(1), member(2), member(3))
-        func may(_ table: ForwardTable, _ shard: UInt16, by neighbour: Member) -> Bool {
-            table.keepsOrder(of: shard, for: owner.id, by: neighbour.id)
+        func may(_ table: ForwardTable, _ shard: UInt16, by neighbor: Member) -> Bool {
+            table.keepsOrder(of: shard, for: owner.id, by: neighbor.id)
         }
         table.add(1, to: owner, shard: 7, now: 0)
         #expect(may(table, 7, by: owner) && !may(table, 7, by: third), "what left straight is answered first")

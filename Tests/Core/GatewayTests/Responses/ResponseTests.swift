@@ -15,8 +15,8 @@ import Wire
 
     private let key = Key(app: "cricket", kind: .channel, name: "match/1")
 
-    @Test func anAcknowledgementSaysVersionAndRepetition() {
-        let ack = Acknowledgement(
+    @Test func anAcknowledgmentSaysVersionAndRepetition() {
+        let ack = Acknowledgment(
             eventID: [1], version: Version(epoch: 3, sequence: 9), instance: 2, replicaCount: 1, isRepeated: true,
             outcome: .accepted)
         let message = GatewayMessage(.acknowledged(ack), to: pending(.publish))

@@ -41,7 +41,7 @@ import Testing
             let before = port.last
             for _ in 0..<20 { port.open("decoy", choosesIdentity: true) }
             for number in before..<port.last {
-                port.hidden.heard(number + 1, with: "decoy")
+                port.hidden.noteReceived(number + 1, with: "decoy")
                 port.hidden.noteHidden(with: "decoy")
             }
             port.count = lost

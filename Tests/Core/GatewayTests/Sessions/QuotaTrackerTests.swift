@@ -32,7 +32,7 @@ import Testing
         for number in 1...9 as ClosedRange<UInt64>
         where tracker.allows(number, of: "scores", now: BootTime(milliseconds: Int64(number))) {
             allowed.append(number)
-            tracker.heard(number, of: "scores")
+            tracker.noteReceived(number, of: "scores")
         }
         #expect(allowed == [1, 2, 3, 4], "twice as many as have sessions, so that the others can be told")
         #expect(refused(tracker, "scores", .connections) == 5)
@@ -103,7 +103,7 @@ import Testing
                     9, name: nil, waiting: QuotaTracker.unheardBytesMax + 1, acceptedAt: BootTime(milliseconds: now))
                 _ = tracker.excess([flood], now: BootTime(milliseconds: now + 20))
             }
-            tracker.heard(1000 + number, of: "honest")
+            tracker.noteReceived(1000 + number, of: "honest")
             tracker.ended("honest")
         }
         #expect(allowed.scores == 129 && allowed.honest == 131)
@@ -115,7 +115,7 @@ import Testing
         var tracker = tracker()
         for name in ["scores", "ops"] {
             for number in 1...65 as ClosedRange<UInt64> where tracker.allows(number, of: name, now: 0) {
-                tracker.heard(number, of: name)
+                tracker.noteReceived(number, of: name)
                 tracker.ended(name)
             }
         }
@@ -189,15 +189,15 @@ import Testing
         for number in 1...9 as ClosedRange<UInt64> {
             #expect(tracker.allows(number, of: "scores", now: now + 3) == true)
             #expect(tracker.allows(100 + number, of: "honest", now: now + 4) == true)
-            tracker.heard(100 + number, of: "honest")
+            tracker.noteReceived(100 + number, of: "honest")
             let flood = connection(9, name: nil, waiting: QuotaTracker.unheardBytesMax + 1, acceptedAt: now)
             #expect(tracker.excess([flood], now: now + 20) == [9])
             let begin = now
             while !tracker.allows(50, of: "scores", now: now) { now += 60_000 }
-            tracker.heard(50, of: "scores")
+            tracker.noteReceived(50, of: "scores")
             waits.append((now - begin) / 60_000)
             #expect(tracker.allows(200 + number, of: "honest", now: begin + 21) == true)
-            tracker.heard(200 + number, of: "honest")
+            tracker.noteReceived(200 + number, of: "honest")
         }
         #expect(waits == [2, 5, 17, 65, 257, 1025, 1441, 1441, 1441])
     }

@@ -7,13 +7,13 @@ import Testing
 @Suite struct ManagementTrustTests {
     @Test func whoWasSilentIsAskedForASignOfLife() {
         var trust = ManagementTrust()
-        trust.heard(1_000)
+        trust.noteReceived(1_000)
         #expect(trust.isAwake(2_999) && !trust.wantsPing(2_999))
         #expect(!trust.isAwake(3_000) && trust.wantsPing(3_000) && !trust.isDead(3_000))
         trust.asked(3_000)
         #expect(!trust.wantsPing(4_000) && !trust.isDead(4_999) && trust.isDead(5_000))
         #expect(trust.nextDeadline == 5_000)
-        trust.heard(4_999)
+        trust.noteReceived(4_999)
         #expect(trust.isAwake(5_000) && !trust.isDead(9_000))
     }
 

@@ -41,7 +41,7 @@ import Testing
         #expect(outcome == .failed(status: 413, reason: "PayloadTooLarge"))
     }
 
-    @Test func retryAfterIsHonoured() throws {
+    @Test func retryAfterIsHonored() throws {
         let arrivals = Lock<[Int64]>([])
         let bench = try ServiceBench { turn in
             for request in turn.requests {

@@ -30,7 +30,7 @@ import Testing
         return try #require(again)
     }
 
-    private func hear(_ one: MeshNode, _ two: MeshNode, _ text: String) -> Bool {
+    private func receive(_ one: MeshNode, _ two: MeshNode, _ text: String) -> Bool {
         wait(one, two) {
             one.port.sendControl(bytes(text), to: two.name)
             two.port.sendControl(bytes(text), to: one.name)
@@ -43,19 +43,19 @@ import Testing
         var former: MeshNode? = try node(2)
         try one.meet(try #require(former))
         try former?.meet(one)
-        #expect(hear(one, try #require(former), "before"))
+        #expect(receive(one, try #require(former), "before"))
         let files = CertificateFiles(directory: directory.path, name: "n2")
         #expect(try files.beginChange())
         try one.list?.reload()
-        #expect(hear(one, try #require(former), "both"))
+        #expect(receive(one, try #require(former), "both"))
         let dialled = one.port.statistics(.control).dialled
         let two = try restart(&former)
         try two.meet(one)
-        #expect(hear(one, two, "next"))
+        #expect(receive(one, two, "next"))
         #expect(one.port.statistics(.control).dialled == dialled + 1, "its first message tells which key it has")
         try files.finishChange()
         try one.list?.reload()
-        #expect(hear(one, two, "after"))
+        #expect(receive(one, two, "after"))
         #expect(one.port.statistics(.control).dialled == dialled + 1, "nothing is connected anew at the end")
     }
 
@@ -68,6 +68,6 @@ import Testing
         let (one, two) = (try restart(&first), try restart(&second))
         try one.meet(two)
         try two.meet(one)
-        #expect(hear(one, two, "next"))
+        #expect(receive(one, two, "next"))
     }
 }

@@ -45,9 +45,9 @@ import Testing
     @Test func aLeftoverOfAClosedConnectionDoesNotSpeakForTheNextOnItsDescriptor() {
         var table = ConnectionTable()
         table.accepted(7, from: nil, at: 0)
-        table.heard(1, of: "former", as: [1], on: 7)
+        table.noteReceived(1, of: "former", as: [1], on: 7)
         _ = table.read(1, bytes: 10, wasPacked: true)
-        table.heard(2, of: "next", as: [2], on: 7)
+        table.noteReceived(2, of: "next", as: [2], on: 7)
         #expect(table.open[7]?.packs == false)
     }
 

@@ -53,10 +53,10 @@ import Wire
         #expect(history.intervals.last == TrafficInterval(reported: [995_000, 5, 15, 40, 0]))
     }
 
-    @Test func onlyTheFirstAcknowledgementEndsReplicate() {
+    @Test func onlyTheFirstAcknowledgmentEndsReplicate() {
         var trace = EventTrace()
         for isRepeated in [false, true] {
-            let ack = Acknowledgement(
+            let ack = Acknowledgment(
                 eventID: [1], version: Version(epoch: 1, sequence: 1), instance: 1, replicaCount: 2,
                 isRepeated: isRepeated,
                 outcome: .accepted)

@@ -12,9 +12,9 @@ struct AddressWatchTests {
 
     init() { for sequence in UInt32(1)...3 { watch.pinged(peer, sequence: sequence, now: 0) } }
 
-    private mutating func hear(at now: Int64, isForUs: Bool = true, ack: UInt32? = nil, generation: UInt64 = 1) {
+    private mutating func receive(at now: Int64, isForUs: Bool = true, ack: UInt32? = nil, generation: UInt64 = 1) {
         let header = MeshHeader(cluster: .none, sender: peer.id, generation: generation)
-        watch.heard(header, isForUs: isForUs, ack: ack, now: now)
+        watch.noteReceived(header, isForUs: isForUs, ack: ack, now: now)
     }
 
     private func isReported(at now: Int64, isConnected: Bool = true) -> Bool {
@@ -22,17 +22,17 @@ struct AddressWatchTests {
     }
 
     @Test mutating func aPeerIsReportedOnlyWhileItIsHeard() {
-        hear(at: 1_000)
-        hear(at: 6_000, generation: 2)
+        receive(at: 1_000)
+        receive(at: 6_000, generation: 2)
         #expect(!isReported(at: 6_000))
-        hear(at: 6_000, ack: 99)
+        receive(at: 6_000, ack: 99)
         #expect(isReported(at: 6_000) && !isReported(at: 40_000))
     }
 
     @Test mutating func oneAnswerProvesTheAddress() {
-        hear(at: 10, ack: 1)
+        receive(at: 10, ack: 1)
         for sequence in UInt32(4)...9 { watch.pinged(peer, sequence: sequence, now: 20) }
-        hear(at: 6_000)
+        receive(at: 6_000)
         #expect(!isReported(at: 6_000))
     }
 
@@ -40,10 +40,10 @@ struct AddressWatchTests {
         watch.sweep(isConnectedToSeed: false, now: 0) { _ in true }
         #expect(!watch.isOwnAddressWrong(now: 10_000))
         watch.sweep(isConnectedToSeed: true, now: 0) { _ in true }
-        hear(at: 6_000, isForUs: false)
+        receive(at: 6_000, isForUs: false)
         #expect(!isReported(at: 6_000) && isReported(at: 6_000, isConnected: false))
         #expect(!watch.isOwnAddressWrong(now: 6_000) && watch.isOwnAddressWrong(now: 10_000))
-        hear(at: 10_000)
+        receive(at: 10_000)
         #expect(!watch.isOwnAddressWrong(now: 10_000))
     }
 }

@@ -38,7 +38,7 @@ import Foundation
             let app = StoryApp(timeline, story, handset, node)
             handset.allow()
             handset.onEvent = { [weak app] event in
-                app?.process?.hear(event)
+                app?.process?.receive(event)
                 if case .started = event { timeline.after(100) { app?.wake() } }
             }
             customers.append(Customer(user: user, handset: handset, app: app))

@@ -31,7 +31,7 @@ extension EndToEnd {
         }
 
         private func check(_ run: FaultRun) throws {
-            checkAcknowledgements(run)
+            checkAcknowledgments(run)
             try checkChannels(run)
             try checkTokens(run)
             let state = try run.control.state(channelsMax: 0)
@@ -47,7 +47,7 @@ extension EndToEnd {
 
         /// The last event of every key is acknowledged. An older one may have been refused, but only because a newer
         /// one was accepted.
-        private func checkAcknowledgements(_ run: FaultRun) {
+        private func checkAcknowledgments(_ run: FaultRun) {
             let ledger = run.ledger.current
             for (key, entry) in ledger.entries.enumerated() where entry.acknowledged != entry.handed {
                 Issue.record("\(run.plan.name(key)): \(entry.acknowledged) of \(entry.handed) acknowledged")

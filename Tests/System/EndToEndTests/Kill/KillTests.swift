@@ -34,7 +34,7 @@ extension EndToEnd {
         }
 
         private func check(_ run: KillRun) throws {
-            checkAcknowledgements(run)
+            checkAcknowledgments(run)
             try checkChannels(run)
             try checkTokens(run)
             let state = try run.trial.control.state(channelsMax: 0)
@@ -52,7 +52,7 @@ extension EndToEnd {
 
         /// The last event of every key is acknowledged. An older one may have been refused, but only because a newer
         /// one was accepted.
-        private func checkAcknowledgements(_ run: KillRun) {
+        private func checkAcknowledgments(_ run: KillRun) {
             let ledger = run.ledger.current
             for key in 0..<run.plan.keys {
                 #expect(ledger.acknowledged[key] == ledger.handed[key], "\(run.plan.name(key)), seed \(run.seed)")

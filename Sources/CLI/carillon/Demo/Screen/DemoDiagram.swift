@@ -74,7 +74,7 @@ struct DemoDiagram {
         }
     }
 
-    /// One row of a block that is centred vertically.
+    /// One row of a block that is centered vertically.
     private static func line(_ row: Int, of block: [String]) -> String {
         let index: Int = row - (rows - block.count) / 2
         return TextWidth.padded(block.indices.contains(index) ? block[index] : "", to: boxColumns)

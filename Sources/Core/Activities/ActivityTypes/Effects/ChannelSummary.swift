@@ -18,13 +18,13 @@ package struct ChannelSummary: Hashable, Sendable {
     package var warning: String?
 }
 
-/// The differences between an app's channels at APNs and those in the catalogue, as reported to an operator.
+/// The differences between an app's channels at APNs and those in the catalog, as reported to an operator.
 package struct ChannelComparison: Hashable, Sendable {
-    /// A channel that exists only at APNs, or only in the catalogue.
+    /// A channel that exists only at APNs, or only in the catalog.
     package struct Difference: Hashable, Sendable {
         /// Apple's ID of the channel.
         package var channelID: [UInt8]
-        /// The catalogue's entry for a live channel that APNs lacks; nil if the channel exists only at APNs.
+        /// The catalog's entry for a live channel that APNs lacks; nil if the channel exists only at APNs.
         package var known: ChannelSummary?
         /// The name that this channel used to belong to, if any. Devices may still follow it.
         package var formerlyOf: String?

@@ -2,7 +2,7 @@ package import CarillonPrimitives
 package import Codes
 package import Wire
 
-/// Something that happened in an owner or in the `ChannelCatalogue` and should be logged. Only `feedback`, which is not
+/// Something that happened in an owner or in the `ChannelCatalog` and should be logged. Only `feedback`, which is not
 /// logged, may hold a token.
 package enum Notice: Hashable, Sendable {
     /// An event for the backend's webhooks. Emitted only if `OwnerSettings.emitsFeedback` is set.

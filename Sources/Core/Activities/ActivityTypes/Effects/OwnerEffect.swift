@@ -17,9 +17,9 @@ package enum OwnerEffect: Hashable, Sendable {
     /// Remove from the lanes all pushes of these keys, given by their `KeyHandles` (the numbers by which lanes know
     /// them). Later reports on those pushes are ignored.
     case withdraw(keyHandles: [UInt64])
-    /// Tell the coordinator's catalogue that APNs reports this key's channel as missing.
+    /// Tell the coordinator's catalog that APNs reports this key's channel as missing.
     case channelLost(Key)
-    /// Tell the coordinator's catalogue that this channel ended `delete_channels_after_ms` ago and can be deleted.
+    /// Tell the coordinator's catalog that this channel ended `delete_channels_after_ms` ago and can be deleted.
     case channelOver(Key)
     /// Ask the coordinator to create this channel. The message may be lost, so the owner repeats it until it gets
     /// `OwnerInput.channelChanged`.

@@ -6,9 +6,9 @@ package import Wire
 /// commit at a time.
 package enum Reply: Hashable, Sendable {
     /// The event is stored, by this request or an earlier one.
-    case acknowledged(Acknowledgement)
+    case acknowledged(Acknowledgment)
     /// The event is stored for a channel and for an activity.
-    indirect case acknowledgedBoth(channel: Acknowledgement, activity: Acknowledgement)
+    indirect case acknowledgedBoth(channel: Acknowledgment, activity: Acknowledgment)
     /// The `put` or `end` is stored, or needed no write.
     indirect case put(PutResponse)
     /// The request is refused. `retryMilliseconds` says when a retry may succeed, and is nil if waiting will not help.
@@ -39,7 +39,7 @@ package enum Reply: Hashable, Sendable {
     case channelDeleted(wasKnown: Bool)
     /// The channels of an app, sorted by name.
     case channels([ChannelSummary])
-    /// The differences between an app's channels at APNs and those in the catalogue.
+    /// The differences between an app's channels at APNs and those in the catalog.
     indirect case compared(ChannelComparison)
     /// The progress of rebalancing.
     indirect case placement(PlacementReport)
@@ -52,7 +52,7 @@ package enum Reply: Hashable, Sendable {
 }
 
 /// The response to an accepted event.
-package struct Acknowledgement: Hashable, Sendable {
+package struct Acknowledgment: Hashable, Sendable {
     /// The caller's event ID.
     package var eventID: [UInt8]
     /// The event's latest version. An event gets a new one whenever its timestamp is renewed.

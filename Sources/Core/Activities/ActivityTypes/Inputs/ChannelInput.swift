@@ -1,7 +1,7 @@
 package import LiveActivity
 package import Wire
 
-/// An input to the coordinator's `ChannelCatalogue`. `origin` identifies the caller's connection and request.
+/// An input to the coordinator's `ChannelCatalog`. `origin` identifies the caller's connection and request.
 package enum ChannelInput: Sendable {
     /// Creates a channel for this name; `key` is of kind channel.
     case create(
@@ -18,7 +18,7 @@ package enum ChannelInput: Sendable {
     case list(origin: UInt64, app: UInt16, after: [UInt8] = [], limit: Int = .max)
     /// Looks up the channel of this name. The reply is a list with one channel or none.
     case show(origin: UInt64, key: Key)
-    /// Compares APNs' list of an app's channels with the catalogue; changes nothing. `isNext` asks for another page of
+    /// Compares APNs' list of an app's channels with the catalog; changes nothing. `isNext` asks for another page of
     /// the previous comparison.
     case compare(origin: UInt64, app: UInt16, isNext: Bool)
     /// An operator deletes a channel that belongs to no name, by Apple's ID.
@@ -26,7 +26,7 @@ package enum ChannelInput: Sendable {
     /// An operator gives a name one of its former channels back, by Apple's ID. An ID that the name never had is an
     /// adoption, and gives it `marks`.
     case restore(origin: UInt64, app: UInt16, key: Key, channelID: [UInt8], marks: ChannelMarks = [])
-    /// APNs' response to a request from `ChannelCatalogue.Effect.manage`. `intent` is that request's serial number.
+    /// APNs' response to a request from `ChannelCatalog.Effect.manage`. `intent` is that request's serial number.
     case answered(intent: UInt64, response: ChannelAnswer)
     /// An owner reports that APNs refused a push because this key's channel does not exist.
     case lost(Key)

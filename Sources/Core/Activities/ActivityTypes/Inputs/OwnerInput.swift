@@ -53,7 +53,7 @@ package enum OwnerInput: Sendable {
     case partitionMessage([UInt8])
     /// Deletes the record, tokens and starts of a key.
     case forget(origin: UInt64, key: Key)
-    /// The catalogue's entry for this channel; nil if it was removed. Sent for every channel at start-up and on every
+    /// The catalog's entry for this channel; nil if it was removed. Sent for every channel at start-up and on every
     /// change.
     indirect case channelChanged(key: Key, ChannelEntry?)
     /// The rows of one shard are committed up to this batch.

@@ -22,7 +22,7 @@ package struct EventReference: Hashable, Sendable {
 /// What has become of an event in one part of a split activity, or in all together.
 package struct EventResult: Hashable, Sendable {
     /// Whether a part of a split activity has the event, and subscribers for it. Raw values are sent in mesh messages.
-    package enum Standing: UInt8, Sendable {
+    package enum Participation: UInt8, Sendable {
         /// The part never got the event, or no longer remembers it.
         case absent
         /// The part has released the event and had no subscriber for it.
@@ -34,13 +34,15 @@ package struct EventResult: Hashable, Sendable {
     /// activity counts it as `unknown`.
     package static let lost = EventResult(.active, .failed(reason: "lost"))
 
-    package var standing: Standing
+    package var participation: Participation
     package var outcome: EventOutcome
     package var tally: Tally
     package var isDemoted: Bool = false
 
-    package init(_ standing: Standing = .active, _ outcome: EventOutcome = .accepted, _ tally: Tally = Tally()) {
-        self.standing = standing
+    package init(
+        _ participation: Participation = .active, _ outcome: EventOutcome = .accepted, _ tally: Tally = Tally()
+    ) {
+        self.participation = participation
         self.outcome = outcome
         self.tally = tally
     }
@@ -48,14 +50,14 @@ package struct EventResult: Hashable, Sendable {
     /// Combines the results of a split activity and all its partitions, by the same rules that combine the results of
     /// one key's subscribers. The outcome is final once that of every `active` part is.
     package init(sumOf parts: [EventResult]) {
-        let active: [EventResult] = parts.filter { $0.standing == .active }
+        let active: [EventResult] = parts.filter { $0.participation == .active }
         self.init(active.isEmpty ? .idle : .active)
         for part in active { tally.add(part.tally) }
         isDemoted = active.contains(where: \.isDemoted)
         if active.allSatisfy(\.outcome.isFinal) {
             outcome = active.max { $0.weight < $1.weight }?.outcome ?? .accepted
             // Keep the outcome open: an idle part that has not got the newer event yet could still send this one.
-            let mayYetArrive: Bool = parts.contains { $0.standing == .idle }
+            let mayYetArrive: Bool = parts.contains { $0.participation == .idle }
             if mayYetArrive, outcome == .superseded || outcome == .expired { outcome = .accepted }
         } else if active.contains(where: { $0.outcome == .deferred }) {
             outcome = .deferred
@@ -78,7 +80,7 @@ package struct EventResult: Hashable, Sendable {
     }
 
     mutating func code(_ coder: inout Coder) {
-        coder.choice(&standing)
+        coder.choice(&participation)
         var isDeferred: Bool = outcome == .deferred
         coder.field(&isDeferred)
         outcome.code(&coder)

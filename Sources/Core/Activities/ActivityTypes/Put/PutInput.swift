@@ -48,13 +48,13 @@ package struct PutInput: Sendable {
 /// The response to a `put` or an `end`.
 package struct PutResponse: Hashable, Sendable {
     /// The event that holds the activity's state, which may be that of an earlier call.
-    package var event: Acknowledgement
+    package var event: Acknowledgment
     package var result: PutReport.Result
     package var cards: Int = 0
     package var isWatched: Bool = false
     package var warnings: [Fault] = []
 
-    package init(event: Acknowledgement, result: PutReport.Result) {
+    package init(event: Acknowledgment, result: PutReport.Result) {
         self.event = event
         self.result = result
     }

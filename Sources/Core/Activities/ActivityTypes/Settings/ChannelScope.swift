@@ -1,6 +1,6 @@
 /// Where a channel ID is valid: for one bundle ID in one APNs environment.
 ///
-/// `ChannelCatalogue` stores one scope for each app, in a row that releases up to 0.2 replicate but do not read.
+/// `ChannelCatalog` stores one scope for each app, in a row that releases up to 0.2 replicate but do not read.
 package struct ChannelScope: Hashable, Sendable {
     /// The value that is stored while an app's channels may belong to several scopes. It differs from every scope's
     /// `row`.

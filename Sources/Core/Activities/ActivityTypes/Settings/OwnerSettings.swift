@@ -1,7 +1,7 @@
 package import CarillonCoreTypes
 package import Wire
 
-/// The settings of an `OwnerCore` and of the `ChannelCatalogue`.
+/// The settings of an `OwnerCore` and of the `ChannelCatalog`.
 package struct OwnerSettings: Hashable, Sendable {
     /// The names of the apps. Elsewhere an app is identified by its index in this array.
     package var apps: [String]

@@ -2,7 +2,7 @@ package import CarillonPrimitives
 package import LiveActivity
 package import Wire
 
-/// What the coordinator's `ChannelCatalogue` knows about one channel name.
+/// What the coordinator's `ChannelCatalog` knows about one channel name.
 package struct ChannelEntry: Hashable, Sendable {
     /// The layout version of a row without `keptUntil`, `createdAt` and `marks`. The next versions add these in turn.
     static let layoutVersion: UInt8 = 3
@@ -60,7 +60,7 @@ package struct ChannelEntry: Hashable, Sendable {
     /// stored, so only this coordinator knows it.
     package var vainReplacements = 0
     /// When the channel was last checked or replaced.
-    package var lookedAt = BootTime.distantPast
+    package var polledAt = BootTime.distantPast
     /// When APNs' channel management API first reported the channel missing; nil if it has not.
     package var missedAt: BootTime?
 

@@ -132,11 +132,11 @@ extension CardLayer {
     }
 
     /// Restores the former starts, and returns the rows that a forgotten activity has left.
-    func loadFormerStarts(_ rows: StagedCards) -> [CardRemains] {
-        var orphans = LargeMap<[UInt8], CardRemains>()
+    func loadFormerStarts(_ rows: StagedCards) -> [CardDeletion] {
+        var orphans = LargeMap<[UInt8], CardDeletion>()
         for (shard, key, stored) in rows.formerStarts {
             guard let keyState = activity(of: stored, rowKey: key.activity, in: shard) else {
-                let empty = CardRemains(rowKey: key.activity, shard: shard)
+                let empty = CardDeletion(rowKey: key.activity, shard: shard)
                 orphans.change(key.activity, from: empty) { $0.startRows.append(key) }
                 continue
             }

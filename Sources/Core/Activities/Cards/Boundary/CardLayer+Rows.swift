@@ -11,8 +11,8 @@ extension CardLayer {
 
     /// Restores the starts, start times and automatic channels from loaded rows. Returns the rows that a former owner
     /// had not finished deleting.
-    package func load(_ rows: StagedCards, _ summary: inout RecoverySummary) -> [CardRemains] {
-        let orphans: [CardRemains] = loader.load(rows, &summary)
+    package func load(_ rows: StagedCards, _ summary: inout RecoverySummary) -> [CardDeletion] {
+        let orphans: [CardDeletion] = loader.load(rows, &summary)
         for row in rows.startTimes { limits.load(row.times, of: row.name) }
         for (shard, key, row) in rows.channels {
             let keyState: KeyState? = events.keys.keyState(stored: row.activity, in: shard)
@@ -99,10 +99,10 @@ extension CardLayer {
     }
 
     /// Drops the cards and channels of a key. The caller must `delete` or `abandon` the rows that are returned.
-    package func forget(_ keyState: KeyState) -> CardRemains? {
-        var rest: CardRemains? = records[keyState].map(delete)
+    package func forget(_ keyState: KeyState) -> CardDeletion? {
+        var rest: CardDeletion? = records[keyState].map(delete)
         if case let former = records.formerStarts.rowKeys(of: keyState), !former.isEmpty {
-            rest = rest ?? CardRemains(rowKey: keyState.rowKey, shard: keyState.shard)
+            rest = rest ?? CardDeletion(rowKey: keyState.rowKey, shard: keyState.shard)
             rest?.startRows += former
         }
         channels.forget(keyState)
@@ -112,7 +112,7 @@ extension CardLayer {
     }
 
     /// Drops the cards of an earlier instance. The caller must `delete` or `abandon` the rows that are returned.
-    package func forget(_ keyState: KeyState, before instance: UInt32) -> CardRemains? {
+    package func forget(_ keyState: KeyState, before instance: UInt32) -> CardDeletion? {
         guard let plan = records[keyState], plan.instance != instance else { return nil }
         reconciler.close(plan)
         keepFormerStarts(of: plan)
@@ -121,7 +121,7 @@ extension CardLayer {
         return delete(plan)
     }
 
-    package func delete(_ rest: inout CardRemains, atMost left: inout Int) {
+    package func delete(_ rest: inout CardDeletion, atMost left: inout Int) {
         guard !isReadingFormerStarts(ofRowKey: rest.rowKey) else { return left = 0 }
         let plan: StartPlan? = events.keys.keyState(stored: rest.rowKey, in: rest.shard).flatMap { records[$0] }
         while left > 0, let key = rest.startRows.popLast() {
@@ -140,10 +140,10 @@ extension CardLayer {
     }
 
     /// Leaves the deletion of these rows to the shard's next owner, and stops counting them against their producer.
-    package func abandon(_ rest: CardRemains) { records.countUndeleted(-rest.starts.count, of: rest.creator) }
+    package func abandon(_ rest: CardDeletion) { records.countUndeleted(-rest.starts.count, of: rest.creator) }
 
-    private func delete(_ plan: StartPlan) -> CardRemains {
-        var rest = CardRemains(
+    private func delete(_ plan: StartPlan) -> CardDeletion {
+        var rest = CardDeletion(
             rowKey: plan.keyState.rowKey, shard: plan.keyState.shard, creator: plan.keyState.creator)
         if let anchor = plan.anchor, anchor.hasOwnRow {
             context.buffer.write(plan.keyState, .startPlan, StartRowKey(anchor).bytes, nil)

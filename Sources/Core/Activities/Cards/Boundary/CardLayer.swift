@@ -137,8 +137,8 @@ package final class CardLayer {
     }
 
     /// Handles a phone's list of cards for which `isRoutine` is true. Every node gets such a list, and none stores it.
-    package func hear(_ list: CardList) {
-        reviewer.hear(list)
+    package func receive(_ list: CardList) {
+        reviewer.receive(list)
         resender.queueCheck(list)
     }
 

@@ -207,7 +207,7 @@ package struct ScheduleEditor {
         }
         guard start.audience?.isLasting != true, let plan = records[keyState], plan.anchor.map(isGone) == true,
             count(of: keyState) == (former == nil ? 0 : 1), let state = keyState.newest, !state.isEnd,
-            state.isDue(now: context.now) || state === former?.storedEvent, keyState.standing == nil
+            state.isDue(now: context.now) || state === former?.storedEvent, keyState.participation == nil
         else { return false }
         return (state.isStart || keyState.tokenCount == 0) && start.revision ?? .max >= state.record.revision ?? .min
             && !plan.mayHaveCards && plan.requests.all.allSatisfy { isGone($0.value) }

@@ -69,7 +69,7 @@ final class Timetable {
         request.plan.lastScheduledAt = max(request.plan.lastScheduledAt, time)
         restartTimers(for: request, at: time)
         // The new cards get earlier updates as soon as they subscribe, so make their stale dates count from the start.
-        for case let state? in [keyState.standing, keyState.newest] where state.record.event == .update {
+        for case let state? in [keyState.participation, keyState.newest] where state.record.event == .update {
             guard state.record.dueAtMilliseconds < time, !state.isExpired(now: context.now) else { continue }
             state.redate(to: time, payload: StaleDate.payload(of: state.record, countingFrom: time))
             if state === keyState.newest {

@@ -111,7 +111,7 @@ final class CardEditor {
         plan.endedTokens?[device] = token
         context.buffer.recall(from: token, of: plan.keyState)
         events.tokens.remove(token.destination)
-        events.signOutEnds.begin(for: token)
+        events.cardRemovals.begin(for: token)
         events.settler.review(plan.keyState)
         // The device may have further tokens of that run (`TokenRunRules.mayReplace`).
         if token.row.run != nil { endToken(at: ordinal, in: plan) }

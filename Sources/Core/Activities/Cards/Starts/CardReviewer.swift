@@ -90,7 +90,7 @@ final class CardReviewer {
 
     /// Notes what a phone's unstored list says about each activity that has started it, and queues those card records
     /// for a check.
-    func hear(_ list: CardList) {
+    func receive(_ list: CardList) {
         for plan in audiences.isEmpty ? [] : audiences.plans(concerning: list.device) {
             guard let ordinal = plan.ledger.ordinal(of: list.device) else { continue }
             let card: ReportedCard? = list.cards.first {
@@ -122,9 +122,9 @@ final class CardReviewer {
             }
         }
         var left: Int = Self.recordsPerTurn
-        let effort = Effort(in: registry.table)
+        let effort = WorkMeter(in: registry.table)
         while left - effort.spent > Self.recordsPerTurn / 2, let (device, topics) = changed.removeFirst() {
-            left -= 1 + topics.count / Effort.topicsPerDevice
+            left -= 1 + topics.count / WorkMeter.topicsPerDevice
             if registry.table.hasAndroid, !device.user.isEmpty { inheritKeptCards(by: device) }
             for plan in topics.isEmpty
                 ? audiences.plans(concerning: device) : audiences.plans(of: topics, app: device.app)

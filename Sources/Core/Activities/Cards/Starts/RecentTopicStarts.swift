@@ -51,7 +51,7 @@ final class RecentTopicStarts {
     }
 
     /// Fills the device's cache now, so that a later `count` is cheap, and charges that call's lookups to the turn's
-    /// `Effort`.
+    /// `WorkMeter`.
     func prepare(for device: DeviceName) {
         let lookups: Int = kept(for: device)?.count ?? 0
         registry.table.topicsVisited += lookups

@@ -140,9 +140,9 @@ final class StartReconciler {
             queue.wake(request)
         }
         for device in new { changed.append(device) }
-        let effort = Effort(in: registry.table)
+        let effort = WorkMeter(in: registry.table)
         var left: Int = Self.pairsPerTurn
-        while left > effort.spent * Effort.topicsPerDevice, let device = changed.removeFirst() {
+        while left > effort.spent * WorkMeter.topicsPerDevice, let device = changed.removeFirst() {
             left -= 1
             for request in index.requests(including: device, in: registry.table) {
                 admit(device, to: request)
@@ -190,7 +190,7 @@ final class StartReconciler {
     }
 
     func takeTurns() {
-        let effort = Effort(in: registry.table)
+        let effort = WorkMeter(in: registry.table)
         var left = Self.devicesPerTurn
         for _ in 0..<queue.wakeDue() {
             guard left > effort.spent, let request = queue.next() else { return }

@@ -73,7 +73,7 @@ struct StartSelector {
     /// Precomputes the hourly limits of `devices`, in order, until about `effortMax` is spent. Returns how many it has
     /// covered, which is at least one unless there are none.
     func prepare(_ devices: [DeviceName], for request: StartRequest, effortMax: Int) -> Int {
-        let effort = Effort(in: registry.table)
+        let effort = WorkMeter(in: registry.table)
         let last: Int? = devices.firstIndex { device in
             limits.prepare(for: device, request.producer)
             return effort.spent >= effortMax

@@ -133,7 +133,9 @@ final class StartSender {
     /// The update whose state the start carries, normally the newest. While that is unreleased, an older one that is
     /// still to arrive is used, since it would otherwise revert the phone's state. The newest then follows as usual.
     private func stateToCarry(of keyState: KeyState) -> StoredEvent? {
-        var states: [StoredEvent?] = [keyState.newest?.isDue(now: now) == true ? keyState.newest : keyState.standing]
+        var states: [StoredEvent?] = [
+            keyState.newest?.isDue(now: now) == true ? keyState.newest : keyState.participation
+        ]
         if keyState.newest?.isReleased == false {
             if keyState.protected?.isReleased == false { states.insert(keyState.protected, at: 0) }
             if let broadcast = keyState.channels(of: keyState.instance).lazy.compactMap(\.underWay).first,

@@ -29,7 +29,7 @@ struct StartLoader {
 
     /// Loads the activities' starts and start records, and returns the rows that a former owner had not finished
     /// deleting.
-    func load(_ staged: StagedCards, _ summary: inout RecoverySummary) -> [CardRemains] {
+    func load(_ staged: StagedCards, _ summary: inout RecoverySummary) -> [CardDeletion] {
         var activities = LargeMap<[UInt8], Rows>()
         for row in staged.starts {
             activities.change(row.activity, from: Rows(shard: row.shard)) { $0.starts.append(row.start) }
@@ -40,7 +40,7 @@ struct StartLoader {
         return activities.all.compactMap { activity, rows in
             let keyState = keys.keyState(stored: activity, in: rows.shard)
             let id = keyState?.newest == nil ? nil : rows.parts.first { $0.key.part == .anchor }?.key.plan
-            var rest = CardRemains(rowKey: activity, shard: rows.shard)
+            var rest = CardDeletion(rowKey: activity, shard: rows.shard)
             rest.starts = rows.starts.filter { $0.instance != keyState?.instance }
             rest.startRows = rows.parts.map(\.key).filter { $0.plan != id }
             if let keyState {

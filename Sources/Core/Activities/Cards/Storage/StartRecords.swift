@@ -17,8 +17,8 @@ final class StartRecords {
     private(set) var plans = LargeMap<KeyState, StartPlan>()
     /// How many start records the activities created by each producer have, apart from those of topic starts.
     /// `dismissalsByCreator` counts the dismissed ones among them.
-    private(set) var countsByCreator = Holdings()
-    private(set) var dismissalsByCreator = Holdings()
+    private(set) var countsByCreator = ProducerUsage()
+    private(set) var dismissalsByCreator = ProducerUsage()
     private(set) var countsByApp = AppCounts()
     private(set) var topicCounts = AppCounts()
     /// How many devices were sent a start and have yet to register an update token.

@@ -72,10 +72,10 @@ package final class DeviceTable {
     private(set) var homes: [UInt32] = []
 
     /// A running count of the topics that were read, indexed or looked up. A device may have a thousand, so loops over
-    /// devices charge the growth of this number to their turn; see `Effort`.
+    /// devices charge the growth of this number to their turn; see `WorkMeter`.
     package var topicsVisited: Int = 0
     /// How much each producer contributes to `load`. Only registrations that this node handled are counted.
-    package private(set) var holdings = Holdings()
+    package private(set) var producerUsage = ProducerUsage()
 
     init(tableVersion: Int = 0) { self.tableVersion = tableVersion }
 
@@ -129,7 +129,8 @@ package final class DeviceTable {
     /// Adds a token from its row. The table must have neither that token nor a row with the same key.
     func add(token row: RowContent, app: UInt16, producer: [UInt8] = []) {
         let device = claimSlot(RegistryKey(row.bytes), app: app)
-        let slot = tokenEntries.add(Token(row: row.bytes, producer: holdings.shared(producer), device: Int32(device)))
+        let slot = tokenEntries.add(
+            Token(row: row.bytes, producer: producerUsage.shared(producer), device: Int32(device)))
         countIfTokenless(device, -1)
         if let last = tokenSlots(of: device).first(where: { tokenEntries[$0].next < 0 }) {
             tokenEntries[last].next = Int32(slot)
@@ -139,7 +140,7 @@ package final class DeviceTable {
         let token = DeviceTokenRow(row.bytes).token(app: app, type: [])
         assert(owner(of: token.destination) == nil, "a token belongs to two devices")
         byToken.insert(hash: Self.hash(token.destination), position: slot)
-        holdings.add(producer)
+        producerUsage.add(producer)
         if token.destination.provider == .fcm { android.insert(device) }
         if token.destination.kind == .startToken, token.fault == nil { noteChange(of: device) }
     }
@@ -162,7 +163,7 @@ package final class DeviceTable {
         byToken.remove(hash: Self.hash(destination), position: slot)
         if destination.provider == .fcm { android.remove(device) }
         notes.removeValue(forKey: slot)
-        holdings.remove(entry.producer)
+        producerUsage.remove(entry.producer)
         tokenEntries.remove(slot)
         return DeviceTokenRow(entry.row).content
     }
@@ -305,7 +306,7 @@ package final class DeviceTable {
         countIfTokenless(device, -1)
         noteFrequency(isOff: new.traits.frequentUpdates == false, key, app: app)
         guard row.hasValue || entries[device].firstToken >= 0 else { return release(device) }
-        if entries[device].profile.isEmpty { entries[device].producer = holdings.shared(producer) }
+        if entries[device].profile.isEmpty { entries[device].producer = producerUsage.shared(producer) }
         entries[device].profile = row.hasValue ? row.bytes : []
         if row.hasValue {
             let start: Int = DeviceProfile.topicField(inRow: row.bytes).start
@@ -384,7 +385,7 @@ package final class DeviceTable {
     private func countIfTokenless(_ device: Int, _ change: Int) {
         guard entries[device].firstToken < 0, !entries[device].profile.isEmpty else { return }
         tokenlessCount += change
-        holdings.add(entries[device].producer, change)
+        producerUsage.add(entries[device].producer, change)
     }
 
     // MARK: Devices

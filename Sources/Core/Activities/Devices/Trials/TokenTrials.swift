@@ -32,7 +32,7 @@ package struct TokenTrials: Sendable {
     /// tokens die at once.
     static let countMilliseconds: Int64 = 1_000
     /// How long a dead token is kept, in case so many others die with it that a fault at APNs is likelier.
-    static let lookMilliseconds: Int64 = 60_000
+    static let pollMilliseconds: Int64 = 60_000
     /// How long dead tokens are kept and retried when many have died at once (a mass refusal).
     package static let deadMilliseconds: Int64 = 30 * 60_000
     /// The fewest tokens that must die together to count as a mass refusal, that is, a likely fault at APNs.
@@ -192,7 +192,7 @@ package struct TokenTrials: Sendable {
         latest.append(destination)
         deaths += 1
         deathsInARow += 1
-        dying.append(Entry(destination: destination, dueAt: now + Self.lookMilliseconds))
+        dying.append(Entry(destination: destination, dueAt: now + Self.pollMilliseconds))
     }
 
     /// Records that APNs accepted a push for any token.
@@ -207,7 +207,7 @@ package struct TokenTrials: Sendable {
     private var haveOnlyDied: Bool { deathsInARow >= Self.deathsMin && dying.count >= Self.deathsMin }
 
     /// Whether there was a mass refusal within the last minute. Further deaths count as part of it.
-    private func areStillDying(now: BootTime) -> Bool { manyDiedAt.map { now - $0 < Self.lookMilliseconds } ?? false }
+    private func areStillDying(now: BootTime) -> Bool { manyDiedAt.map { now - $0 < Self.pollMilliseconds } ?? false }
 
     /// Checks for a mass refusal: most responses within `countMilliseconds` reported dead tokens, or several in a row
     /// did. All tokens that died within the last minute are then kept for a retry. Returns true only when a new mass

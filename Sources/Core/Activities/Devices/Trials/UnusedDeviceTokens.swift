@@ -10,7 +10,7 @@ struct UnusedDeviceTokens {
 
     /// The delay before devices that seem unused are checked again and removed. By then, a wrong clock has been
     /// corrected or has cost the node its lease.
-    private static let secondLookMilliseconds: Int64 = 600_000
+    private static let recheckMilliseconds: Int64 = 600_000
     private static let searchMilliseconds: Int64 = 86_400_000
 
     private let keepMilliseconds: Int64
@@ -19,7 +19,7 @@ struct UnusedDeviceTokens {
     /// How many slots the search has left to check.
     private var left = 0
     /// When `found` is checked again, and when the next search begins.
-    private var lookAt: BootTime = .zero
+    private var pollAt: BootTime = .zero
     private var searchAt: BootTime = .zero
 
     init(keepMilliseconds: Int64) { self.keepMilliseconds = keepMilliseconds }
@@ -43,20 +43,20 @@ struct UnusedDeviceTokens {
         let old = (left..<end).filter { unused(at: $0, of: table, now: now) != nil }
         guard !old.isEmpty else { return }
         found += old
-        lookAt = now.boot + Self.secondLookMilliseconds
+        pollAt = now.boot + Self.recheckMilliseconds
     }
 
-    /// Once `lookAt` has passed, checks up to `count` devices of `found` again, and returns their tokens and profiles
+    /// Once `pollAt` has passed, checks up to `count` devices of `found` again, and returns their tokens and profiles
     /// that are still unused.
     mutating func takeDue(of table: DeviceTable, atMost count: Int, now: Moment) -> [Unused] {
-        guard !found.isEmpty, lookAt <= now.boot else { return [] }
+        guard !found.isEmpty, pollAt <= now.boot else { return [] }
         var due: [Unused] = []
         var left: Int = count
         while left > 0, let slot = found.popLast() {
             left -= 1
             guard let unused = unused(at: slot, of: table, now: now) else { continue }
             due.append(unused)
-            left -= (unused.profile.map(table.topicCount) ?? 0) / Effort.topicsPerDevice
+            left -= (unused.profile.map(table.topicCount) ?? 0) / WorkMeter.topicsPerDevice
         }
         return due.reversed()
     }

@@ -199,7 +199,7 @@ final class OfferBuilder {
 
     /// Adds the event's admission to its trace. Returns `PushItem.traceMark` for each provider's first item, or 0 if
     /// tracing is off. That item then traces its own arrival at the lanes, because a separate effect would take up room
-    /// in the `Gate`.
+    /// in the `CommitQueue`.
     private func traceRelease(_ event: StoredEvent, of keyState: KeyState) -> ByProvider<UInt64> {
         guard context.settings.traces else { return ByProvider { _ in 0 } }
         let cause = scheduler.admission.lastDeferral(of: keyState.keyHandles.first)

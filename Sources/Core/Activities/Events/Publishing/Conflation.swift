@@ -52,10 +52,10 @@ final class Conflation {
     /// or important event stays until it is delivered. Call it when the newest event is due or is replaced by an
     /// unscheduled one. Returns the standing event's timestamp for reuse if it is dropped unsent.
     @discardableResult func endStanding(_ keyState: KeyState) -> Int64? {
-        guard let standing = keyState.endStanding() else { return nil }
+        guard let participation = keyState.endStanding() else { return nil }
         // An important record or an alert stays in the protected slot until it has reached its subscribers.
-        if standing.needsProtectedSlot, keyState.isAwaited(standing) { return nil }
-        let unused = standing.unusedTimestamp
+        if participation.needsProtectedSlot, keyState.isAwaited(participation) { return nil }
+        let unused = participation.unusedTimestamp
         settler.dropProtected(keyState)
         return unused
     }

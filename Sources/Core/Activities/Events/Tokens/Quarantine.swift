@@ -26,7 +26,7 @@ package struct Quarantine {
     private(set) var byKey = LargeMap<KeyState, [Destination]>()
     /// The quarantined tokens of each activity instance and device. Tokens registered without a device are left out.
     private var byOwner = LargeMap<TokenOwner, [Destination]>()
-    private(set) var countsByProducer = Holdings()
+    private(set) var countsByProducer = ProducerUsage()
     /// How many of each app's quarantined tokens APNs calls dead. `refusedCounts` counts the others, unless they are
     /// registered for the app's other APNs environment.
     private(set) var deadCounts: [UInt16: Int] = [:]

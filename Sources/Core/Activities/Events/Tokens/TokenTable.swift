@@ -21,7 +21,7 @@ package final class TokenTable {
     /// this node.
     struct Counts {
         var byApp: [UInt16: Int] = [:]
-        var byProducer = Holdings()
+        var byProducer = ProducerUsage()
 
         fileprivate mutating func add(_ entry: TokenEntry, _ change: Int) {
             byApp[entry.destination.app, default: 0] += change

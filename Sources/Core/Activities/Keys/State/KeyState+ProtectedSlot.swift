@@ -17,16 +17,16 @@ extension KeyState {
     }
 
     /// The record that is the current state while the newest one waits for its `not_before_ms`.
-    package var standing: StoredEvent? { protected?.stands == true ? protected : nil }
+    package var participation: StoredEvent? { protected?.stands == true ? protected : nil }
 
-    /// Makes the `standing` record an ordinary protected one, and returns it; nil if there is none.
+    /// Makes the `participation` record an ordinary protected one, and returns it; nil if there is none.
     package func endStanding() -> StoredEvent? {
         defer { protected?.stands = false }
-        return standing
+        return participation
     }
 
     /// The record that devices are to show now.
-    package var current: StoredEvent? { standing ?? newest }
+    package var current: StoredEvent? { participation ?? newest }
 
     /// Whether `protected` is an end that must not be displaced yet.
     private func holdsEnd(now: Moment) -> Bool {

@@ -15,7 +15,7 @@ package final class KeyTable {
     /// The keys, indexed by slot (the low half of each of their handles). A free slot is nil.
     package private(set) var slots: [KeyState?] = []
     /// How many keys each producer has created. After a restart a key counts against its last publisher.
-    package private(set) var countsByCreator = Holdings()
+    package private(set) var countsByCreator = ProducerUsage()
     package private(set) var countsByApp = AppCounts()
     /// Finds a key's slot by the hash of its app, kind and name.
     private var index = HashIndex()

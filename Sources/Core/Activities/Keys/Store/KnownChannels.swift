@@ -10,14 +10,14 @@ package struct KnownChannels {
     package var watch = ChannelWatch()
     /// How many channels the cluster has, by app name.
     private(set) var countsByApp: [String: Int] = [:]
-    package private(set) var countsByProducer = Holdings()
+    package private(set) var countsByProducer = ProducerUsage()
     package private(set) var entries: [Key: ChannelEntry] = [:]
     /// How many keys send their events to each APNs channel.
     private var users: [Destination: Int] = [:]
 
     package subscript(key: Key) -> ChannelEntry? { entries[key] }
 
-    /// Stores the catalogue's entry for a channel, or removes it with nil.
+    /// Stores the catalog's entry for a channel, or removes it with nil.
     mutating func set(_ key: Key, to entry: ChannelEntry?, now: BootTime) {
         watch.record(key, from: entries[key], to: entry, now: now)
         if entries[key] != nil { countsByApp[key.app, default: 0] -= 1 }

@@ -34,7 +34,9 @@ package struct Resumer {
     }
 
     private func keepsStateOnlyForOldAlert(_ keyState: KeyState) -> Bool {
-        guard let older = keyState.protected, older.yieldsProtectedSlot, keyState.standing == nil else { return false }
+        guard let older = keyState.protected, older.yieldsProtectedSlot, keyState.participation == nil else {
+            return false
+        }
         return context.silencesAlert(of: older, keyState)
     }
 }

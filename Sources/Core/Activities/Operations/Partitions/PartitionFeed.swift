@@ -69,7 +69,7 @@ final class PartitionFeed {
         return log.isFull ? Fault(.overloaded, "too many changes are waiting for the activity's partitions") : nil
     }
 
-    /// The events that still need a receipt, and whose producers have their acknowledgement.
+    /// The events that still need a receipt, and whose producers have their acknowledgment.
     var acknowledgedEvents: [StoredEvent] {
         events.eventsAwaitingReceipt.filter { event in !held.contains { $0.origin == event.origin } }
     }
@@ -189,9 +189,9 @@ final class PartitionFeed {
     /// after the other.
     private func repairs(after report: PartitionMessage.Report) -> [ActivityChange] {
         func lacks(_ record: EventRecord?) -> Bool {
-            record.flatMap { report.results[EventReference($0)] }?.standing == .absent
+            record.flatMap { report.results[EventReference($0)] }?.participation == .absent
         }
-        guard report.results.values.contains(where: { $0.standing == .absent }) else { return [] }
+        guard report.results.values.contains(where: { $0.participation == .absent }) else { return [] }
         var starts: [ActivityChange] = cards.repairs(ofScheduledStartsOf: keyState)
         if !starts.contains(where: { lacks($0.record) }) { starts = [] }
         let hasInstance: Bool = report.instance == keyState.instance || !starts.isEmpty

@@ -85,13 +85,15 @@ final class SummedEvents {
         var laterKnown: Int = 0
         for entry in entries.reversed() where report.position ?? .zero >= entry.position {
             guard var result = report.results[entry.reference] else { continue }
-            if result.standing != .absent { laterKnown += 1 }
+            if result.participation != .absent { laterKnown += 1 }
             if result == .lost { result.outcome = .unknown }
             // A partition may have forgotten what it has reported before.
-            guard result.standing != .absent || entry.partitions[index]?.outcome.isFinal != true else { continue }
+            guard result.participation != .absent || entry.partitions[index]?.outcome.isFinal != true else { continue }
             let mayHaveHadIt: Bool =
-                entry.partitions[index].map { $0.standing != .absent } ?? (laterKnown >= RecentEvents.countMax)
-            if result.standing == .absent, entry.isSkipped, mayHaveHadIt { result = EventResult(.active, .unknown) }
+                entry.partitions[index].map { $0.participation != .absent } ?? (laterKnown >= RecentEvents.countMax)
+            if result.participation == .absent, entry.isSkipped, mayHaveHadIt {
+                result = EventResult(.active, .unknown)
+            }
             let isSame: Bool = result.outcome.isFinal && result.outcome == entry.partitions[index]?.outcome
             if !isSame || result.tally.offered > 0 { entry.partitions[index] = result }
         }
@@ -102,12 +104,12 @@ final class SummedEvents {
     func review() {
         for (entry, own) in zip(entries, inspector.results(of: questions, in: keyState)) {
             let others: [EventResult] = entry.partitions.map { result in
-                result?.standing == .absent ? entry.ifAbsent : result ?? EventResult()
+                result?.participation == .absent ? entry.ifAbsent : result ?? EventResult()
             }
             let former: EventOutcome = entry.sum.outcome
             let sum = EventResult(sumOf: [own] + others)
             guard !former.isFinal || sum.outcome == .apnsAccepted else { continue }
-            // The acknowledgement may still wait for a partition, and no receipt may overtake it.
+            // The acknowledgment may still wait for a partition, and no receipt may overtake it.
             if sum.outcome == .deferred, entry.partitions.contains(nil) { continue }
             entry.sum = sum
             if sum.outcome.isFinal, sum.outcome != former { store(sum.outcome, of: entry.reference) }
@@ -125,7 +127,7 @@ final class SummedEvents {
     /// Gives the last receipts of an activity that is being forgotten.
     func finish() {
         for entry in entries where entry.awaitingReceipt != nil {
-            let isIdle: Bool = entry.sum.standing == .idle
+            let isIdle: Bool = entry.sum.participation == .idle
             entry.sum.outcome = entry.sum.tally.accepted > 0 ? .apnsAccepted : isIdle ? .superseded : .unknown
             announce(entry)
         }

@@ -33,7 +33,7 @@ final class Deduplication {
     /// A repeat is acknowledged and nothing is sent again. The same ID with a different payload is refused, because
     /// acknowledging it would silently drop a new state.
     func repeated(_ event: PublishInput, _ keyState: KeyState, callHash: UInt16? = nil) -> Result<
-        Acknowledgement, Fault
+        Acknowledgment, Fault
     >? {
         guard context.mutant != .repeatsForgotten else { return nil }
         let start = event.event == .start ? cards.earlierStart(withIDOf: event, keyState) : nil
@@ -57,7 +57,7 @@ final class Deduplication {
         }
         let epoch = context.shards[keyState.shard].epoch
         let replicaCount = context.shards[keyState.shard].replicaCount
-        var ack = Acknowledgement(
+        var ack = Acknowledgment(
             eventID: event.eventID, version: Version(epoch: epoch, sequence: known.sequence),
             instance: known.instance, replicaCount: replicaCount, isRepeated: true, outcome: known.outcome)
         ack.matchesEarlierRun = event.instance == nil && known.instance < keyState.instance

@@ -57,7 +57,7 @@ package final class Publisher {
         let key = event.key.base
         let keyState = events.keys.states[key]
         if let keyState, let known = deduplication.repeated(event, keyState) {
-            let response: Acknowledgement
+            let response: Acknowledgment
             do { response = try known.get() } catch {
                 keyState.noteRefusal(error, of: event, now: now)
                 return context.outbox.refuse(event.origin, error.code, error.detail, at: "id")
@@ -121,7 +121,7 @@ package final class Publisher {
     /// Acknowledges an event once it is committed. One that begins or ends an instance of a split activity also waits
     /// until all partitions have it, so that later requests about single devices find it there.
     private func acknowledge(
-        _ event: PublishInput, of keyState: KeyState, with response: Acknowledgement, isNext: Bool = false
+        _ event: PublishInput, of keyState: KeyState, with response: Acknowledgment, isNext: Bool = false
     ) {
         guard keyState.share != nil, event.event != .update || event.begins || isNext || response.isRepeated else {
             return context.buffer.respondAfterWrites(keyState.shard, event.origin, .acknowledged(response))
@@ -156,7 +156,7 @@ package final class Publisher {
     /// Publishes one event to two keys. Both are checked before either accepts it, and the reply waits for both
     /// commits.
     package func publish(_ channel: PublishInput, and activity: PublishInput) {
-        var responses: [Acknowledgement] = []
+        var responses: [Acknowledgment] = []
         var halves: [(event: PublishInput, keyState: KeyState?, instance: UInt32)] = []
         for var event in [channel, activity] {
             let key = event.key.base
@@ -292,7 +292,7 @@ package final class Publisher {
         events.timers.watch(keyState)
     }
 
-    func accept(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Acknowledgement {
+    func accept(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Acknowledgment {
         let reopens: Bool = instance != keyState.instance && mayBeLateStart(event, keyState)
         let dropsSchedule: Bool = keyState.losesSchedule(to: event, now: now)
         let resumes: Bool = instance != keyState.instance && keyState.isResumed(by: event)
@@ -302,7 +302,7 @@ package final class Publisher {
         context.outbox.counters.accepted += 1
         if keyState.share != nil || event.targets != nil { splits.noteAccepted(stored, event, by: keyState) }
         let replicaCount: Int = context.shards[keyState.shard].replicaCount
-        var response = Acknowledgement(
+        var response = Acknowledgment(
             eventID: event.eventID, version: stored.record.version, instance: instance, replicaCount: replicaCount,
             isRepeated: false, outcome: .accepted)
         response.reopensActivity = reopens

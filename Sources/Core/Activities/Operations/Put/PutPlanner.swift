@@ -86,7 +86,7 @@ struct PutPlanner {
     private func planOpening(_ succession: PutRules.Succession, after former: RunMemory) throws(PutRefusal) -> PutPlan {
         var former: RunMemory = former
         if succession != .resumes, rules.phase.isOpen || keyState?.isCutShort == true { former.markReplaced() }
-        // `Putter` sets the instance once the event has been checked.
+        // `PutHandler` sets the instance once the event has been checked.
         let memory: RunMemory =
             succession == .resumes ? former.forResumedRun(in: former.instance) : former.forNextRun(in: former.instance)
         var plan = PutPlan(result: .opened, memory: memory, keepsCards: succession == .keepsCards)

@@ -32,7 +32,7 @@ struct PutRetries {
     }
 
     /// The earlier call's ack; nil if its ID is free again. It throws if that call had other content.
-    func earlierAck() throws(PutRefusal) -> Acknowledgement? {
+    func earlierAck() throws(PutRefusal) -> Acknowledgment? {
         // The latest call is known by its whole digest, which leaves out the keys of `ignore_changes`.
         let repeatsLatest: Bool = input.event.event != .end && isShown && known == keyState.recent.last
         var refusal: PutRefusal?

@@ -1,7 +1,7 @@
 import CarillonPrimitives
 
-/// The queue of forgotten keys' rows (`Remains`) that wait to be deleted, and its rate limit. Every replica repeats
-/// each deletion, so deleting a hundred thousand rows in one turn would cost every node its lease.
+/// The queue of forgotten keys' rows (`PendingDeletion`) that wait to be deleted, and its rate limit. Every replica
+/// repeats each deletion, so deleting a hundred thousand rows in one turn would cost every node its lease.
 struct Deletions {
     /// Most rows deleted immediately in one turn, a few milliseconds' work. Larger deletions are done in pieces.
     static let rowsPerTurn = 1_000
@@ -10,8 +10,8 @@ struct Deletions {
     private static let pauseMilliseconds: Int64 = 20
 
     /// The deletion that is partly done, which goes before those in `queue`.
-    private var open: Remains?
-    private var queue = FIFO<Remains>()
+    private var open: PendingDeletion?
+    private var queue = FIFO<PendingDeletion>()
     private var pieceAt = BootTime.distantPast
     private var rowsLeftInTurn = Self.rowsPerTurn
 
@@ -37,13 +37,13 @@ struct Deletions {
         return Self.rowsPerPiece
     }
 
-    mutating func append(_ rest: Remains) { queue.append(rest) }
-    mutating func takeFirst() -> Remains? { open.take() ?? queue.removeFirst() }
+    mutating func append(_ rest: PendingDeletion) { queue.append(rest) }
+    mutating func takeFirst() -> PendingDeletion? { open.take() ?? queue.removeFirst() }
     /// Puts an unfinished deletion from `takeFirst` back at the front of the queue.
-    mutating func putBack(_ rest: Remains) { open = rest }
+    mutating func putBack(_ rest: PendingDeletion) { open = rest }
 
-    mutating func takeAll() -> [Remains] {
-        var all: [Remains] = []
+    mutating func takeAll() -> [PendingDeletion] {
+        var all: [PendingDeletion] = []
         while let rest = takeFirst() { all.append(rest) }
         return all
     }

@@ -53,7 +53,7 @@ package final class Retention {
 
     /// The minimum time for which a newly loaded key is kept before its age is checked. By then a wrong clock has been
     /// corrected or has cost the node its lease.
-    private var secondLookMilliseconds: Int64 { min(600_000, context.settings.activityKeepMilliseconds / 4) }
+    private var recheckMilliseconds: Int64 { min(600_000, context.settings.activityKeepMilliseconds / 4) }
 
     /// Records an event or a registration as the key's last use.
     package func noteUse(_ keyState: KeyState, notBefore: WallTime? = nil) {
@@ -97,7 +97,7 @@ package final class Retention {
         var wait: Int64 = min(left ?? .max, checkMilliseconds(keyState))
         // Android cards keep the key only until its end, which may come at any time, so check again within an hour.
         if wait <= 0, mayBeShownOnAndroid(keyState) { wait = min(3_600_000, context.settings.activityKeepMilliseconds) }
-        wait = max(wait, keyState.lifetime.wasUsedHere ? 1_000 : secondLookMilliseconds)
+        wait = max(wait, keyState.lifetime.wasUsedHere ? 1_000 : recheckMilliseconds)
         aging.append(TimeLine.Entry(item: keyState, time: now.boot + wait))
     }
 
@@ -189,7 +189,7 @@ package final class Retention {
         events.writer.write(runRecord: nil, of: keyState)
         events.writer.write(channelOrigin: nil, of: keyState)
         events.keys.unlist(keyState)
-        var rest = Remains(of: keyState)
+        var rest = PendingDeletion(of: keyState)
         rest.tokens = .all
         rest.quarantined = events.tokens.unlistQuarantined(of: keyState)
         rest.cards = cards.forget(keyState)
@@ -220,14 +220,14 @@ package final class Retention {
 
     /// Drops the previous instance's starts when a new instance begins.
     package func forgetStarts(_ keyState: KeyState, before instance: UInt32) {
-        if let rows = cards.forget(keyState, before: instance) { deleter.scheduleDeletion(Remains(rows)) }
+        if let rows = cards.forget(keyState, before: instance) { deleter.scheduleDeletion(PendingDeletion(rows)) }
     }
 
     /// If need be, makes room for an instance's tokens by dropping those of the oldest finished instances.
     func evictOldInstances(_ keyState: KeyState, for instance: UInt32) {
         let isShortOfRoom: Bool = events.tokens.active.count > context.settings.tokensMax / 2
         for oldest in keyState.evictInstances(for: instance, isShortOfRoom: isShortOfRoom) {
-            var rest = Remains(of: keyState)
+            var rest = PendingDeletion(of: keyState)
             rest.tokens = .instance(oldest)
             deleter.scheduleDeletion(rest)
         }
@@ -239,7 +239,7 @@ package final class Retention {
     func forgetOldQuarantined(_ keyState: KeyState) {
         let held = events.tokens.quarantine.destinations(of: keyState)
         guard !held.isEmpty, !deleter.isDeleting(in: keyState.shard) else { return }
-        var rest = Remains(of: keyState)
+        var rest = PendingDeletion(of: keyState)
         rest.quarantined = held.filter {
             events.tokens.quarantine[$0].map { $0.row.instance < keyState.instance } ?? false
         }

@@ -21,13 +21,13 @@ package final class RowDeleter {
 
     private var now: Moment { context.now }
 
-    /// When `deleteRemains` next has rows to delete; nil if it has none, or the disk is failing.
-    package var remainsDeadline: BootTime? { context.buffer.storeIsFailing ? nil : deletions.nextDeadline }
+    /// When `deleteDue` next has rows to delete; nil if it has none, or the disk is failing.
+    package var deletionDeadline: BootTime? { context.buffer.storeIsFailing ? nil : deletions.nextDeadline }
 
     package func isDeleting(in shard: UInt16) -> Bool { deletions.hasAny(of: shard) }
 
     /// Deletes the rows now, if they are few, or in turns to come.
-    package func scheduleDeletion(_ rest: Remains) {
+    package func scheduleDeletion(_ rest: PendingDeletion) {
         guard deletions.allowsAtOnce(rest.count) else {
             return deletions.append(rest)
         }
@@ -37,9 +37,9 @@ package final class RowDeleter {
     }
 
     /// Deletes the next batch of queued rows, if the pause after the last batch is over. Call it once in each turn.
-    package func deleteRemains() {
+    package func deleteDue() {
         deletions.endTurn()
-        guard let due = remainsDeadline, due <= now.boot else { return }
+        guard let due = deletionDeadline, due <= now.boot else { return }
         var left = deletions.beginPiece(now: now.boot)
         while left > 0, var rest = deletions.takeFirst() {
             if !delete(&rest, &left) { deletions.putBack(rest) }
@@ -47,7 +47,7 @@ package final class RowDeleter {
     }
 
     /// Deletes up to `left` rows, and subtracts them from it. Returns true if the deletion is complete.
-    private func delete(_ rest: inout Remains, _ left: inout Int) -> Bool {
+    private func delete(_ rest: inout PendingDeletion, _ left: inout Int) -> Bool {
         if var rows = rest.cards.take() {
             cards.delete(&rows, atMost: &left)
             rest.cards = rows
@@ -69,7 +69,7 @@ package final class RowDeleter {
 
     /// Abandons pending deletions in relinquished shards. The next owner deletes the leftover starts, and the leftover
     /// tokens age out.
-    package func letGoOfRemains() {
+    package func abandonMoved() {
         for rest in deletions.takeAll() {
             guard !context.shards.owns(rest.shard) else {
                 deletions.append(rest)

@@ -16,7 +16,7 @@ extension EventLayer {
             token.markReplaced()
             context.buffer.recall(from: token, of: keyState)
             tokens.remove(token.destination)
-            signOutEnds.begin(for: token)
+            cardRemovals.begin(for: token)
         }
         if !named.isEmpty { settler.review(keyState) }
         markEventsAsOfFormerRun(in: keyState)

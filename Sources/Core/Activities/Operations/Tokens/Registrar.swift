@@ -190,7 +190,7 @@ package final class Registrar {
             return registered(false, keyState, placement)
         }
         // A phone may not move a token that is not its own, and a replaced card that is being ended must not return.
-        let isIgnored: Bool = isUnowned || events.signOutEnds.isReplacing(input.destination)
+        let isIgnored: Bool = isUnowned || events.cardRemovals.isReplacing(input.destination)
         return isIgnored ? registered(false, keyState, placement) : nil
     }
 
@@ -291,7 +291,7 @@ package final class Registrar {
             destination.environment ?? events.tokens.environment(of: destination)
         let former: TokenOwner? =
             events.tokens.active[destination]?.owner ?? events.tokens.quarantine[destination]?.owner
-        events.signOutEnds.cancel(for: destination)
+        events.cardRemovals.cancel(for: destination)
         events.tokens.removeQuarantined(destination)
         cards.noteCreator(keyState, input.producer)
         if let moved = events.tokens.active[destination] { context.buffer.recall(from: moved, of: moved.keyState) }
@@ -350,7 +350,7 @@ package final class Registrar {
         old.markReplaced()
         context.buffer.recall(from: old, of: keyState)
         events.tokens.remove(old.destination)
-        events.signOutEnds.begin(for: old)
+        events.cardRemovals.begin(for: old)
         let device: DeviceName = row.deviceName(app: old.destination.app)
         let latest: TokenEntry? =
             row.run == nil ? nil : events.tokens.tokenToEnd(of: device, instance: row.instance, keyState)
@@ -453,7 +453,7 @@ package final class Registrar {
         let token: Destination = input.destination
         guard keyState.hasReplacedEarlierRuns, input.generation != nil, let instance = input.instance,
             instance < keyState.instance, events.tokens.active[token] == nil, events.tokens.quarantine[token] == nil,
-            !events.signOutEnds.isReplacing(token), confusion(in: input) == nil, phones.refusal(ofOthers: input) == nil
+            !events.cardRemovals.isReplacing(token), confusion(in: input) == nil, phones.refusal(ofOthers: input) == nil
         else { return }
         let late = NewToken(input: input, placement: .join(instance), role: .outdated, mayBeLate: true)
         guard (try? checkLimits(late, keyState)) != nil else { return }

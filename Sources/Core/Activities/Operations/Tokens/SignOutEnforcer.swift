@@ -46,7 +46,7 @@ package final class SignOutEnforcer {
                 break
             }
         }
-        events.signOutEnds.offerDue()
+        events.cardRemovals.offerDue()
     }
 
     func stopIfSignedOut(_ token: TokenEntry) {
@@ -66,7 +66,7 @@ package final class SignOutEnforcer {
         context.buffer.recall(from: token, of: token.keyState)
         events.tokens.remove(token.destination)
         if sendsEnd {
-            events.signOutEnds.begin(
+            events.cardRemovals.begin(
                 for: token, isSignOut: !token.row.isReplaced && events.tokens.departure(of: token, token.row) != nil)
             if !token.row.isReplaced { cards.reports.noteSignOutEnd(of: token.owner) }
         }
@@ -77,7 +77,7 @@ package final class SignOutEnforcer {
     package func stop(erased token: TokenEntry) {
         context.buffer.recall(from: token, of: token.keyState)
         events.tokens.remove(token.destination)
-        events.signOutEnds.begin(for: token, isSignOut: true)
+        events.cardRemovals.begin(for: token, isSignOut: true)
         events.settler.review(token.keyState)
     }
 }

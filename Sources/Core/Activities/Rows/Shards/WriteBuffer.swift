@@ -16,7 +16,7 @@ package final class WriteBuffer {
     /// The number of the batch that the current turn writes.
     package private(set) var batchNumber: UInt64 = 1
     private var writes: [ShardWrite] = []
-    private var gate = Gate()
+    private var commitQueue = CommitQueue()
     private let reserved = ReservedRows()
     /// True while disk writes fail. Events are refused meanwhile.
     package private(set) var storeIsFailing = false
@@ -34,16 +34,16 @@ package final class WriteBuffer {
     }
 
     /// The number of effects that wait for a commit.
-    package var heldBackCount: Int { gate.count }
+    package var heldBackCount: Int { commitQueue.count }
 
     /// How many of the effects that wait for a commit count against the node's limits, and so can slow producers down.
     /// Up to `stuckEffectsMax` effects of stuck shards are not counted, because refusing or slowing other requests
     /// would not release them.
-    package var backlog: Int { gate.count - min(gate.stuckCount, stuckEffectsMax) }
+    package var backlog: Int { commitQueue.count - min(commitQueue.stuckCount, stuckEffectsMax) }
 
     package var hasWrites: Bool { !writes.isEmpty }
 
-    package var hasStuckShards: Bool { gate.stuckCount > 0 }
+    package var hasStuckShards: Bool { commitQueue.stuckCount > 0 }
 
     /// Refuses a request for a shard that has stopped committing. It uses `noAnswer`, like a timeout in the gateway,
     /// because an earlier attempt of the request may have been accepted.
@@ -74,7 +74,7 @@ package final class WriteBuffer {
     package func raiseBatchNumber(to least: UInt64) { batchNumber = max(batchNumber, least) }
 
     /// The effects that wait for a commit of the shard.
-    package func heldEffects(of shard: UInt16) -> [OwnerEffect] { Array(gate.effects(of: shard)) }
+    package func heldEffects(of shard: UInt16) -> [OwnerEffect] { Array(commitQueue.effects(of: shard)) }
 
     package func write(_ shard: UInt16, _ kind: StoredKind, _ key: [UInt8], _ value: [UInt8]?) {
         write(shard, RowContent(kind: kind.rawValue, key: key, value: value))
@@ -109,7 +109,7 @@ package final class WriteBuffer {
         if shards.isCommitted(shard) || isLetOutEarly(effect) {
             outbox.emit(effect)
         } else {
-            gate.hold(effect, shard, until: shards[shard].written)
+            commitQueue.hold(effect, shard, until: shards[shard].written)
         }
     }
 
@@ -120,9 +120,9 @@ package final class WriteBuffer {
         guard !isLetOutEarly(effect) else { return outbox.emit(effect) }
         let batch = shards[second].written
         let adoption = shards[second].adoption
-        gate.hold(
+        commitQueue.hold(
             effect, first, until: shards[first].written,
-            second: Gate.Second(shard: second, batch: batch, adoption: adoption))
+            second: CommitQueue.Second(shard: second, batch: batch, adoption: adoption))
     }
 
     /// Emits an effect once the shard's rows up to `batch` are committed.
@@ -133,7 +133,7 @@ package final class WriteBuffer {
             outbox.emit(effect)
         } else {
             outbox.counters.pinned += 1
-            gate.hold(effect, shard, until: batch)
+            commitQueue.hold(effect, shard, until: batch)
         }
     }
 
@@ -161,21 +161,21 @@ package final class WriteBuffer {
     package func committed(_ shard: UInt16, upTo batch: UInt64) {
         guard shards.owns(shard), batch > shards[shard].committed else { return }
         shards.noteCommit(of: shard, upTo: batch)
-        var seconds: [(effect: OwnerEffect, second: Gate.Second)] = []
-        outbox.emitAll { gate.open(shard, upTo: batch, into: &$0, seconds: &seconds) }
+        var seconds: [(effect: OwnerEffect, second: CommitQueue.Second)] = []
+        outbox.emitAll { commitQueue.open(shard, upTo: batch, into: &$0, seconds: &seconds) }
         for item in seconds { holdFurther(item.effect, item.second) }
     }
 
     /// Handles an effect that waits for two shards, after the first has committed. It is emitted if the second has too,
     /// held if not, and dropped if the second has moved away.
-    private func holdFurther(_ effect: OwnerEffect, _ second: Gate.Second) {
+    private func holdFurther(_ effect: OwnerEffect, _ second: CommitQueue.Second) {
         guard shards.owns(second.shard), shards[second.shard].adoption == second.adoption else {
             return drop(effect)
         }
         if second.batch <= shards[second.shard].committed {
             outbox.emit(effect)
         } else {
-            gate.hold(effect, second.shard, until: second.batch)
+            commitQueue.hold(effect, second.shard, until: second.batch)
         }
     }
 
@@ -192,7 +192,7 @@ package final class WriteBuffer {
         outbox.counters.storeFailures += 1
         storeIsFailing = true
         outbox.emit(.notice(.storeFailed(batch: batch)))
-        let refused = gate.removeEffects(from: batch) { effect in
+        let refused = commitQueue.removeEffects(from: batch) { effect in
             switch effect {
             case .reply(_, .acknowledged), .reply(_, .acknowledgedBoth), .reply(_, .put), .reply(_, .refused): true
             default: false
@@ -205,13 +205,13 @@ package final class WriteBuffer {
 
     package func storeRecovered() { storeIsFailing = false }
 
-    package func watchForStuckShards(now: Moment) { gate.watch(now: now.boot) }
+    package func watchForStuckShards(now: Moment) { commitQueue.watch(now: now.boot) }
 
-    package func isStuck(_ shard: UInt16) -> Bool { gate.isStuck(shard) }
+    package func isStuck(_ shard: UInt16) -> Bool { commitQueue.isStuck(shard) }
 
-    package func heldCount(of shard: UInt16) -> Int { gate.count(of: shard) }
+    package func heldCount(of shard: UInt16) -> Int { commitQueue.count(of: shard) }
 
-    package func takeHeldEffects(of shard: UInt16) -> [OwnerEffect] { gate.takeAll(shard) }
+    package func takeHeldEffects(of shard: UInt16) -> [OwnerEffect] { commitQueue.takeAll(shard) }
 
     package func dropWrites(of relinquished: Set<UInt16>) {
         writes.removeAll { relinquished.contains($0.shard) }

@@ -28,9 +28,9 @@ final class ErasureEnds {
     private var checks = FIFO<(at: BootTime, keyState: KeyState)>()
 
     private let context: OwnerContext
-    private let ends: SignOutEnds
+    private let ends: CardRemovals
 
-    init(context: OwnerContext, ends: SignOutEnds) {
+    init(context: OwnerContext, ends: CardRemovals) {
         self.context = context
         self.ends = ends
     }

@@ -20,7 +20,7 @@ package import CarillonRows
 /// - Each update token in use gets an end before its row or its activity goes (see `ErasureEnds`).
 package final class UserEraser {
     private enum Table {
-        case tokens, quarantine, signOutEnds, signOuts
+        case tokens, quarantine, cardRemovals, signOuts
         case cards(CardErasure.Table)
     }
 
@@ -59,7 +59,7 @@ package final class UserEraser {
         self.retention = retention
         self.signOuts = signOuts
         scope = ErasureScope(registry: registry, tokens: events.tokens, cards: cards)
-        ends = ErasureEnds(context: context, ends: events.signOutEnds)
+        ends = ErasureEnds(context: context, ends: events.cardRemovals)
     }
 
     private var revision: Int { registry.erasures.revision + context.shards.openCount }
@@ -91,7 +91,7 @@ package final class UserEraser {
             scanned = revision
             postponed = []
             let tables: [Table] = [
-                .signOuts, .cards(cards.erasure.startTimes), .signOutEnds, .quarantine, .tokens,
+                .signOuts, .cards(cards.erasure.startTimes), .cardRemovals, .quarantine, .tokens,
                 .cards(cards.erasure.activities),
             ]
             pass = tables.map { ($0, .max) }
@@ -111,7 +111,7 @@ package final class UserEraser {
         case .cards(let table): cards.erasure.count(of: table)
         case .tokens: events.tokens.active.positionCount
         case .quarantine: events.tokens.quarantine.count
-        case .signOutEnds: events.signOutEnds.count
+        case .cardRemovals: events.cardRemovals.count
         case .signOuts: registry.signOuts.all.count
         }
     }
@@ -134,9 +134,9 @@ package final class UserEraser {
             let (destination, token) = events.tokens.quarantine.tokens.entry(at: position)
             guard scope.covers(destination, token.row) else { return }
             erase(from: token.keyState) { events.tokens.removeQuarantined(destination) }
-        case .signOutEnds:
-            let token = events.signOutEnds.token(at: position)
-            guard scope.covers(token.destination, token.row), !events.signOutEnds.isHeld(token),
+        case .cardRemovals:
+            let token = events.cardRemovals.token(at: position)
+            guard scope.covers(token.destination, token.row), !events.cardRemovals.isHeld(token),
                 token.keyState.isUsed, mayChange(token.keyState.shard)
             else { return }
             ends.hold(token)
@@ -155,7 +155,7 @@ package final class UserEraser {
         guard !cards.isReadingFormerStarts(ofRowKey: keyState.rowKey) else { return scanned = nil }
         guard scope.coversWhole(keyState) else { return removal() }
         tokens(of: keyState).forEach(removeCard)
-        if events.signOutEnds.isSending(in: keyState) { ends.close(keyState) } else { forget(keyState) }
+        if events.cardRemovals.isSending(in: keyState) { ends.close(keyState) } else { forget(keyState) }
     }
 
     private func tokens(of keyState: KeyState) -> [TokenEntry] {

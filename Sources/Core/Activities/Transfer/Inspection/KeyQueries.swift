@@ -6,7 +6,7 @@ package import CarillonRows
 import Codes
 package import Wire
 
-/// Serves `get`, `status` and the report on an activity. Like acknowledgements, responses wait for the commit, so that
+/// Serves `get`, `status` and the report on an activity. Like acknowledgments, responses wait for the commit, so that
 /// callers never see state that a crash could undo.
 package final class KeyQueries {
     private let context: OwnerContext
@@ -29,7 +29,7 @@ package final class KeyQueries {
         guard let keyState = keys.states[key], let record = keyState.newest?.record,
             instance == nil || instance == record.instance
         else { return refuseUnknown(origin, key) }
-        let current = keyState.standing?.record ?? record
+        let current = keyState.participation?.record ?? record
         let response = StateResponse(
             key: keyState.instanceKey, record: current,
             outcome: status(of: current.eventID, current.instance, keyState).flatMap {

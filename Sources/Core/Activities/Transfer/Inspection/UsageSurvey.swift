@@ -68,7 +68,7 @@ struct UsageSurvey {
                 capacity, of: producer, count: events.tokens.tokenCount(of: producer), own: mostTokensOfApp, most: most)
         case .producerStarts: cards.usage(of: producer, most: most)
         case .producerDevices where speaksForCluster:
-            CapacityUsage(capacity, of: name, count: registry.table.holdings[producer], most: most)
+            CapacityUsage(capacity, of: name, count: registry.table.producerUsage[producer], most: most)
         case .producerChannels where speaksForCluster:
             CapacityUsage(capacity, of: name, count: events.keys.channels.countsByProducer[producer], most: most)
         default: nil

@@ -123,7 +123,8 @@ extension CoordinationMessage: MeshMessage {
         case .outline(let outline, let wantsReply):
             self = .outline(coder.coded(outline), wantsReply: coder.coded(wantsReply))
         case .directoryAsked: break
-        case .directoryKnown(let mark, let standing): self = .directoryKnown(coder.coded(mark), coder.coded(standing))
+        case .directoryKnown(let mark, let directoryStatus):
+            self = .directoryKnown(coder.coded(mark), coder.coded(directoryStatus))
         case .channelLost(let name):
             self = .channelLost(name: coder.coded(name, limit: Key.bytesMax, prefix: .fourBytes))
         case .channelOver(let name):

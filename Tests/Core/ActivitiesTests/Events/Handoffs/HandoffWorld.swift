@@ -218,7 +218,7 @@ struct HandoffWorld {
         for flight in due { land(flight) }
         // With little room an alert reaches its tokens one after another.
         let room = isKind ? 10 : Int(dice.between(0, 3))
-        lanes.dispatch(Outlet(app: 0, broadcast: false), atMost: room, now: driver.now)
+        lanes.dispatch(LaneGroup(app: 0, broadcast: false), atMost: room, now: driver.now)
         takeFromLanes()
     }
 
@@ -264,7 +264,7 @@ struct HandoffWorld {
 
     private mutating func handle(_ effects: [OwnerEffect]) {
         guard !effects.isEmpty else { return }
-        for response in effects.acknowledgements {
+        for response in effects.acknowledgments {
             acknowledged = max(acknowledged, Int(String(decoding: response.eventID, as: UTF8.self))!)
         }
         for (item, destinations) in effects.offers {

@@ -74,7 +74,7 @@ import Wire
             if round == 40 { site.crash() }
         }
         #expect(Set(site.states).count == 65 && site.entryResults == Array(repeating: "published", count: 64))
-        #expect(site.send(.publish(timer)).acknowledgements.map(\.isRepeated) == [true])
+        #expect(site.send(.publish(timer)).acknowledgments.map(\.isRepeated) == [true])
     }
 
     @Test(arguments: [false, true]) mutating func aPlannedEndNeedNotPostponeStaleness(isFromEvent: Bool) {

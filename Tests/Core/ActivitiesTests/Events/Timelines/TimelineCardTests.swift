@@ -38,7 +38,7 @@ import Wire
         stadium.report("aa", 1)
         stadium.visit(100)
         #expect(stadium.arrived.filter { $0.has("state-goal") }.map(\.address).sorted() == ["Q0g=", "aa1"])
-        #expect(stadium.send(.publish(start)).acknowledgements.map(\.isRepeated) == [true])
+        #expect(stadium.send(.publish(start)).acknowledgments.map(\.isRepeated) == [true])
         #expect(stadium.publish(start.carrying(.at(200, "goal"))) == ["reused-id"])
     }
 
@@ -174,7 +174,7 @@ import Wire
         #expect(try target.restore(lines, resumes: resumes).refused == 0)
         if resumes { #expect(try target.export() == lines) }
         target.crash()
-        #expect(target.send(.publish(event)).acknowledgements.map(\.isRepeated) == [true])
+        #expect(target.send(.publish(event)).acknowledgments.map(\.isRepeated) == [true])
         target.visit(200, 300)
         #expect(target.states == ["b!", "b."] && target.arrived.first?.has("stale-date") == true)
     }

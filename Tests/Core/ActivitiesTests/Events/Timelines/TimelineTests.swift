@@ -78,7 +78,7 @@ import Wire
         for number in 1...15 { parking.publish(Stadium.event("u\(number)")) }
         for number in 1...16 { parking.visit(100 * Int64(number)) }
         parking.crash()
-        #expect(parking.send(.publish(first)).acknowledgements.map(\.isRepeated) == [true])
+        #expect(parking.send(.publish(first)).acknowledgments.map(\.isRepeated) == [true])
         #expect(parking.entryResults == Array(repeating: "published", count: 16))
         #expect(parking.publish(first.carrying(.at(9_000))) == ["reused-id"])
         (first.eventID, first.timeline) = ([1], nil)

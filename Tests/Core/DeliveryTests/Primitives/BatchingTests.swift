@@ -3,7 +3,7 @@ import CarillonPrimitives
 import Testing
 
 /// A door in virtual time, and producers of both kinds.
-@Suite struct GatheringTests {
+@Suite struct BatchingTests {
     /// Runs for 20 s. A stream sends `perMillisecond` whatever happens; each of the `waiting` callers sends again
     /// 1 ms after its message was taken. Returns the messages and the turns that took any.
     private func run(
@@ -13,13 +13,13 @@ import Testing
             messages: Int, turns: Int
         )
     {
-        var gathering = Gathering(milliseconds: milliseconds)
+        var batching = Batching(milliseconds: milliseconds)
         var (messages, turns, streamed) = (0, 0, 0)
-        for now in 1...Int64(20_000) where now >= gathering.until.milliseconds {
+        for now in 1...Int64(20_000) where now >= batching.until.milliseconds {
             let due = Int(Double(min(now, streamEnds)) * perMillisecond)
             let count = due - streamed + (now >= from ? waiting : 0)
             streamed = due
-            gathering.took(count, isAll: true, now: BootTime(milliseconds: now))
+            batching.took(count, isAll: true, now: BootTime(milliseconds: now))
             messages += count
             turns += min(count, 1)
         }
@@ -32,12 +32,12 @@ import Testing
     }
 
     @Test func aStreamWithARhythmGathersToo() {
-        var gathering = Gathering(milliseconds: 10)
+        var batching = Batching(milliseconds: 10)
         var (waiting, turns) = (0, 0)
         for now in (1...20_000).map(BootTime.init(milliseconds:)) {
             waiting += now.milliseconds % 100 == 70 ? 51 : 1
-            guard now >= gathering.until else { continue }
-            gathering.took(waiting, isAll: true, now: now)
+            guard now >= batching.until else { continue }
+            batching.took(waiting, isAll: true, now: now)
             (waiting, turns) = (0, turns + 1)
         }
         #expect(turns < 4_000)

@@ -5,7 +5,7 @@ import Codes
 package import LiveActivity
 package import Wire
 
-/// The coordinator's catalogue of the channels of all apps, and their pending operations.
+/// The coordinator's catalog of the channels of all apps, and their pending operations.
 ///
 /// Creating is idempotent for the caller although Apple's API is not. A lost response may leave a channel without a
 /// name at APNs. An unknown channel could also belong to another system, so a new one is created and the operator is
@@ -16,11 +16,11 @@ package import Wire
 /// - A name's state is written before APNs is asked to create or delete its channel, and the result is written before
 ///   the caller gets it. The next coordinator can thus resume every pending name from the stored rows.
 /// - An app's creates and deletes run concurrently, up to a limit, but a name has at most one in flight.
-/// - Every other operation (`Step`) runs alone within its app, because it compares APNs' state with the catalogue.
+/// - Every other operation (`Step`) runs alone within its app, because it compares APNs' state with the catalog.
 /// - Every request to APNs has a new serial number (its *intent* number), so a late response cannot match another
 ///   operation.
 /// - `names` has exactly the keys of `entries`, and `made` counts them by producer.
-package final class ChannelCatalogue {
+package final class ChannelCatalog {
     /// An action for the caller to perform. Every effect other than a write must wait until the earlier writes are
     /// durable.
     package enum Effect: Hashable, Sendable {
@@ -110,7 +110,7 @@ package final class ChannelCatalogue {
     /// The effects that `takeEffects` has not returned yet.
     var effects: [Effect] = []
 
-    /// `lastIntent` is the serial number of the last request to APNs by an earlier catalogue of this process.
+    /// `lastIntent` is the serial number of the last request to APNs by an earlier catalog of this process.
     /// Continuing from it keeps late responses from matching new operations.
     package init(settings: OwnerSettings, lastIntent: UInt64 = 0) {
         self.settings = settings
@@ -189,7 +189,7 @@ package final class ChannelCatalogue {
         return pending.count
     }
 
-    /// Clears the catalogue when leadership ends, and tells waiting callers to retry. The next leader resumes pending
+    /// Clears the catalog when leadership ends, and tells waiting callers to retry. The next leader resumes pending
     /// operations from the stored rows.
     package func reset() {
         var waiting: [UInt64] = []

@@ -1,5 +1,5 @@
 /// Counts how much of a shared resource each producer uses, by producer name.
-package struct Holdings: Sendable {
+package struct ProducerUsage: Sendable {
     private var counts: [[UInt8]: Int] = [:]
 
     package init() {}
@@ -25,7 +25,7 @@ package struct Holdings: Sendable {
         counts[producer] = count > 0 ? count : nil
     }
 
-    package mutating func remove(_ part: Holdings) {
+    package mutating func remove(_ part: ProducerUsage) {
         for (producer, count) in part.counts { add(producer, -count) }
     }
 

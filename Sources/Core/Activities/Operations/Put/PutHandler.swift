@@ -14,7 +14,7 @@ import Wire
 /// These invariants hold:
 /// - A call's update and start are both checked before either is stored, and share a batch with its `RunMemory`.
 /// - A call that writes nothing is acknowledged only under a lease, and after the shard's earlier writes.
-package final class Putter {
+package final class PutHandler {
     /// The responses to this turn's calls that wrote nothing.
     private var unwritten: [(origin: UInt64, keyState: KeyState, response: PutResponse)] = []
 
@@ -87,7 +87,7 @@ package final class Putter {
     /// one: a call that has been accepted is never refused for good.
     private func serveKnownID(_ retries: PutRetries, _ planner: PutPlanner) throws(PutRefusal) {
         let isOfNewRun: Bool = planner.rules.outranksID(isOfEarlierRun: retries.isOfEarlierRun)
-        var earlier: Acknowledgement? = isOfNewRun ? nil : try retries.earlierAck()
+        var earlier: Acknowledgment? = isOfNewRun ? nil : try retries.earlierAck()
         do throws(PutRefusal) {
             guard earlier != nil else { return try carryOut(planner.plan(), of: planner) }
             if !retries.isOfEarlierRun, let plan = try planner.planNewcomers() {
@@ -141,7 +141,7 @@ package final class Putter {
         let instance: UInt32 = try admit(&plan, input, known)
         guard let keyState = known ?? events.keys.makeKeyState(key, app: input.event.app, by: input.event.producer)
         else { return context.outbox.refuseAtKeyLimit(origin) }
-        var stored: Acknowledgement? = newestEvent(of: keyState)
+        var stored: Acknowledgment? = newestEvent(of: keyState)
         if let event = plan.event {
             if event.replaces, let fault = publisher.endInstance(replacedBy: event, keyState, next: instance) {
                 throw fault
@@ -201,16 +201,16 @@ package final class Putter {
         return instance
     }
 
-    private func newestEvent(of keyState: KeyState) -> Acknowledgement? {
+    private func newestEvent(of keyState: KeyState) -> Acknowledgment? {
         keyState.newest.map {
-            Acknowledgement(
+            Acknowledgment(
                 eventID: $0.record.eventID, version: $0.record.version, instance: keyState.instance,
                 replicaCount: context.shards[keyState.shard].replicaCount, isRepeated: false, outcome: .accepted)
         }
     }
 
     private func response(
-        to input: PutInput, _ event: Acknowledgement, _ result: PutReport.Result, _ keyState: KeyState
+        to input: PutInput, _ event: Acknowledgment, _ result: PutReport.Result, _ keyState: KeyState
     ) -> PutResponse {
         var response = PutResponse(event: event, result: result)
         let (count, hasPendingStarts): (Int, Bool) = cards.census(of: keyState)

@@ -1,7 +1,7 @@
 import Codes
 import Testing
 
-@Suite struct CatalogueTests {
+@Suite struct CatalogTests {
     @Test func identifiersAndSlugsAreUnique() {
         #expect(Set(Code.all.map(\.id)).count == Code.all.count)
         #expect(Set(Code.all.map(\.slug)).count == Code.all.count)

@@ -1,5 +1,5 @@
 /// The rows of an instance's cards that are still to be deleted.
-package struct CardRemains {
+package struct CardDeletion {
     /// The activity's `Key.nameBytes`.
     let rowKey: [UInt8]
     package let shard: UInt16

@@ -6,7 +6,7 @@ import LiveActivity
 import Wire
 
 /// Starts channel operations at APNs and handles their responses.
-extension ChannelCatalogue {
+extension ChannelCatalog {
     /// The longest pause before an operation is tried again, unless creates keep getting lost, in milliseconds.
     private static let busyMillisecondsMax: Int64 = 5_000
     /// How many creates in a row may lose their response before the pause grows beyond `busyMillisecondsMax`. A late
@@ -194,7 +194,7 @@ extension ChannelCatalogue {
         if former.state == .replacing {
             entry.replacements &+= 1
             entry.vainReplacements += 1
-            entry.lookedAt = now
+            entry.polledAt = now
             entry.revision &+= 1
         }
         entries[key] = entry

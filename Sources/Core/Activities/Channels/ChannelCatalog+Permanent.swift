@@ -3,7 +3,7 @@ import LiveActivity
 import Wire
 
 /// Makes channels permanent. Owners then spare them the automatic end, and no setting deletes them.
-extension ChannelCatalogue {
+extension ChannelCatalog {
     func createPermanent(origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy?, _ producer: ChannelProducer) {
         guard let entry = entries[key], entry.state != .failed else {
             return begin(origin: origin, app: app, key: key, policy: policy ?? .mostRecent, producer, marks: .permanent)

@@ -1,18 +1,18 @@
 internal import CLinux
 
-/// Whether a stream may be coloured.
-public enum ColourPolicy {
-    /// Whether to use colour: only on a terminal, and not if NO_COLOR is non-empty (no-color.org), TERM is `dumb`, or
-    /// `noColour` is set.
-    public static func isOn(terminal: Bool, environment: [String: String], noColour: Bool) -> Bool {
-        terminal && !noColour && environment["NO_COLOR", default: ""].isEmpty && environment["TERM"] != "dumb"
+/// Whether a stream may be colored.
+public enum ColorPolicy {
+    /// Whether to use color: only on a terminal, and not if NO_COLOR is non-empty (no-color.org), TERM is `dumb`, or
+    /// `noColor` is set.
+    public static func isOn(terminal: Bool, environment: [String: String], noColor: Bool) -> Bool {
+        terminal && !noColor && environment["NO_COLOR", default: ""].isEmpty && environment["TERM"] != "dumb"
     }
 
     /// Whether the descriptor is a terminal.
     public static func isTerminal(_ descriptor: Int32) -> Bool { isatty(descriptor) == 1 }
 }
 
-/// How a piece of text stands out. Colour never carries the only meaning.
+/// How a piece of text stands out. Color never carries the only meaning.
 public enum Style: String, Sendable, CaseIterable {
     /// Heavier text.
     case bold = "1"
@@ -24,9 +24,9 @@ public enum Style: String, Sendable, CaseIterable {
     case yellow = "33"
 }
 
-/// Colours text if colour is on.
+/// Colors text if color is on.
 public struct Painter: Sendable, Hashable {
-    /// Whether text is coloured.
+    /// Whether text is colored.
     public let isOn: Bool
 
     /// Makes a painter.

@@ -4,9 +4,9 @@ import Codes
 import LiveActivity
 import Wire
 
-/// Handles differences between APNs and the catalogue: channels that APNs has lost, and channels that belong to no
+/// Handles differences between APNs and the catalog: channels that APNs has lost, and channels that belong to no
 /// name.
-extension ChannelCatalogue {
+extension ChannelCatalog {
     /// How long after a channel's last check its `suspicions` and `vainReplacements` are reset, in milliseconds.
     private static let trustMilliseconds: Int64 = 600_000
 
@@ -24,7 +24,7 @@ extension ChannelCatalogue {
     /// off the channel's subscribers, so the management host is asked before it is replaced.
     func suspect(_ key: Key, now: BootTime) {
         guard var entry = entries[key], entry.state == .live, lines[entry.app]?.suspected[key] == nil else { return }
-        if entry.lookedAt < now - Self.trustMilliseconds {
+        if entry.polledAt < now - Self.trustMilliseconds {
             entry.suspicions = 0
             entry.vainReplacements = 0
         }
@@ -53,7 +53,7 @@ extension ChannelCatalogue {
         lines[entry.app]?.suspected[key] = nil
         guard entry.state == .live else { return }
         entry.suspicions += 1
-        entry.lookedAt = now
+        entry.polledAt = now
         switch response {
         case .policy:
             entry.missedAt = nil
@@ -98,7 +98,7 @@ extension ChannelCatalogue {
 
     // MARK: Comparing
 
-    /// Queues an operator's request to compare APNs' channels with the catalogue. No channel is changed.
+    /// Queues an operator's request to compare APNs' channels with the catalog. No channel is changed.
     func compare(origin: UInt64, app: UInt16, isNext: Bool) {
         if isNext, let comparison = lines[app]?.comparison {
             return effects.append(.response(origin: origin, .compared(comparison)))

@@ -7,7 +7,7 @@ import Wire
 @testable import CarillonGateway
 
 /// Requests that are read after their sender has gone.
-@Suite struct LeftoverTests {
+@Suite struct LateMessageTests {
     private let node = LoneNode()
     private let scores = Principal(user: "scores", credential: "scores#key", role: .producer)
     private let hello: ProducerMessage = .hello(Hello(sequence: 1, client: "test"))

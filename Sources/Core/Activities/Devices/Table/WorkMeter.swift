@@ -1,6 +1,6 @@
 /// Measures the work that has gone into the topics of devices, so that a turn's share of devices takes about the same
 /// time whether they follow three topics or a thousand.
-package struct Effort {
+package struct WorkMeter {
     /// This many topics cost about as much as one ordinary device.
     package static let topicsPerDevice: Int = 8
 

@@ -11,7 +11,7 @@ import Wire
 /// - Batch numbers never decrease along a queue, so a commit releases a prefix of it, in the order of `hold`.
 /// - `waiting` has exactly the shards whose queue is not empty, and `Queue.position` is each one's index in it.
 /// - `count` is the total length of all queues, and `stuckCount` that of the stuck shards' queues.
-struct Gate: Sendable {
+struct CommitQueue: Sendable {
     /// For an effect that depends on two shards: the commit that it waits for after that of its first shard.
     struct Second: Sendable {
         var shard: UInt16
@@ -37,14 +37,14 @@ struct Gate: Sendable {
         /// How many consecutive calls of `watch`, a second apart, have found effects waiting with no commit in between.
         var looks = 0
 
-        var isStuck: Bool { looks == Gate.looksMax }
+        var isStuck: Bool { looks == CommitQueue.looksMax }
     }
 
     /// After this many checks without a commit, a shard counts as stuck. That takes five to six seconds, by which time
     /// the gateway has timed out its first request. Checks are counted instead of time, so that a pause of the process
     /// counts as one second at most.
     private static let looksMax = 6
-    private static let lookMilliseconds: Int64 = 1_000
+    private static let pollMilliseconds: Int64 = 1_000
 
     private var items: [Item] = []
     private var unused: Int32 = -1
@@ -56,7 +56,7 @@ struct Gate: Sendable {
     /// How many of the held effects wait for stuck shards (see `isStuck`).
     private(set) var stuckCount = 0
     /// When `watch` next checks for stuck shards.
-    private var lookAt = BootTime.distantPast
+    private var pollAt = BootTime.distantPast
 
     /// How many effects wait for a commit of the shard.
     func count(of shard: UInt16) -> Int { queues[Int(shard)].count }
@@ -72,8 +72,8 @@ struct Gate: Sendable {
 
     /// Checks for stuck shards about once a second. It needs no timer, because a node's other parts cause enough turns.
     mutating func watch(now: BootTime) {
-        guard now >= lookAt else { return }
-        lookAt = now + Self.lookMilliseconds
+        guard now >= pollAt else { return }
+        pollAt = now + Self.pollMilliseconds
         for shard in waiting where !isStuck(shard) {
             queues[Int(shard)].looks += 1
             if isStuck(shard) { stuckCount += count(of: shard) }

@@ -5,9 +5,9 @@ import LiveActivity
 import Wire
 
 /// Tracks the former channels of names. A wrong environment or a brief fault at APNs can make a channel look lost. It
-/// is then replaced, but devices keep following the former one, so the catalogue keeps checking for it. If it
+/// is then replaced, but devices keep following the former one, so the catalog keeps checking for it. If it
 /// reappears, it replaces a current channel that is missing; if both exist, events go to both.
-extension ChannelCatalogue {
+extension ChannelCatalog {
     /// The schedule for checking whether a name's former channels exist.
     struct Search: Hashable {
         var dueAt: BootTime

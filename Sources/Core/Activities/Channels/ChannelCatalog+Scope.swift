@@ -9,7 +9,7 @@ import Wire
 /// When the configured `ChannelScope` (environment and bundle ID) differs from the stored one, IDs are withheld until
 /// APNs has listed the app's channels. No name changes before that, so a mistyped setting that APNs rejects costs no
 /// channel.
-extension ChannelCatalogue {
+extension ChannelCatalog {
     /// A pending comparison of an app's channels with those that APNs has for its configured environment and bundle ID.
     struct ScopeCheck {
         /// Whether the app's environment or bundle ID differs from the stored one, in which case its channel IDs are

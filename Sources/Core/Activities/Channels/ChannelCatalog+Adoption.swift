@@ -6,7 +6,7 @@ import Wire
 
 /// Gives a name in Carillon to a channel that already exists at APNs. APNs is only asked to confirm the channel, and
 /// none is created.
-extension ChannelCatalogue {
+extension ChannelCatalog {
     struct AdoptionRequest: Hashable {
         var origin: UInt64
         var key: Key

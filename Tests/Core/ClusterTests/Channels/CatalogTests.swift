@@ -10,58 +10,58 @@ import Wire
 @testable import CarillonChannels
 @testable import CarillonCluster
 
-/// The catalogue by itself: a coordinator begins with the rows of the one before and ends with nothing.
-@Suite struct CatalogueTests {
+/// The catalog by itself: a coordinator begins with the rows of the one before and ends with nothing.
+@Suite struct CatalogTests {
     private let key = CoreDriver.channel()
     private let settings = OwnerSettings(apps: ["shop"])
 
-    private func handle(_ catalogue: ChannelCatalogue, _ input: ChannelInput) -> [ChannelCatalogue.Effect] {
-        var out: [ChannelCatalogue.Effect] = []
-        catalogue.handle(input, now: 1_000)
-        out += catalogue.takeEffects()
+    private func handle(_ catalog: ChannelCatalog, _ input: ChannelInput) -> [ChannelCatalog.Effect] {
+        var out: [ChannelCatalog.Effect] = []
+        catalog.handle(input, now: 1_000)
+        out += catalog.takeEffects()
         return out
     }
 
-    private func refusals(_ effects: [ChannelCatalogue.Effect]) -> [(origin: UInt64, retry: Int64?)] {
+    private func refusals(_ effects: [ChannelCatalog.Effect]) -> [(origin: UInt64, retry: Int64?)] {
         effects.compactMap {
             if case .response(let origin, .refused(_, let retry)) = $0 { (origin, retry) } else { nil }
         }
     }
 
     @Test func whoWaitsIsToldWhenLeadershipEnds() {
-        let catalogue = ChannelCatalogue(settings: settings)
-        _ = handle(catalogue, .create(origin: 1, app: 0, key: key, policy: .none))
-        _ = handle(catalogue, .create(origin: 2, app: 0, key: key, policy: .none))
-        var out: [ChannelCatalogue.Effect] = []
-        catalogue.reset()
-        out += catalogue.takeEffects()
+        let catalog = ChannelCatalog(settings: settings)
+        _ = handle(catalog, .create(origin: 1, app: 0, key: key, policy: .none))
+        _ = handle(catalog, .create(origin: 2, app: 0, key: key, policy: .none))
+        var out: [ChannelCatalog.Effect] = []
+        catalog.reset()
+        out += catalog.takeEffects()
         #expect(refusals(out).map(\.origin) == [1, 2] && refusals(out).allSatisfy { $0.retry != nil })
-        #expect(catalogue.entries.isEmpty && catalogue.nextDeadline == nil)
+        #expect(catalog.entries.isEmpty && catalog.nextDeadline == nil)
         // APNs' answer to the old leader's request finds nothing.
-        #expect(handle(catalogue, .answered(intent: 1, response: .created(channelID: [1]))).isEmpty)
+        #expect(handle(catalog, .answered(intent: 1, response: .created(channelID: [1]))).isEmpty)
         out = []
-        catalogue.reset()
-        out += catalogue.takeEffects()
+        catalog.reset()
+        out += catalog.takeEffects()
         #expect(out.isEmpty)
     }
 
     @Test func nextLeaderTakesUpWhatWasIntended() {
-        let catalogue = ChannelCatalogue(settings: settings)
-        let first = handle(catalogue, .create(origin: 1, app: 0, key: key, policy: .none))
+        let catalog = ChannelCatalog(settings: settings)
+        let first = handle(catalog, .create(origin: 1, app: 0, key: key, policy: .none))
         let rows = first.compactMap { effect -> [UInt8]? in
             if case .write(_, let value) = effect { value } else { nil }
         }
-        var out: [ChannelCatalogue.Effect] = []
-        catalogue.reset()
-        out += catalogue.takeEffects()
-        for row in rows { catalogue.restore(key, ChannelEntry(row: row, app: 0)!) }
+        var out: [ChannelCatalog.Effect] = []
+        catalog.reset()
+        out += catalog.takeEffects()
+        for row in rows { catalog.restore(key, ChannelEntry(row: row, app: 0)!) }
         out = []
-        #expect(catalogue.finishRestore() == 1)
-        out += catalogue.takeEffects()
+        #expect(catalog.finishRestore() == 1)
+        out += catalog.takeEffects()
         #expect(out == [.notice(.channelMayBeLeft(app: 0))])
         out = []
-        catalogue.advance(now: 2_000)
-        out += catalogue.takeEffects()
+        catalog.advance(now: 2_000)
+        out += catalog.takeEffects()
         // Under a number that was not used before.
         #expect(out == [.manage(intent: 2, app: 0, .create(.none))])
     }
@@ -75,10 +75,10 @@ import Wire
         entry.channelID = [65]
         /// Every input meets a new coordinator, which knows only the row.
         func state(after input: ChannelInput, at time: Int64) throws -> ChannelState {
-            let catalogue = ChannelCatalogue(settings: settings)
-            catalogue.restore(key, entry)
-            catalogue.wallMilliseconds = WallTime(milliseconds: time)
-            for case .write(_, let row?) in handle(catalogue, input) {
+            let catalog = ChannelCatalog(settings: settings)
+            catalog.restore(key, entry)
+            catalog.wallMilliseconds = WallTime(milliseconds: time)
+            for case .write(_, let row?) in handle(catalog, input) {
                 entry = try #require(ChannelEntry(row: row, app: 0))
             }
             return entry.state
@@ -98,11 +98,11 @@ import Wire
         mutating func feed(_ input: ChannelInput, hour: Int64, keptHours: Int64?) {
             var settings = OwnerSettings(apps: ["shop"])
             settings.endedChannelMilliseconds[0] = keptHours.map { $0 * 3_600_000 }
-            let catalogue = ChannelCatalogue(settings: settings)
-            catalogue.restore(CoreDriver.channel(), entry)
-            catalogue.wallMilliseconds = WallTime(milliseconds: hour * 3_600_000)
-            catalogue.handle(input, now: 1_000)
-            for case .write(_, let row?) in catalogue.takeEffects() {
+            let catalog = ChannelCatalog(settings: settings)
+            catalog.restore(CoreDriver.channel(), entry)
+            catalog.wallMilliseconds = WallTime(milliseconds: hour * 3_600_000)
+            catalog.handle(input, now: 1_000)
+            for case .write(_, let row?) in catalog.takeEffects() {
                 entry = ChannelEntry(row: row, app: 0)!
                 writes += 1
             }
@@ -131,12 +131,12 @@ import Wire
     @Test func aChannelMadeUnderTheSettingIsNotKeptTwiceAsLong() {
         var settings = settings
         settings.endedChannelMilliseconds = [0: 5_000]
-        let catalogue = ChannelCatalogue(settings: settings)
-        _ = handle(catalogue, .create(origin: 1, app: 0, key: key, policy: .none))
-        _ = handle(catalogue, .answered(intent: 1, response: .created(channelID: [65])))
-        catalogue.wallMilliseconds = 5_000
-        _ = handle(catalogue, .over(key))
-        #expect(catalogue.entries[key]?.state == .deleting)
+        let catalog = ChannelCatalog(settings: settings)
+        _ = handle(catalog, .create(origin: 1, app: 0, key: key, policy: .none))
+        _ = handle(catalog, .answered(intent: 1, response: .created(channelID: [65])))
+        catalog.wallMilliseconds = 5_000
+        _ = handle(catalog, .over(key))
+        #expect(catalog.entries[key]?.state == .deleting)
     }
 
     @Test func nothingWaitsForRowsThatWereCutFromTheLog() {
@@ -161,7 +161,7 @@ import Wire
         settings.exclusiveApps = [0]
         var controller = ChannelController(settings: settings)
         controller.lead([name: entry.row, FormerChannels.key(beside: name): former.row ?? []], appIndex: ["shop": 0])
-        func feed(_ input: ChannelInput) -> [ChannelCatalogue.Effect] {
+        func feed(_ input: ChannelInput) -> [ChannelCatalog.Effect] {
             _ = controller.handle(input, now: Moment(wallMilliseconds: 1_000, bootMilliseconds: 1_000))
             return controller.takeWanted()
         }
@@ -179,30 +179,30 @@ import Wire
     }
 
     @Test func aLostChannelIsDeletedWithAFullListOfFormerOnes() {
-        let catalogue = ChannelCatalogue(settings: settings)
+        let catalog = ChannelCatalog(settings: settings)
         var entry = ChannelEntry(app: 0, policy: .none, state: .replacing)
         entry.channelID = [4]
         var former = FormerChannels()
         for id: UInt8 in 1...3 { former.add([id], isServed: false) }
-        catalogue.restore(key, entry)
-        catalogue.restore(key, former)
-        catalogue.lines[0]?.refused[key] = 60_000
-        var out = handle(catalogue, .delete(origin: 1, app: 0, key: key))
+        catalog.restore(key, entry)
+        catalog.restore(key, former)
+        catalog.lines[0]?.refused[key] = 60_000
+        var out = handle(catalog, .delete(origin: 1, app: 0, key: key))
         for (intent, id): (UInt64, UInt8) in [(1, 4), (2, 1), (3, 2), (4, 3)] {
             #expect(out.contains(.manage(intent: intent, app: 0, .delete(channelID: [id]))))
-            out = handle(catalogue, .answered(intent: intent, response: .refused(reason: "FeatureNotEnabled")))
+            out = handle(catalog, .answered(intent: intent, response: .refused(reason: "FeatureNotEnabled")))
         }
         #expect(out.contains(.response(origin: 1, .channelDeleted(wasKnown: true))))
     }
 
     @Test func onlyTheChannelsAskedForAreDescribed() {
-        let catalogue = ChannelCatalogue(settings: settings)
+        let catalog = ChannelCatalog(settings: settings)
         for name in ["d", "b", "aa", "e", "c"] {
-            catalogue.restore(CoreDriver.channel(name), ChannelEntry(app: 0, policy: .none, state: .live))
+            catalog.restore(CoreDriver.channel(name), ChannelEntry(app: 0, policy: .none, state: .live))
         }
-        catalogue.forget(CoreDriver.channel("c"))
+        catalog.forget(CoreDriver.channel("c"))
         func names(_ input: ChannelInput) -> [String]? {
-            guard case .response(_, .channels(let found))? = handle(catalogue, input).last else { return nil }
+            guard case .response(_, .channels(let found))? = handle(catalog, input).last else { return nil }
             return found.map(\.name)
         }
         for (after, page) in [("", ["aa", "b"]), ("b", ["d", "e"]), ("c", ["d", "e"]), ("d", ["e"]), ("e", [])] {
@@ -213,13 +213,13 @@ import Wire
     }
 
     @Test func inputThatMakesNoSenseIsRefused() {
-        let catalogue = ChannelCatalogue(settings: settings)
+        let catalog = ChannelCatalog(settings: settings)
         let activity = CoreDriver.activity()
-        #expect(refusals(handle(catalogue, .create(origin: 1, app: 0, key: activity, policy: .none))).count == 1)
-        #expect(refusals(handle(catalogue, .create(origin: 1, app: 9, key: key, policy: .none))).count == 1)
-        #expect(handle(catalogue, .lost(key)).isEmpty)
+        #expect(refusals(handle(catalog, .create(origin: 1, app: 0, key: activity, policy: .none))).count == 1)
+        #expect(refusals(handle(catalog, .create(origin: 1, app: 9, key: key, policy: .none))).count == 1)
+        #expect(handle(catalog, .lost(key)).isEmpty)
         #expect(
-            handle(catalogue, .delete(origin: 1, app: 0, key: key))
+            handle(catalog, .delete(origin: 1, app: 0, key: key))
                 == [.response(origin: 1, .channelDeleted(wasKnown: false))])
     }
 }

@@ -11,7 +11,7 @@ import Wire
 ///
 /// The token has left its activity, but its row stays until APNs has responded. After a failover the next owner
 /// therefore finds both the token and the sign-out, and sends the end.
-package final class SignOutEnds {
+package final class CardRemovals {
     private final class End {
         let token: TokenEntry
         let adoption: UInt64

@@ -4,7 +4,7 @@ import Codes
 package import Wire
 
 /// A message that is read after its connection has closed, as when a script sends one request and exits.
-package struct Leftover: Sendable {
+package struct LateMessage: Sendable {
     let sender: Principal
     /// The earliest time at which it can have reached this node.
     let since: BootTime
@@ -23,7 +23,7 @@ extension Gateway {
     /// Handles a message like any other, with its sender's rights and limits, unless a newer request of that sender may
     /// have overtaken it. The listener must call `ended` afterwards, because this may open a session.
     package mutating func receive(
-        _ message: Result<ProducerMessage, WireFault>, from connection: Connection, as leftover: Leftover,
+        _ message: Result<ProducerMessage, WireFault>, from connection: Connection, as leftover: LateMessage,
         _ core: NodeCore, now: Moment
     ) {
         guard let reason = reasonToRefuse(leftover, now: now) else {
@@ -55,7 +55,7 @@ extension Gateway {
 
     /// A sender that was cut off or has timed out goes on over a new connection, even to this same node. So this also
     /// holds in a cluster of one.
-    private func reasonToRefuse(_ leftover: Leftover, now: Moment) -> String? {
+    private func reasonToRefuse(_ leftover: LateMessage, now: Moment) -> String? {
         if leftover.wasCut { return "\(settings.node) had closed the connection, at a limit or for a revoked key" }
         // During a pause, messages wait in the kernel, where `since` does not see them.
         let isLate: Bool =

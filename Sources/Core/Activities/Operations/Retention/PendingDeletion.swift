@@ -4,7 +4,7 @@ import CarillonDelivery
 import CarillonKeys
 
 /// Rows of a forgotten key, or of an earlier instance of a key, that are still to be deleted.
-package struct Remains {
+package struct PendingDeletion {
     /// Which update tokens are deleted.
     enum Tokens {
         case none
@@ -17,7 +17,7 @@ package struct Remains {
     var keyState: KeyState?
     var tokens = Tokens.none
     var quarantined: [Destination] = []
-    var cards: CardRemains?
+    var cards: CardDeletion?
     /// The reply to send once all rows are deleted.
     var response: (origin: UInt64, reply: Reply)?
 
@@ -42,8 +42,8 @@ package struct Remains {
     }
 }
 
-extension Remains {
+extension PendingDeletion {
     init(of keyState: KeyState) { self.init(shard: keyState.shard, keyState: keyState) }
 
-    package init(_ cards: CardRemains) { self.init(shard: cards.shard, cards: cards) }
+    package init(_ cards: CardDeletion) { self.init(shard: cards.shard, cards: cards) }
 }

@@ -1,5 +1,5 @@
 /// Whether this node has a certificate for a caller's CURVE key, which decides the caller's role.
-package enum Standing: Sendable {
+package enum CertificateStatus: Sendable {
     /// The node runs without certificates.
     case unchecked
     /// The CURVE key has a certificate. The role is nil if that is a node's certificate.

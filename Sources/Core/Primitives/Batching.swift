@@ -4,7 +4,7 @@
 /// times its own work. A batch shares those costs, on every node. But batching only slows down a producer that waits
 /// for its responses before it sends more. Such a producer's rate falls when it is made to wait, while an independent
 /// stream's does not. Batching is therefore tried, and kept only while the rate holds.
-package struct Gathering: Sendable {
+package struct Batching: Sendable {
     private enum Phase {
         /// Messages are read as they arrive, and their rate is measured.
         case measuring

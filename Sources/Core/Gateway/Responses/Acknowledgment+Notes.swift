@@ -3,7 +3,7 @@ import LiveActivity
 import Wire
 
 /// The notes of an ack that only the key's owner can give.
-extension Acknowledgement {
+extension Acknowledgment {
     var notes: [WireFinding] {
         var notes: [WireFinding] = followsIdleEnd ? [Self.reopenedAfterIdleEnd] : []
         if let loweredPriority { notes.append(Self.priorityLowered(loweredPriority)) }
