@@ -1,7 +1,8 @@
 internal import Wire
 
 /// Which minor version of the mesh protocol each node of a world speaks. With the feature `older-nodes`, and in a
-/// quarter of the seeds without features, all start on that of the previous release. A node is upgraded when it restarts.
+/// quarter of the seeds without features, all start on that of the previous release. A node is upgraded when it
+/// restarts.
 struct MeshVersions {
     /// The versions from which a rolling upgrade is supported.
     static let earlier: [UInt8] = [MeshHeader.previousMinor]

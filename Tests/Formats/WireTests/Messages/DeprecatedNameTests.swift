@@ -7,7 +7,8 @@ import Wire
     @available(*, deprecated)
     @Test func channelDescriptions() {
         let channel = ChannelDescription(
-            channel: "match/7", state: .active, channelID: "", storage: .mostRecent, instance: 3, createdAtMilliseconds: 9)
+            channel: "match/7", state: .active, channelID: "", storage: .mostRecent, instance: 3,
+            createdAtMilliseconds: 9)
         #expect(channel.instance == 3 && channel.createdAtMilliseconds == 9)
     }
 }

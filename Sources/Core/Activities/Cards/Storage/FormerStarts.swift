@@ -110,8 +110,8 @@ final class FormerStarts {
         drop(keyState)
     }
 
-    /// Removes and returns the starts that `keeps` chooses, so that their rows outlast the activity. Call it just before
-    /// that is forgotten.
+    /// Removes and returns the starts that `keeps` chooses, so that their rows outlast the activity. Call it just
+    /// before that is forgotten.
     func detach(from keyState: KeyState, where keeps: (FormerStart) -> Bool) -> [FormerStart] {
         guard let table = tables[keyState] else { return [] }
         let kept: [FormerStart] = table.starts.all.map(\.value).filter(keeps)
