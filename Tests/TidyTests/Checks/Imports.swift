@@ -43,7 +43,7 @@ struct ImportTable: Sendable {
         guard parts.count > 2 else { return (nil, []) }
         let rest = text.dropFirst(parts[0].count + parts[1].count + 2)
         let gap = rest.prefix { $0 != "[" }
-        guard !gap.contains(")"), gap.count < 40, let end = rest.firstIndex(of: "]") else {
+        guard !gap.contains(")"), gap.count < 40, let end = rest[gap.endIndex...].firstIndex(of: "]") else {
             return (String(parts[1]), [])
         }
         let list = rest[rest.index(rest.startIndex, offsetBy: gap.count)..<end]
