@@ -36,7 +36,7 @@ final class ClusterLog {
     private(set) var gaveWayAt: BootTime?
     /// The Raft log indexes at which the log found on disk at startup first needs each feature level above the oldest.
     /// With these, `featureLevel` is right even before those entries are applied again.
-    private var storedUpgrades: [UInt64] = []
+    private var storedUpgrades: [(index: UInt64, term: UInt64, level: FeatureLevel)] = []
     /// The names of the voters in the log found on disk, apart from the founders. Its entries are applied again only
     /// once there is a coordinator, and the operator needs to know which nodes to start before that.
     private(set) var storedVoterNames: [NodeID: String] = [:]
@@ -55,8 +55,10 @@ final class ClusterLog {
     /// applied again, unless a leader removes it.
     var featureLevel: FeatureLevel {
         guard state.featureLevel < .newest else { return state.featureLevel }
-        let entries: [LogEntry] = storedUpgrades.compactMap { consensus?.log.entry(at: $0) }
-        return entries.map(ClusterCommand.level).reduce(state.featureLevel, max)
+        // Every turn asks, and such an entry can hold a whole placement, so it is not decoded again.
+        let kept: [FeatureLevel] = storedUpgrades.filter { consensus?.log.entry(at: $0.index)?.term == $0.term }
+            .map(\.level)
+        return kept.reduce(state.featureLevel, max)
     }
 
     /// Whether the cluster has yet to reach `FeatureLevel.floor`, as far as this node knows. This is the one gate for
@@ -98,7 +100,7 @@ final class ClusterLog {
         phase = .member(Joined(bootstrapConfig: bootstrapConfig, consensus: consensus))
         let stored = consensus.log.slice(from: consensus.log.baseIndex + 1, countMax: .max, bytesMax: .max)
         storedUpgrades = FeatureLevel.allCases.dropFirst().compactMap { level in
-            stored.first { ClusterCommand.level(of: $0) == level }?.index
+            stored.first { ClusterCommand.level(of: $0) == level }.map { ($0.index, $0.term, level) }
         }
         let later: Set<NodeID> = Set(consensus.voters.voters).subtracting(bootstrapConfig.voters.map(\.id))
         for entry in stored where entry.kind == .command && storedVoterNames.count < later.count {
