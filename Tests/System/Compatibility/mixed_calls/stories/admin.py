@@ -8,6 +8,8 @@ from ..phones import BUNDLE_ID
 from ..play import Play
 from .story import HOUR, Story, alert, card_of_app, describe, is_final, payload
 
+APP_PAUSED: str = "CRL-T210"
+
 
 def reports(play: Play) -> None:
     """Most describe the whole node, so only the parts about this play are compared."""
@@ -67,6 +69,11 @@ def pause(play: Play) -> None:
     try:
         # Only the owner's own report says that the pause has reached it.
         describe(play, until=lambda report: report["name"].get("is_app_paused"))
+        # The warning `pushes-paused` comes from the entry node, which may apply the log later.
+        play.wait(
+            lambda: APP_PAUSED in str(play.nodes.report(play.entry, "node-status status")["cluster"]["troubles"]),
+            lambda: f"{play.entry} does not know of the pause",
+        )
         play.on_activity("put", state={"n": 1})
         play.on_app("activities", prefix=play.prefix, status="held", until=lambda page: page["activities"])
         play.expect(ann, state={"n": 0})
