@@ -53,10 +53,6 @@ extension Code {
     public static let evenVoters = Code(
         "CRL-C112", "even-voters", "An even number of voters tolerates no more failures than one voter fewer.",
         "List an odd number of nodes in cluster.voters.", exit: .config)
-    /// A warning: the configuration uses a deprecated setting.
-    public static let deprecatedSetting = Code(
-        "CRL-C113", "deprecated-setting", "The setting is deprecated, but still works.",
-        "See Docs/UpgradingOlder.md.", exit: .config)
     /// A secret key or token was given in a setting or argument that is not meant for secrets.
     public static let secretMisplaced = Code(
         "CRL-C114", "secret-misplaced", "A setting or argument contains a key or token.",
@@ -66,6 +62,6 @@ extension Code {
     static let configurationCodes: [Code] = [
         configurationUnreadable, configurationSyntax, unknownSetting, wrongType, outOfRange, settingMissing, badValue,
         danglingName, conflictingSettings, configurationVersion, unknownVariable, insecure,
-        evenVoters, deprecatedSetting, secretMisplaced,
+        evenVoters, secretMisplaced,
     ]
 }

@@ -160,19 +160,6 @@ class Release010(Release09):
         self.assertEqual(list(cluster.directory.glob("data/*/node.old.sqlite")), [])
 
 
-class Release01(unittest.TestCase):
-    def test_deprecated_fields(self) -> None:
-        cluster = self.enterContext(Cluster(BINARY, RELEASES / "0.2", 3))
-        cluster.start()
-        status = cluster.call("GET /v1/status")
-        self.assertEqual((status["cluster"]["nodes_expected"], status["store"]["journal_rows"]), (3, 0))
-        self.assertEqual(status["cluster"]["healthy"], status["cluster"]["reasons"] == [])
-        channel = cluster.call(f"PUT {stored_data.CHANNEL}")
-        self.assertEqual((channel["instance"], channel["created_at_ms"]), (1, 0))
-        cluster.stop(["n2", "n3"], kill=True)
-        wait_for("a reason", lambda: cluster.call("GET /v1/status")["cluster"]["reasons"])
-
-
 class SwiftRules(unittest.TestCase):
     def test_only_source_compatible_changes_pass(self) -> None:
         for old, new, compatible in [

@@ -109,8 +109,8 @@ extension Schema {
     static let channel: Schema = .object(
         "Channel", ["state": .text],
         optional: [
-            "channel": .text, "channel_id": .text, "storage": .text, "reason": .text, "instance": .integer,
-            "created_at_ms": .integer, "permanent": .flag, "adopted": .flag,
+            "channel": .text, "channel_id": .text, "storage": .text, "reason": .text, "permanent": .flag,
+            "adopted": .flag,
         ])
     static let channelPage: Schema = .object(
         "ChannelPage", ["channels": .list(channel)],

@@ -34,9 +34,6 @@ public struct ChannelDescription: Hashable, Sendable {
     public var isPermanent: Bool = false
     /// Whether another system created the channel. Releases before 0.10 did not record that.
     public var isAdopted: Bool = false
-    /// The deprecated fields `instance` and `created_at_ms`. Nodes of 0.1 sent these two constants for every channel.
-    var legacyInstance: UInt32 = 1
-    var legacyCreatedAt: Int64 = 0
 
     /// Makes a description.
     public init(channel: String, state: State, channelID: String, storage: StoragePolicy, reason: String = "") {
@@ -56,8 +53,6 @@ public struct ChannelDescription: Hashable, Sendable {
             : try header.requireText("channel", limit: Key.nameBytesMax)
         channelID = try header.text("channel_id", limit: ProducerProtocol.channelIDBytesMax)
         storage = isUnknown ? .none : try header.requireWord("storage", StoragePolicy.self, spelling: \.word)
-        legacyInstance = UInt32(try header.integer("instance", in: 0...Int64(UInt32.max)) ?? 1)
-        legacyCreatedAt = try header.time("created_at_ms")
         reason = try header.text("reason")
         isPermanent = try header.flag("permanent")
         isAdopted = try header.flag("adopted")
@@ -67,11 +62,7 @@ public struct ChannelDescription: Hashable, Sendable {
         header.text("channel", channel)
         header.string("state", state.rawValue)
         header.text("channel_id", channelID)
-        if state != .unknown {
-            header.string("storage", storage.word)
-            header.integer("instance", Int64(legacyInstance))
-            header.integer("created_at_ms", legacyCreatedAt)
-        }
+        if state != .unknown { header.string("storage", storage.word) }
         header.text("reason", reason)
         header.flag("permanent", isPermanent)
         header.flag("adopted", isAdopted)

@@ -188,9 +188,7 @@ struct ClusterView {
         cluster.rebalance = rebalance
         cluster.isSingle = settings.isClusterOfOne
         cluster.lease = Metrics.lease.values(max(core.leaseUntil, now.boot) - now.boot)
-        cluster.reasons = conditions.filter(\.code.isUnhealthy).map(\.text)
-        cluster.isHealthy = cluster.reasons.isEmpty
-        cluster.nodesExpected = settings.nodes.count
+        cluster.isHealthy = !conditions.contains(where: \.code.isUnhealthy)
         return cluster
     }
 

@@ -106,8 +106,7 @@ enum ClusterReportSamples {
         "term":2, "state_index":3, "troubles":[{\(statusCondition)}], "name":"s4", "identity":"s5",
         "node":{\(statusIdentity)}, "coordinator":"s6", "voters":["s7"], "enrolled":["s8"], "founders":["s9"],
         "feature_level":"s13", "level_held_by":["s14"],
-        "rebalance":{\(statusRebalance)}, "is_single":true, "lease":{"remaining_ms":10}, "healthy":true,
-        "nodes_expected":11, "reasons":["s12"]
+        "rebalance":{\(statusRebalance)}, "is_single":true, "lease":{"remaining_ms":10}, "healthy":true
         """
     private static let statusCondition: String = """
         "code":"s2", "about":"s3", "text":"s4", "action":"s5", "unhealthy":true
@@ -158,7 +157,7 @@ enum ClusterReportSamples {
         "app":"s2", "type":"s3", "sent":4, "overdue":5
         """
     private static let statusStore: String = """
-        "journal_rows":2, "disk":"s3", "disk_since_ms":4
+        "disk":"s3", "disk_since_ms":4
         """
     private static let statusNamed: String = """
         "name":"s2"

@@ -17,15 +17,10 @@ extension StatusReport {
         package var featureLevel: String?
         /// The members that keep the feature level from rising.
         package var levelHolders: [String]?
-        /// Nil from a node of 0.2 or older.
         package var rebalance: Rebalance?
         package var isSingle: Bool = false
         package var lease = MetricValues<LeaseMetric>()
         package var isHealthy: Bool?
-        /// Deprecated in favor of `nodeCount`.
-        package var nodesExpected: Int?
-        /// Deprecated in favor of `conditions`.
-        package var reasons: [String] = []
 
         package init() {}
 
@@ -48,8 +43,6 @@ extension StatusReport {
             fields.field("is_single", &isSingle)
             fields.field("lease", &lease)
             fields.field("healthy", &isHealthy)
-            fields.field("nodes_expected", &nodesExpected)
-            fields.field("reasons", &reasons)
         }
     }
 

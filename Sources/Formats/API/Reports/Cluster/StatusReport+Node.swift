@@ -72,8 +72,6 @@ extension StatusReport {
 
     package struct Store: TypedReport {
         package var metrics = MetricValues<UnreadMetric>()
-        /// Deprecated and always 0: the store has no journal table.
-        package var journalRows: Int = 0
         package var disk: String?
         package var diskSinceMilliseconds: Int64?
 
@@ -81,7 +79,6 @@ extension StatusReport {
 
         package mutating func code(_ fields: inout ReportCoder) {
             metrics.code(&fields)
-            fields.field("journal_rows", &journalRows)
             fields.field("disk", &disk)
             fields.field("disk_since_ms", &diskSinceMilliseconds)
         }
