@@ -109,6 +109,16 @@ def read(cluster: Cluster, request: dict[str, Any]) -> Any:
     return {name: value for name, value in response.items() if name not in ("epoch", "version", "copies")}
 
 
+def without_constants(response: Any) -> Any:
+    """Up to 0.10, every channel was described with the same `instance` and `created_at_ms`."""
+    if isinstance(response, list):
+        return [without_constants(item) for item in response]
+    if not isinstance(response, dict):
+        return response
+    constants = {"instance", "created_at_ms"} if response.get("created_at_ms") == 0 else set()
+    return {name: without_constants(value) for name, value in response.items() if name not in constants}
+
+
 def restricted(found: Any, wanted: Any) -> Any:
     """`found` without the fields that `wanted` lacks, which a later release may add."""
     if isinstance(found, dict) and isinstance(wanted, dict):

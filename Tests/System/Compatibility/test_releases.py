@@ -46,7 +46,8 @@ class Release02(unittest.TestCase):
         for check in checks:
             with self.subTest(check["request"]["line"]):
                 found = stored_data.read(cluster, check["request"])
-                self.assertEqual(stored_data.restricted(found, check["response"]), check["response"])
+                wanted = stored_data.without_constants(check["response"])
+                self.assertEqual(stored_data.restricted(found, wanted), wanted)
 
     def resume(self, nodes: int) -> Cluster:
         """Starts from the recorded directories and expects the responses that the release itself gave from them."""

@@ -11,6 +11,8 @@ ARBITRARY = {"epoch", "activity_epoch", "copies", "token", "channel_id", "next",
 UNORDERED = {"tokens", "starts"}
 # The prose of errors and warnings, which any release may reword. Codes, rules, fields and paths are compared.
 PROSE = {"text", "detail", "title", "action"}
+# 0.10 describes every channel with these, and 0.11 does not.
+CHANNEL_CONSTANTS = {"instance", "created_at_ms"}
 # Stories give their future times and durations in multiples of this.
 TIME_STEP_S = 600
 YEAR_S = 366 * 86_400
@@ -21,8 +23,6 @@ class Transcript:
         self.steps: list[tuple[str, Any]] = []
         # What stands for the names that are particular to this play.
         self.aliases: dict[str, str] = {}
-        # Fields that the release after the old one has changed on purpose, for what this story does.
-        self.excused: set[str] = set()
         self._began_s: float = began_s
 
     def add(self, step: str, value: Any) -> None:
@@ -37,7 +37,9 @@ class Transcript:
 
     def _reduced(self, value: Any) -> Any:
         if isinstance(value, dict):
-            dropped = self.excused | (PROSE if value.keys() & {"code", "rule"} else set())
+            dropped = PROSE if value.keys() & {"code", "rule"} else set()
+            if value.get("created_at_ms") == 0:
+                dropped = dropped | CHANNEL_CONSTANTS
             return {name: self._reduced_field(name, member) for name, member in value.items() if name not in dropped}
         if isinstance(value, list):
             return [self._reduced(item) for item in value]
