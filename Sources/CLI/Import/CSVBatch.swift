@@ -8,17 +8,11 @@ struct CSVBatch {
     /// The file's line number for each of `lines`.
     private(set) var numbers: [Int] = []
 
-    /// The rows again, with Android in the `os_version` of those that name it, so that they replace APNs tokens.
-    init(namingAndroid rows: [CSVDeviceReader.Row]) {
-        for row in rows { append(row, namesAndroid: true) }
-    }
-
-    init() {}
-
     /// Leaves out a row that is refused or superseded.
-    mutating func append(_ row: CSVDeviceReader.Row, namesAndroid: Bool = false) {
+    mutating func append(_ row: CSVDeviceReader.Row) {
         guard var record = try? row.record.get(), !record.isSuperseded else { return }
-        if namesAndroid, record.namesAndroid {
+        // Only a row that names Android may replace a device's APNs tokens.
+        if record.namesAndroid {
             record.device.osVersion = "\(PhoneSystem.androidName) \(record.device.osVersion ?? "")"
         }
         lines.append(record.device.line)
@@ -34,7 +28,7 @@ struct CSVBatch {
         [CSVColumns.Field.startToken, .ordinaryToken, .fcmToken].contains { $0.rawValue == entry.fault.place }
     }
 
-    static func concernsFCMToken(_ entry: BulkResult.Failure) -> Bool {
+    private static func concernsFCMToken(_ entry: BulkResult.Failure) -> Bool {
         entry.fault.place == CSVColumns.Field.fcmToken.rawValue
     }
 }

@@ -106,15 +106,9 @@ package final class CSVImport {
         _ batch: CSVBatch, of rows: [CSVDeviceReader.Row], _ client: CarillonProducer, app: String
     ) async throws(Refusal) {
         guard sendsToAndroid || !batch.numbers.isEmpty else { return reportWithoutAsking(rows) }
-        var result: BulkResult = try await upload(batch, client, app: app)
+        let result: BulkResult = try await upload(batch, client, app: app)
         if !sendsToAndroid, CSVBatch.refusesAndroid(result) { return reader.skipAndroid(returned: rows.count) }
         sendsToAndroid = true
-        // Rows name Android only once a node has kept APNs tokens, because release 0.4 would drop such a version.
-        if result.ignored.contains(where: CSVBatch.concernsFCMToken) {
-            let created: Int = result.created
-            result = try await upload(CSVBatch(namingAndroid: rows), client, app: app)
-            result.created += created
-        }
         for row in rows { report(row) }
         add(result, of: batch)
     }
@@ -138,7 +132,7 @@ package final class CSVImport {
         var request = DeviceRequest(app: app, .update(batch.lines))
         request.keepsOwners = true
         do { return try await client.upload(request) } catch {
-            if total.accepted > 0, error.fault.code != .upgradeIncomplete {
+            if total.accepted > 0 {
                 say("Stopped at line \(first). It is safe to import the whole file again.")
             }
             throw error

@@ -60,7 +60,7 @@ extension Code {
     /// `--url` does not lead to a node's HTTP API.
     public static let urlUnusable = Code(
         "CRL-N211", "url-unusable", "The cluster cannot be reached at this URL.",
-        "Use the address of the HTTP API of version 0.3 or later. For a private certificate authority, pass --ca-file.",
+        "Use the address of the HTTP API. For a private certificate authority, pass --ca-file.",
         exit: .config)
 
     /// The codes of area N from 200 on: starting a node, and the commands that administer a cluster.

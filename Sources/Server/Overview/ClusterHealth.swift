@@ -389,7 +389,6 @@ public struct ClusterHealth: Sendable {
     /// deliberate. Two voters tolerate no loss either, and usually mean that a third was forgotten.
     private mutating func checkNextLoss(_ responses: [NodeResponse]) {
         guard isHealthy, responses.count > 2 else { return }
-        // Nodes of 0.1 do not report their replicas.
         guard let wanted = responses.compactMap({ $0.status?.replicas.metrics[.wanted] }).max() else { return }
         if wanted < 3 {
             let text = wanted == 1 ? "one replica, so a disk failure loses data" : "two replicas and needs both"

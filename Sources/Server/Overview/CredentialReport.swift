@@ -29,8 +29,7 @@ package struct CredentialReport: Sendable, Hashable {
     /// A kind with more entries is left out, because the status document's size is limited.
     private static let entriesMax: Int = 1_000
 
-    /// A kind is missing if the node has no listener for it. Releases before 0.8 report none, and those before 0.10
-    /// no provider keys.
+    /// A kind is missing if the node has no listener for it.
     package let entries: [Kind: [Entry]]
 
     package init(_ entries: [Kind: [Entry]]) { self.entries = entries.filter { $0.value.count <= Self.entriesMax } }

@@ -14,7 +14,7 @@ public struct TraceStep: Equatable, Sendable {
     /// What happened there, in a few words.
     public let text: String
 
-    /// The event's key as `APP/KIND/NAME`; empty if no node knows it. Nodes of release 0.2 do not report keys.
+    /// The event's key as `APP/KIND/NAME`; empty if no node knows it.
     public private(set) var key: String = ""
     /// The identifying headers of an APNs response, by header name.
     public var identifiers: [String: String] { headers.byHeader }

@@ -105,7 +105,7 @@ import Wire
     @Test func theUnrelatedTopicsOfAnOlderNodeAreLeftOut() {
         let found: Answer = why([
             "devices": [["user": "ann", "device": "new", "seen_at_ms": 1]],
-            "topics_in_use": [["activity": "line/u5", "topic": "line.u2", "likeness": 0]],
+            "topics_in_use": [["activity": "line/u5", "topic": "line.u2"]],
         ])
         #expect(found.text.contains("has no activity") && !found.text.contains("line"))
     }

@@ -21,7 +21,7 @@ import Wire
             own: "n1", nodes: (1...4).map { NodeResponse(name: "n\($0)", result: .success([:])) },
             responses: Dictionary(uniqueKeysWithValues: zip(questions, results)), earlier: [:], now: now)
         let html = String(decoding: page.response(data).body, as: UTF8.self)
-        for text in ["1,200, 1 h ago", "and 599 similar", "n3 runs an older release", "n4 is not responding"] {
+        for text in ["1,200, 1 h ago", "and 599 similar", "n3 refused the query", "n4 is not responding"] {
             #expect(html.contains(text))
         }
         #expect(!html.contains("<x>") && html.contains("&lt;x&gt;"))

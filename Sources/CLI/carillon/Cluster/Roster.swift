@@ -13,10 +13,10 @@ struct Roster: Sendable {
     let holders: Set<String>
     let zones: [String: String]
 
-    /// Returns nil for a node of 0.2 or older, which cannot relay all requests.
+    /// Returns nil if the document has no view of a cluster.
     init?(_ document: JSONValue) {
         let status = StatusReport(json: document)
-        guard let cluster = status.cluster, cluster.rebalance != nil, let own = status.node else { return nil }
+        guard let cluster = status.cluster, let own = status.node else { return nil }
         reachable = Set(status.members.filter(\.isAlive).map(\.name) + [own])
         retired = Set(RebalanceState([status]).spare).subtracting(reachable)
         names = reachable.union(cluster.enrolled + status.unheardVoters).subtracting(retired).sorted()

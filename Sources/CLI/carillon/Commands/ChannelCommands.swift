@@ -67,7 +67,7 @@ enum ChannelCommands {
         let channels = try request(.create, storage: storage, id: id ?? "", program, invocation)
         print(one: channels, program)
         if let id, channels.first?.channelID != id {
-            let detail = "the channel was replaced, or a node older than 0.3 ignored the ID; use `channel restore`"
+            let detail = "the channel was replaced; use `channel restore`"
             throw Fault(.channelFailed, detail, at: "--id")
         }
         return .success

@@ -33,7 +33,6 @@ package struct LogReport: TypedReport, Hashable {
         package var sentence: String {
             switch reason {
             case Code.noAnswer.slug: "\(name) is not responding, so its entries are missing."
-            case Code.upgradeIncomplete.slug: "\(name) runs an older release, which has no event log."
             default: "\(name) refused the query (\(reason)), so its entries are missing."
             }
         }
@@ -64,9 +63,8 @@ package struct LogReport: TypedReport, Hashable {
             case .success(let document): add(LogReport(json: document))
             case .failure(let fault):
                 var gap = Gap()
-                // The query is valid, so only a node that does not know it finds a bad field.
                 gap.name = node
-                gap.reason = (fault.code == .badField ? .upgradeIncomplete : fault.code).slug
+                gap.reason = fault.code.slug
                 missing.append(gap)
             }
         }

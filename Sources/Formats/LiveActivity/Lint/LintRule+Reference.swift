@@ -95,8 +95,7 @@ extension LintRule {
         | `{"enum?": …}` `{"struct?": …}` and so on | the optional form |
 
         If `ContentState` is not a struct, `contentState` is `{}` and `contentStateShape` holds its shape; likewise
-        `attributesShape`. Version 0.2 cannot read `Any`, `Float16` or `pairs`: upgrade all nodes before you deploy
-        a schema that uses them.
+        `attributesShape`.
 
         ## Generating a schema
 

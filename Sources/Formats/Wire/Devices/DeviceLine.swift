@@ -33,8 +33,7 @@ package struct DeviceLine: Hashable, Sendable {
     /// The fields that were skipped instead of failing the line: invalid traits (such as `language`) on a line that
     /// also has a token, and an `fcm_token` from an iOS device.
     package private(set) var ignored: [WireFault] = []
-    /// Whether the line has `muted`, `mute_topics`, `unmute_topics` or `end_topics`, even as an empty list. Nodes of
-    /// release 0.3 refuse those fields.
+    /// Whether the line has `muted`, `mute_topics`, `unmute_topics` or `end_topics`, even as an empty list.
     package private(set) var controlsCards: Bool = false
 
     /// Whether the line registers an FCM token.

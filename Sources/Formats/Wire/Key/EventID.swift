@@ -3,7 +3,7 @@
 public struct EventID: Hashable, Sendable, CustomStringConvertible {
     /// Longest identifier in bytes.
     public static let bytesMax = 255
-    /// The longest identifier that release 0.5 takes.
+    /// The longest ID that is derived for a timeline's entry without a hash. Stored IDs depend on it.
     package static let shortBytesMax: Int = 64
 
     /// The bytes as the producer sent them; compared as bytes, never by Unicode equivalence.

@@ -18,8 +18,7 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
     public var tokens: [TokenView]
     /// The state of the activity's start on each targeted device: at most 100.
     public var starts: [StartView]
-    /// How many devices have reached each step of being started. Nil if the latest instance has had no start, or if the
-    /// responding node runs release 0.2.
+    /// How many devices have reached each step of being started. Nil if the latest instance has had no start.
     public var funnel: FunnelView?
     /// How many starts are not due yet.
     public var scheduledCount: Int = 0

@@ -5,7 +5,7 @@ internal import CarillonOverview
 enum CredentialVerdict: Equatable {
     case confirmed
     case revoked
-    /// No live peer can tell, as in release 0.7. The credential works until one can, so that a disk can be replaced.
+    /// No live peer can tell. The credential works until one can, so that a disk can be replaced.
     case provisional
     /// The peers disagree, or those that could know are down.
     case open

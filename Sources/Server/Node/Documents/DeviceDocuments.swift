@@ -24,7 +24,6 @@ struct DeviceDocuments {
     func similarTopics(to devices: [DeviceRow]) -> [TopicReport] {
         topics.resembling(devices, atMost: 5).map { topic in
             var report = TopicReport(topic, settings)
-            report.likeness = topic.name.count
             report.isMisspelled = true
             return report
         }

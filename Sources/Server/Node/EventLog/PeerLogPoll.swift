@@ -38,7 +38,7 @@ struct PeerLogPoll {
         }
     }
 
-    /// Reads a peer's response; nil if it is a refusal, as from a node of an older release.
+    /// Reads a peer's response; nil if it is a refusal.
     mutating func read(_ response: Forwarded, from peer: NodeID) -> PeerLogNews? {
         guard case .success(.nodeStatus(_, let bytes)) = GatewayMessage.decode(response.frames),
             let document = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20))

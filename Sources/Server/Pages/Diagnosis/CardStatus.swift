@@ -84,14 +84,13 @@ struct CardStatus {
     }
 
     /// The finding for a card that the owner's `reason` does not explain, judged from its token or its start. That is
-    /// the case if the app started the card, or if the owner runs an older release.
+    /// the case if the app started the card.
     private func undecided(isWhole: Bool) -> DiagnosisFinding {
         if device.isOff, key.event != "end" { return Self.off(key, on: device.platform) }
         if isLeftToApp, token == nil { return DiagnosisFinding.cardLeftToApp(of: key, on: device.platform) }
-        // A node of release 0.2, which sends no start counts, does not link a start to its update token.
         guard let token else {
             return DiagnosisFinding(
-                start: start ?? StartReport(), key: key, lacksToken: isWhole && key.details.startCounts != nil)
+                start: start ?? StartReport(), key: key, lacksToken: isWhole)
         }
         let found = DiagnosisFinding(token: token, key: key, app: key.app, now: now)
         return found.isCause

@@ -1,7 +1,7 @@
 internal import CarillonAPI
 internal import Wire
 
-/// Judges and words one device. Nodes before release 0.4 give only its name.
+/// Judges and words one device.
 struct DiagnosedDevice {
     let details: ProfileReport
     private(set) var platform: Platform

@@ -29,7 +29,7 @@ extension DiagnosisFinding {
         return DiagnosisFinding(fact: "The card of \(key.link) \(one.predicate).", advice: advice)
     }
 
-    /// A node of release 0.9 or older reports a lost channel, but not which cards follow it.
+    /// A lost channel of which the owner does not say which cards follow it.
     private static func uncountedLoss(of key: KeyListRow) -> DiagnosisFinding? {
         guard key.details.isChannelLost, !key.hasCountedChannelLoss else { return nil }
         return DiagnosisFinding(

@@ -140,8 +140,8 @@ extension DiagnosisFinding {
         }
     }
 
-    /// Creates the finding about one device's start from its state alone, as for a node of release 0.3 or older, which
-    /// reports no reason for a card. `lacksToken` means that a complete search found no update token for the start.
+    /// Creates the finding about one device's start from its state alone.
+    /// `lacksToken` means that a complete search found no update token for the start.
     init(start: StartReport, key: KeyListRow, lacksToken: Bool) {
         let state: String = start.reason == Self.activitiesOff ? Self.activitiesOff : start.state
         if state == "channel", let problem = Self.channelProblem(of: key) {

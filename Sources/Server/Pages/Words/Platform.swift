@@ -5,7 +5,7 @@ enum Platform: Hashable {
     /// serves both.
     case either
 
-    /// Reads the `platform` field of a node's document. Nodes before release 0.4 have none, and serve only iOS.
+    /// Reads the `platform` field of a node's document. Without it, the platform is iOS.
     init(reported word: String?) {
         switch word {
         case nil, "ios": self = .ios

@@ -176,7 +176,7 @@ enum ActivityReportSamples {
         "is_whole":false
         """
     private static let topic: String = """
-        "app":"s2", "topic":"s3", "follower_count":4, "activity":"s5", "followers":[{\(recipient)}], "likeness":6,
+        "app":"s2", "topic":"s3", "follower_count":4, "activity":"s5", "followers":[{\(recipient)}],
         "is_misspelled":true
         """
     private static let trace: String = """

@@ -195,12 +195,6 @@ package final class PhoneLookup {
                 name: device, instance: keyState.instance, state: .refused, sinceMilliseconds: now.wall,
                 reason: limit.rawValue)
         }
-        // Make up a start record for a scheduled or queued start, because readers of release 0.3 ignore `card`.
-        if row.start == nil, explanation.reason == .scheduled || explanation.reason == .starting {
-            row.start = ActivityStart(
-                name: device, instance: keyState.instance, state: .wanted, sinceMilliseconds: now.wall,
-                reason: "")
-        }
         return row
     }
 

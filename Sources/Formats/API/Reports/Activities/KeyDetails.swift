@@ -5,7 +5,7 @@ package import Wire
 package struct KeyDetails: TypedReport {
     package var eventID: String?
     package var priority: Int64?
-    /// The starts by state, and their total as `known`. Release 0.2 does not report them.
+    /// The starts by state, and their total as `known`.
     package var startCounts: ReportMap<Int64>?
     /// Whether the key's starts tell the app which activity they belong to.
     package var identifiesCards: Bool = true

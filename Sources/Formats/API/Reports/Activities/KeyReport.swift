@@ -76,7 +76,6 @@ package struct KeyReport: TypedReport {
         fields.field("waiting_cards_end_at_ms", &waitingCardsEndAt)
         fields.field("notifies_users", &notifiesUsers, omitting: false)
         fields.field("is_app_paused", &isAppPaused, omitting: false)
-        // Release 0.9 would print an activity's repair for a channel's `not_applied`.
         fields.field(kind == "channel" ? "refused_events" : "not_applied", &dispute)
         fields.field("last_call_at_ms", &lastCallAt)
         fields.field("cardless", &cardless)

@@ -1,4 +1,4 @@
-/// A device in the registry. Nodes before release 0.4 report none.
+/// A device in the registry.
 package struct ProfileReport: TypedReport {
     /// A topic that the device follows.
     package struct Topic: TypedReport {

@@ -28,9 +28,7 @@ package struct TopicReport: TypedReport {
     package var followerCount: Int64?
     package var activity: String = ""
     package var followers: [RecipientReport]?
-    /// Only release 0.4 reads it, to sort `SearchReport.similarTopics`.
-    package var likeness: Int?
-    /// Set in `SearchReport.similarTopics`, where release 0.4 also lists unrelated topics.
+    /// Set in `SearchReport.similarTopics`. The pages of 0.10 show only such entries.
     package var isMisspelled: Bool = false
 
     package init() {}
@@ -41,7 +39,6 @@ package struct TopicReport: TypedReport {
         fields.field("follower_count", &followerCount)
         fields.field("activity", &activity, omitting: "")
         fields.field("followers", &followers)
-        fields.field("likeness", &likeness)
         fields.field("is_misspelled", &isMisspelled, omitting: false)
     }
 }
