@@ -37,11 +37,10 @@ final class BackendActivity {
 
     var interruptions: Interruptions { context.interruptions }
 
-    /// After a reset, a run's alerts ring again for another audience than the last call's (Docs/Put.md). They also do
-    /// until an upgrade is complete, because older nodes cannot store which run was reset.
+    /// After a reset, a run's alerts ring again for another audience than the last call's (Docs/Put.md).
     func mayRingAgain(in run: Int) -> Bool {
         guard interruptions.wasReset(in: run), !style.publishesEvents else { return false }
-        return style.cards == .startedForUsers || context.use.drawn.contains(.olderNodes)
+        return style.cards == .startedForUsers
     }
 
     /// Whether the audience of a run after `run` has so far included the user at this place.

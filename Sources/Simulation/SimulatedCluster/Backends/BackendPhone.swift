@@ -199,7 +199,7 @@ final class BackendPhone {
     }
 
     /// Returns false if the backend does not know the card's instance yet.
-    private func registerToken(of card: PhoneCards.Card, in activity: BackendActivity, namesRun: Bool = true) -> Bool {
+    private func registerToken(of card: PhoneCards.Card, in activity: BackendActivity) -> Bool {
         var label: (instance: UInt32, generation: UInt16?)? = card.origin?.label.map { ($0.instance, $0.generation) }
         var run: String = ""
         if let events = activity.caller as? EventCaller {
@@ -209,7 +209,7 @@ final class BackendPhone {
             guard label != nil else { return false }
         } else if omitsRun(of: card, in: activity) {
             label = nil
-        } else if namesRun, activity.style.namesRuns, kind.app == .forwarding || label == nil && card.origin != nil {
+        } else if activity.style.namesRuns, kind.app == .forwarding || label == nil && card.origin != nil {
             run = BackendStyle.run(card.run)
             // A renewal ends the old card only if the new token says which one it is.
             if !use.drawn.contains(.renewal) { label = nil }
@@ -229,7 +229,7 @@ final class BackendPhone {
         var registration: Registration = registration
         var attempts: Int = 0
         isRegisteringToken = true
-        activity.context.requests.send(expecting: registration.run.isEmpty ? [.ended] : [.upgradeIncomplete]) {
+        activity.context.requests.send(expecting: registration.run.isEmpty ? [.ended] : []) {
             attempts += 1
             registration.sequence = $0
             return .register(registration)
@@ -237,9 +237,6 @@ final class BackendPhone {
             isRegisteringToken = false
             if attempts > 1 { tokenSettledAt = requests.now + RequestGroup.settlingMilliseconds }
             switch response {
-            // The upgrade is not complete, so the token is registered again without its run.
-            case .nack where !registration.run.isEmpty:
-                return _ = registerToken(of: card, in: activity, namesRun: false)
             case .nack:
                 card.hasEnded = true
                 card.isRemoved = true

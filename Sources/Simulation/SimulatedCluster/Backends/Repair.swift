@@ -21,8 +21,7 @@ final class Repair {
         case silent(until: Int64)
     }
 
-    /// A reset that older nodes refuse becomes a `forget`.
-    private(set) var kind: Kind
+    let kind: Kind
     private var phase: Phase = .stopping
     private let context: CallerContext
 
@@ -50,16 +49,11 @@ final class Repair {
         guard let target = context.target() else { return }
         phase = .commanding
         let reset: ActivityOperation = .resetActivity(removesCards: kind == .removal, skipsEnded: false)
-        context.requests.send(isAdmin: true, expecting: kind == .forget ? [] : [.upgradeIncomplete]) { [kind] in
+        context.requests.send(isAdmin: true) { [kind] in
             kind == .forget
                 ? .forget(Forget(sequence: $0, target: target))
                 : .devices(DeviceRequest(sequence: $0, app: Story.app, .operate(target, reset)))
-        } completion: { [unowned self] response in
-            if case .nack = response {
-                kind = .forget
-                phase = .stopping
-                return
-            }
+        } completion: { [unowned self] _ in
             context.use.record(kind == .forget ? .forget : .resets)
         }
     }

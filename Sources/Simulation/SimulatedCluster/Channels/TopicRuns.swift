@@ -74,11 +74,11 @@ final class TopicRuns {
 
     private func repair(_ operation: ActivityOperation, _ target: Target, pause: Int64) {
         readyAt = nil
-        client.send(isAdmin: true, expecting: [.ended, .upgradeIncomplete]) {
+        client.send(isAdmin: true, expecting: [.ended]) {
             .devices(DeviceRequest(sequence: $0, app: Story.app, .operate(target, operation)))
         } completion: { [unowned self] _ in
             readyAt = client.now + pause
-            repairs = repairs + 1
+            repairs += 1
         }
     }
 

@@ -1,4 +1,4 @@
-/// Which of a run's features have had an effect. A drawn feature may have none, as a reset that older nodes refuse.
+/// Which of a run's features have had an effect. A drawn feature may have none.
 final class FeatureUse {
     /// These are in force from the start, and leave no mark of their own on a push or response.
     private static let settings: [Feature] = [
