@@ -181,3 +181,14 @@ def from_previous_chart() -> None:
         check("rolled-back")
     release.upgrade(image={"tag": "test"})
     check("upgraded-again")
+
+    step("a chart from before 0.10 is refused while its nodes run")
+    pods = release.uids()
+    run("kubectl", "label", "--overwrite", "statefulset", release.name, "helm.sh/chart=carillon-0.9.0")
+    with refused("upgrade to 0.10 first", "--replicas=0"):
+        release.upgrade()
+    assert release.uids() == pods
+    run("kubectl", "scale", "statefulset", release.name, "--replicas=0")
+    wait_for("the nodes to stop", lambda: not release.pods())
+    release.upgrade()
+    check("stopped-and-upgraded")

@@ -7,6 +7,13 @@
 {{- if and (eq (int $.Values.replicaCount) 1) (gt (int .spec.replicas) 1) }}
 {{- fail "replicaCount cannot be lowered to 1, because three pods are voters: import into a new release" }}
 {{- end }}
+{{- $chart := dig "metadata" "labels" "helm.sh/chart" "" . | regexFind "[0-9]+\\.[0-9]+\\.[0-9]+" }}
+{{- if and $chart (gt (int .spec.replicas) 1) }}
+{{- if semverCompare "<0.10.0" $chart }}
+{{- $stop := printf "stop all nodes with kubectl scale statefulset %s --replicas=0, and upgrade once they are gone" $name }}
+{{- fail (printf "this release cannot run beside the nodes of %s: upgrade to 0.10 first, or %s" $chart $stop) }}
+{{- end }}
+{{- end }}
 {{- $size := (first .spec.volumeClaimTemplates).spec.resources.requests.storage }}
 {{- /* Kubernetes rewrites quantities, so only those in the same unit can be compared. */}}
 {{- $wanted := $.Values.persistence.size }}
