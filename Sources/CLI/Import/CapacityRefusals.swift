@@ -20,7 +20,7 @@ struct CapacityRefusals {
     var messages: [String] {
         causes.sorted { $0.value.firstLine < $1.value.firstLine }.map { fault, rows in
             let subject: String =
-                rows.count == 1 ? "1 row was refused," : "\(Humanised.count(rows.count)) rows were refused, the first"
+                rows.count == 1 ? "1 row was refused," : "\(Humanized.count(rows.count)) rows were refused, the first"
             let isMemory: Bool = fault.code == .memoryLimit
             let cause: String = isMemory ? "the cluster is short of memory" : fault.detail
             let remedy: String = isMemory ? "Give the nodes more memory" : "Raise the limit"

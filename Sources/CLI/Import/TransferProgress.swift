@@ -21,7 +21,7 @@ package final class TransferProgress {
         Descriptor.writeAll(2, line.update(done: done, total: total, at: now) ?? "")
         guard !console.diagnosticsAreTerminal, now - loggedAt >= 5_000 else { return }
         loggedAt = now
-        console.say("\(label) \(Humanised.count(done))\(total.map { " of " + Humanised.count($0) } ?? "") records")
+        console.say("\(label) \(Humanized.count(done))\(total.map { " of " + Humanized.count($0) } ?? "") records")
     }
 
     package func say(_ text: String) {

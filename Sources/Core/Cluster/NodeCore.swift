@@ -208,8 +208,8 @@ package final class NodeCore {
 
     /// Where to send a query for a key's status. Unlike other requests, it cannot wait for the key's shard to be
     /// loaded.
-    package func routeLook(_ key: Key, now: Moment) -> Routing {
-        run?.router.routeLook(key, now: now) ?? RequestRouter.beforeJoining
+    package func routeQuery(_ key: Key, now: Moment) -> Routing {
+        run?.router.routeQuery(key, now: now) ?? RequestRouter.beforeJoining
     }
 
     /// Where to send a request about a shard.

@@ -230,7 +230,7 @@ extension Gateway {
         case .nodeStatus(let query) where query.wantsApps:
             respond(.nodeStatus(sequence: query.sequence, document: apps(of: session)), to: session.connection)
         case .nodeStatus(let query) where !query.mayNeedAnother && !query.wantsCardContents && query.log == nil:
-            // `look` refuses a list that would lack an app's activities.
+            // `check` refuses a list that would lack an app's activities.
             if case .names = query.subject, !core.missingApps.isEmpty {
                 return self.request(request, session, core, now: now)
             }

@@ -170,7 +170,7 @@ extension Gateway {
         case .recover, .remove: decide(request, call, core, now: now)
         case .reload(let reload): carry(reload: reload, call, core, now: now)
         case .placement(let placement): carry(placement: placement, call, core, now: now)
-        case .nodeStatus(let query): look(query, call, core, now: now)
+        case .nodeStatus(let query): inspect(query, call, core, now: now)
         case .hello, .publish, .batch, .ping, .bye:
             finish(pending(request.sequence, .get, call), .nack(Nack(.unknownCommand, sequence: request.sequence)))
         }

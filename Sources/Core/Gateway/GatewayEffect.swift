@@ -34,7 +34,7 @@ package enum GatewayEffect: Sendable {
     indirect case document(DocumentQuery, for: Connection)
     /// Build the report that the query asks for, and pass it to `Gateway.finish` with `origin`. The caller may be on
     /// another node. The report includes the payloads of the apps in `payloadApps`.
-    indirect case look(DocumentQuery, origin: UInt64, payloadApps: Set<String>)
+    indirect case inspect(DocumentQuery, origin: UInt64, payloadApps: Set<String>)
     /// Reload the configuration, or only check it if `isTrial`, and pass the report to `Gateway.finish` with `origin`.
     case reload(origin: UInt64, isTrial: Bool)
     /// An admin asked to accept data loss or to remove a member. Log it whatever the result.

@@ -43,7 +43,7 @@ public struct TimeLine<Time: Comparable, Item> {
     }
 
     /// The earliest `count` entries that satisfy `holds`, in order. At most `most` entries are examined.
-    @inlinable public func earliest(_ count: Int, lookingAt most: Int, where holds: (Entry) -> Bool) -> [Entry] {
+    @inlinable public func earliest(_ count: Int, scanning most: Int, where holds: (Entry) -> Bool) -> [Entry] {
         var found: [Entry] = []
         // The heap indices to visit next, sorted so that the one with the earliest time is last.
         var next = entries.isEmpty ? [] : [0]

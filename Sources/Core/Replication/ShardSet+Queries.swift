@@ -81,13 +81,13 @@ extension ShardSet {
     /// The rows of a shard without tombstones, in no particular order, for `OwnerCore` to adopt.
     package func rows(of shard: UInt16) -> [ShardRow] {
         guard shard <= Shard.registry else { return [] }
-        return shards[Int(shard)].table.rows.compactMap { $0.content.hasValue ? $0.travelling : nil }
+        return shards[Int(shard)].table.rows.compactMap { $0.content.hasValue ? $0.traveling : nil }
     }
 
     /// The row with the kind and key of `name`, which may be a tombstone; nil if there is none.
     package func row(_ shard: UInt16, named name: RowContent) -> ShardRow? {
         guard shard <= Shard.registry else { return nil }
-        return shards[Int(shard)].table.row(named: name)?.travelling
+        return shards[Int(shard)].table.row(named: name)?.traveling
     }
 
     /// The number of rows in all shards, including tombstones.

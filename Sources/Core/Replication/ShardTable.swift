@@ -34,7 +34,7 @@ struct ShardTable {
         fileprivate let indexHash: UInt32
 
         var byteCount: Int { content.storage.count + 32 }
-        var travelling: ShardRow { ShardRow(content, version: version) }
+        var traveling: ShardRow { ShardRow(content, version: version) }
     }
 
     typealias Rows = PagedArray<Row>
@@ -114,7 +114,7 @@ struct ShardTable {
             append(row)
         }
         guard !content.hasValue else { return }
-        tombstones.append(row.travelling)
+        tombstones.append(row.traveling)
         if tombstones.count > 2 * tombstoneCount + 64 { dropStaleTombstones() }
     }
 
@@ -186,7 +186,7 @@ struct ShardTable {
     private mutating func listTombstones(among candidates: some Sequence<Int>) {
         tombstones = FIFO()
         let positions: [Int] = candidates.filter { !rows[$0].content.hasValue }
-        let sorted = positions.map { rows[$0].travelling }.sorted { left, right in
+        let sorted = positions.map { rows[$0].traveling }.sorted { left, right in
             let orders = (left: (left.version, left.content.kind), right: (right.version, right.content.kind))
             guard orders.left == orders.right else { return orders.left < orders.right }
             return left.content.bytes.lexicographicallyPrecedes(right.content.bytes)

@@ -74,7 +74,7 @@ package enum Base64 {
         for digit in text {
             guard let value = value(digit) else { return nil }
             bits = bits << 6 | UInt32(value)
-            count = count + 6
+            count += 6
             guard count >= 8 else { continue }
             count -= 8
             bytes.append(UInt8(truncatingIfNeeded: bits >> count))
@@ -89,7 +89,7 @@ package enum Base64 {
         var count: UInt32 = 0
         for byte in bytes {
             bits = bits << 8 | UInt32(byte)
-            count = count + 8
+            count += 8
             while count >= 6 {
                 count -= 6
                 text.append(alphabet.digit(for: UInt8(truncatingIfNeeded: bits >> count) & 63))

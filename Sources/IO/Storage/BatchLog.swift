@@ -214,7 +214,7 @@ final class BatchLog {
             guard try forwards.step(), let entries = forwards.bytes(0) else {
                 throw Fault(.storageCorrupt, "a batch after \(number) is missing", at: database.path)
             }
-            last = last + 1
+            last += 1
             size = size + entries.count
             try other.put(entries, as: last)
         }

@@ -18,13 +18,13 @@ struct FilePathCheck {
     /// Records which file is at `path` now.
     init(_ path: String) throws(Fault) {
         self.path = path
-        identity = Self.look(path)?.identity
+        identity = Self.identify(path)?.identity
         try check()
     }
 
     /// Throws if the file is gone or was replaced, or if this or an earlier check found it shorter than `bytesMin`.
     mutating func check(bytesMin: Int = 0) throws(Fault) {
-        guard let found = Self.look(path) else {
+        guard let found = Self.identify(path) else {
             throw Fault(.storageIO, "the file was removed or its volume was unmounted; restart the node", at: path)
         }
         guard found.identity == identity else {
@@ -39,7 +39,7 @@ struct FilePathCheck {
     /// Reads the file's identity and size without requesting its timestamps. Once those have been requested, Linux 6.13
     /// and later give the file's next write a finer timestamp, and flushing the changed inode makes a commit take 50 %
     /// longer.
-    private static func look(_ path: String) -> (identity: Identity, size: UInt64)? {
+    private static func identify(_ path: String) -> (identity: Identity, size: UInt64)? {
         var device: UInt64 = 0
         var number: UInt64 = 0
         var size: UInt64 = 0

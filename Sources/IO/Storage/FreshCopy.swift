@@ -20,7 +20,7 @@ final class FreshCopy {
     /// must not be swept while this object exists.
     init(of source: BatchLog, directory: String, settings: StoreSettings) throws(Fault) {
         let path: String = Self.path(in: directory)
-        if let room = FreeSpace.look(directory), room.free < source.bytes + settings.keptLogBytes {
+        if let room = FreeSpace.measure(directory), room.free < source.bytes + settings.keptLogBytes {
             throw Fault(.storageFull, "no room for a second copy of the database", at: directory)
         }
         unlink(path)

@@ -212,7 +212,7 @@ public final class Store: Sendable {
     }
 
     private func checkFreeSpace(_ writer: inout StoreWriter) {
-        guard let room = FreeSpace.look(directory) else { return }
+        guard let room = FreeSpace.measure(directory) else { return }
         metrics.withLock { ($0.freeBytes, $0.volumeBytes) = room }
         writer.freeBytes = room.free
     }

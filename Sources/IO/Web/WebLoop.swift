@@ -163,7 +163,7 @@ actor WebLoop {
         if ready.contains(Tag.woken.rawValue) { thread.wakeup.clear() }
         takeResponses()
         let now = Clock.bootMilliseconds()
-        if now >= pollAt { look(now: now) }
+        if now >= pollAt { check(now: now) }
         api?.releaseHeld(now: now)
         api?.outcomes.poll(now: now)
         followStage(now: now)
@@ -233,12 +233,12 @@ actor WebLoop {
         phones?.handle(response: message)
     }
 
-    private func look(now: Int64) {
+    private func check(now: Int64) {
         pollAt = now + Self.pollMilliseconds
-        api?.look(now: now)
-        probes.look(now: now)
-        phones?.look(now: now)
-        for server in servers { server.look(now: now) }
+        api?.check(now: now)
+        probes.check(now: now)
+        phones?.check(now: now)
+        for server in servers { server.check(now: now) }
         renewIdentity()
     }
 

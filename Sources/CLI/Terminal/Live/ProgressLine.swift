@@ -19,10 +19,10 @@ public struct ProgressLine: Sendable {
     public mutating func update(done: Int, total: Int?, at milliseconds: Int64) -> String? {
         guard isTerminal, milliseconds - start > 2000, milliseconds - (shownAt ?? .min / 2) >= 100 else { return nil }
         shownAt = milliseconds
-        let elapsed = Humanised.duration(milliseconds: milliseconds - start)
-        guard let total, total > 0 else { return "\r\(label): \(Humanised.count(done)), \(elapsed)\u{1B}[K" }
+        let elapsed = Humanized.duration(milliseconds: milliseconds - start)
+        guard let total, total > 0 else { return "\r\(label): \(Humanized.count(done)), \(elapsed)\u{1B}[K" }
         let bar = Bar.text(Double(done) / Double(total), columns: 20)
-        return "\r\(label): \(bar) \(Humanised.count(done))/\(Humanised.count(total)), \(elapsed)\u{1B}[K"
+        return "\r\(label): \(bar) \(Humanized.count(done))/\(Humanized.count(total)), \(elapsed)\u{1B}[K"
     }
 
     /// The text that takes the line away, or nil when none was shown.

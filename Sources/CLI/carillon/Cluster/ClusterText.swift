@@ -195,7 +195,7 @@ struct ClusterText {
         // After the loss of its disk, a node also lists its former identity.
         let namesakes: [StatusReport.Member] = status.members.filter { $0.name == response.name }
         let own: StatusReport.Member? = namesakes.first { $0.id == cluster?.node.id } ?? namesakes.first
-        func count(_ value: Int64?) -> Table.Cell { .init(Reported.text(value.map { Humanised.count($0) })) }
+        func count(_ value: Int64?) -> Table.Cell { .init(Reported.text(value.map { Humanized.count($0) })) }
         func time(_ value: Int64?) -> Table.Cell { .init(Reported.duration(value)) }
         var phase: String = Reported.text(status.phase)
         if status.isRunning { phase = health.rebalance.drainState(of: response.name) ?? phase }
@@ -212,7 +212,7 @@ struct ClusterText {
     /// The age of a node's configuration, and whether a newer file was refused.
     private static func configuration(_ state: StatusReport.Configuration) -> String {
         guard let since = state.sinceMilliseconds else { return Reported.unknown }
-        let age = Humanised.duration(milliseconds: max(0, Clock.wallMilliseconds() - since))
+        let age = Humanized.duration(milliseconds: max(0, Clock.wallMilliseconds() - since))
         return state.refusedAtMilliseconds == nil ? "loaded \(age) ago" : "loaded \(age) ago, newer file rejected"
     }
 

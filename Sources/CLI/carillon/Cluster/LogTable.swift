@@ -18,7 +18,7 @@ enum LogTable {
         var table = Table([.text("KIND"), .number("COUNT"), .text("PRODUCER"), .text("REASON")])
         for total in totals {
             let cause: LogCause = total.cause
-            let texts: [String] = [cause.kind.rawValue, Humanised.count(total.count), cause.producer, cause.reason]
+            let texts: [String] = [cause.kind.rawValue, Humanized.count(total.count), cause.producer, cause.reason]
             table.append(texts.map { Table.Cell(shown($0)) })
         }
         return table
@@ -33,7 +33,7 @@ enum LogTable {
         let cause: LogCause = entry.cause
         return [
             String(TimeText.utc(milliseconds: entry.time).prefix(19)) + "Z", cause.kind.rawValue,
-            Humanised.count(entry.count), cause.producer, cause.request, cause.app,
+            Humanized.count(entry.count), cause.producer, cause.request, cause.app,
             entry.name.isEmpty ? entry.about : entry.name, entry.user, cause.fullReason,
         ]
     }

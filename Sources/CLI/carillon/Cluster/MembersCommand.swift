@@ -78,7 +78,7 @@ enum MemberText {
     /// Advice for a flapping node with `left` milliseconds of penalty.
     static func advice(_ name: String, _ left: Int64) -> String {
         "\(name) recently rejoined or lost its lease, and gets no shards for another "
-            + "\(Humanised.duration(milliseconds: left)). If this recurs, check its host, disk and network for long "
+            + "\(Humanized.duration(milliseconds: left)). If this recurs, check its host, disk and network for long "
             + "stalls."
     }
 

@@ -3,7 +3,7 @@ internal import Loops
 internal import Messaging
 
 /// Where `cluster recover` must ask before it may take the nodes for stopped. Names are resolved first, because the
-/// silence of a node says nothing if it was never dialled.
+/// silence of a node says nothing if it was never dialed.
 struct RecoveryRoll: Equatable {
     /// A node and where it listens.
     struct Entry: Equatable {

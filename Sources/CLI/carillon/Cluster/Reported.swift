@@ -9,6 +9,6 @@ enum Reported {
     static func number(_ value: Int64?) -> String { text(value?.description) }
 
     static func duration(_ milliseconds: Int64?) -> String {
-        text(milliseconds.map { Humanised.duration(milliseconds: $0) })
+        text(milliseconds.map { Humanized.duration(milliseconds: $0) })
     }
 }

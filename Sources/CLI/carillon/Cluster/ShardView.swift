@@ -123,7 +123,7 @@ extension ShardView {
         ])
         for (name, share) in shares {
             let metrics = [share.owned, share.active, share.opening, share.closed, share.replicas, share.behind]
-            table.append([.init(name)] + metrics.map { .init(Humanised.count($0)) } + [.init("\(share.epochMax)")])
+            table.append([.init(name)] + metrics.map { .init(Humanized.count($0)) } + [.init("\(share.epochMax)")])
         }
         return table
     }

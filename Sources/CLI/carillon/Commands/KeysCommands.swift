@@ -127,7 +127,7 @@ enum KeysCommands {
         for role in KeySettings.Role.allCases where role != .node {
             for token in AccessToken.list(directory: settings.keys.directory(of: role)) {
                 let left = token.expiresAtMilliseconds - Clock.wallMilliseconds()
-                let state = left < 0 ? "expired" : "expires in \(Humanised.duration(milliseconds: left))"
+                let state = left < 0 ? "expired" : "expires in \(Humanized.duration(milliseconds: left))"
                 rows.append([
                     .init(token.name), .init(role.rawValue), .init("HTTP token"),
                     .init((token.isNext ? "next, " : "") + state, left < 30 * 86_400_000 ? .yellow : nil),

@@ -63,7 +63,7 @@ enum KeysRotateCommand {
         // Use a short timeout, so that a silent node does not use up the time the others have to read the new file.
         let connections = try NodeConnections(
             configured: program, invocation, patience: isNew ? 1000 : .max, asksAll: true)
-        look(&change, connections, until: isNew ? \.isKnownEverywhere : ends ? \.isDone : nil)
+        poll(&change, connections, until: isNew ? \.isKnownEverywhere : ends ? \.isDone : nil)
         if ends { return try finish(change, files, program, isForced: invocation.flag("force")) }
         if takesBack { return try takeBack(change, files, program, isForced: invocation.flag("force")) }
         if isNew { program.console.say("Created \(files.nextPublicPath) and its secret. Both keys are valid.") }
@@ -103,7 +103,7 @@ enum KeysRotateCommand {
 
     /// Polls all nodes until `isSeen` holds or time runs out. Nodes need a moment to read a new key file, and to notice
     /// that connections with the former key have closed, such as those of the previous command.
-    private static func look(
+    private static func poll(
         _ change: inout KeyChange, _ connections: NodeConnections, until isSeen: KeyPath<KeyChange, Bool>?
     ) {
         defer { connections.close() }

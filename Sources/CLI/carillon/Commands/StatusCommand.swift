@@ -153,7 +153,7 @@ private final class StatusWatch {
     private let screen: Screen
     private var shown = ""
     /// Consecutive healthy polls without a switching shard that are required, since rebalancing has brief gaps.
-    private static let looksMin = 5
+    private static let pollsMin = 5
     private var looks = 0
 
     init(_ program: Program, _ invocation: Invocation, _ connections: NodeConnections, inZone: [String]) {
@@ -179,7 +179,7 @@ private final class StatusWatch {
             looks = isWell && !text.health.rebalance.isSwitching ? looks + 1 : 0
             // No waiting makes the only node safe to stop.
             let givesUp = toStop ?? zone != nil && text.isSingle || Clock.bootMilliseconds() >= deadline
-            let isOver = endsWhenHealthy && (looks >= Self.looksMin || givesUp)
+            let isOver = endsWhenHealthy && (looks >= Self.pollsMin || givesUp)
             if watches || isOver { show(text) }
             if isOver {
                 _ = try responses.documents()

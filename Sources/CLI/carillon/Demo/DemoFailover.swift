@@ -100,8 +100,8 @@ final class DemoFailover {
         guard let successor = outage.successor, let gap = outage.gapMilliseconds else { return }
         // A new owner may push before its first ack. That dates the failover, unless the victim may still have run.
         let firstAck: Int64 = successor.since - outage.killedAt
-        let time: String = Humanised.duration(milliseconds: cluster.killsAtOnce ? min(firstAck, gap) : firstAck)
+        let time: String = Humanized.duration(milliseconds: cluster.killsAtOnce ? min(firstAck, gap) : firstAck)
         output.log("\(successor.name) took over \(time) after the kill (epoch \(successor.epoch)).")
-        output.log("APNs accepted the next update \(Humanised.duration(milliseconds: gap)) after the kill.")
+        output.log("APNs accepted the next update \(Humanized.duration(milliseconds: gap)) after the kill.")
     }
 }

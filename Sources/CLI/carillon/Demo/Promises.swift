@@ -74,7 +74,7 @@ struct Promises {
     /// What must be true when a node was killed on the way.
     private func losses(_ output: DemoOutput, _ failover: DemoFailover) -> [Bool] {
         guard let outage = failover.outage else { return [] }
-        let gap = outage.gapMilliseconds.map { Humanised.duration(milliseconds: $0) } ?? "never"
+        let gap = outage.gapMilliseconds.map { Humanized.duration(milliseconds: $0) } ?? "never"
         let reasons = failover.waitForHealth(withinMilliseconds: 60_000)
         return [
             verdict(

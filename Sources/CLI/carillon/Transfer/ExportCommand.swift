@@ -37,7 +37,7 @@ enum ExportCommand {
             try await ExportWriter.export(from: client, to: path, TransferProgress("Exported", console))
         }
         if path == "-" || path == "/dev/stdout" {
-            console.say("Exported \(Humanised.count(count)) records.")
+            console.say("Exported \(Humanized.count(count)) records.")
         } else {
             console.show(Table([.number("RECORDS")]).with([[Table.Cell("\(count)")]]), json: ["records": .count(count)])
         }

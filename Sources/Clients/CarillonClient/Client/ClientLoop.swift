@@ -53,7 +53,7 @@ final class ClientLoop {
         let monitor: SocketMonitor
         let poll: SocketPoll
         let woken: SocketPoll.Place
-        /// The address that was dialled for a host name.
+        /// The address that was dialed for a host name.
         let address: TCPEndpoint?
     }
 
@@ -140,9 +140,9 @@ final class ClientLoop {
         if let name = named[node], !name.isConnected { followName(now) }
     }
 
-    /// Hangs up if another address of the node's name is to be dialled now.
+    /// Hangs up if another address of the node's name is to be dialed now.
     private func followName(_ now: Int64) {
-        guard let dialled = connection?.address, let name = named[node], dialled != name.address else { return }
+        guard let dialed = connection?.address, let name = named[node], dialed != name.address else { return }
         hangUp(now)
         if !name.isExhausted { openAt = now }
     }
@@ -190,7 +190,7 @@ final class ClientLoop {
     }
 
     private func changeNode(_ now: Int64) {
-        if let dialled = connection?.address { named[node]?.leave(dialled) }
+        if let dialed = connection?.address { named[node]?.leave(dialed) }
         hangUp(now)
         node = (node + 1) % settings.nodes.count
     }
@@ -217,7 +217,7 @@ final class ClientLoop {
             isBusy = true
             switch event {
             case .handshakeFailed where attempt == .checkingKey:
-                if let dialled = connection?.address { named[node]?.leave(dialled) }
+                if let dialed = connection?.address { named[node]?.leave(dialed) }
                 hangUp(now)
                 session.handshakeFailed(refused: false)
             case .disconnected where attempt == .checkingKey:
@@ -235,8 +235,8 @@ final class ClientLoop {
                 session.disconnected(now: now)
             case .handshakeFailed: session.handshakeFailed(refused: false)
             case .handshakeRefused: session.handshakeFailed(refused: true)
-            case .redialling:
-                if let dialled = connection?.address { named[node]?.leave(dialled) }
+            case .redialing:
+                if let dialed = connection?.address { named[node]?.leave(dialed) }
                 if named[node]?.isExhausted ?? true { session.noteDial(hasResponse: false, now: now) }
                 followName(now)
             case .connected: session.noteDial(hasResponse: true, now: now)

@@ -1,20 +1,20 @@
 import Codes
 import Messaging
 
-/// Decides when the host name of a node is looked up and which of its addresses is dialled. Pure.
+/// Decides when the host name of a node is looked up and which of its addresses is dialed. Pure.
 ///
-/// Known addresses are dialled without waiting for the next answer, so a slow or failing name server delays nothing
+/// Known addresses are dialed without waiting for the next answer, so a slow or failing name server delays nothing
 /// once it has answered. An address that fails goes to the end of the line.
 struct NamedNode {
     /// The interval between look-ups while there is no connection.
     static let askMilliseconds: Int64 = 1000
 
     let endpoint: TCPEndpoint
-    /// Whether the dialled address has let us in.
+    /// Whether the dialed address has let us in.
     var isConnected = false
     /// Whether it has done so since it was last left. libzmq reports a redial as soon as a connection has dropped.
     private var hasWorked = false
-    /// The last good answer, the address to be dialled first.
+    /// The last good answer, the address to be dialed first.
     private var addresses: [TCPEndpoint] = []
     /// How many addresses have failed since the last connection.
     private var failures = 0
@@ -57,20 +57,20 @@ struct NamedNode {
         }
     }
 
-    /// Records that the dialled address has let us in.
+    /// Records that the dialed address has let us in.
     mutating func connected() {
         isConnected = true
         hasWorked = true
         failures = 0
     }
 
-    /// Records that `dialled` has refused or was given up. An address that was left while it worked stays first.
-    mutating func leave(_ dialled: TCPEndpoint) {
+    /// Records that `dialed` has refused or was given up. An address that was left while it worked stays first.
+    mutating func leave(_ dialed: TCPEndpoint) {
         defer {
             isConnected = false
             hasWorked = false
         }
-        guard !hasWorked, dialled == address else { return }
+        guard !hasWorked, dialed == address else { return }
         addresses.append(addresses.removeFirst())
         failures += 1
     }

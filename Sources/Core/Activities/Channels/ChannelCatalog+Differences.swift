@@ -48,7 +48,7 @@ extension ChannelCatalog {
         line.suspected.filter { $0.value <= now }.keys.min { $0.bytes.lexicographicallyPrecedes($1.bytes) }
     }
 
-    func looked(_ key: Key, response: ChannelAnswer, now: BootTime) {
+    func checked(_ key: Key, response: ChannelAnswer, now: BootTime) {
         guard var entry = entries[key] else { return }
         lines[entry.app]?.suspected[key] = nil
         guard entry.state == .live else { return }

@@ -114,7 +114,7 @@ extension ChannelCatalog {
         case .checkingScope(let scope): checkedScope(scope, app: app, response: response, now: now)
         case .comparing: compared(app: app, response)
         case .discarding: discarded(app: app, response)
-        case .looking(let key): looked(key, response: Self.forStoredID(response), now: now)
+        case .looking(let key): checked(key, response: Self.forStoredID(response), now: now)
         case .searching(let key, let candidates):
             searched(key, candidates: candidates, response: Self.forStoredID(response), now: now)
         case .restoring(let wish): restored(wish, response: response, now: now)

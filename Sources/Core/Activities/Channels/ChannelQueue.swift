@@ -49,7 +49,7 @@ struct ChannelQueue: Hashable {
         guard let turn = turns.firstIndex(where: mayHave) else { return nil }
         let producer = turns.remove(at: turn)
         guard let key = waiting[producer]?.removeFirst() else { return nil }
-        count = count - 1
+        count -= 1
         ranks[key] = nil
         if waiting[producer]?.isEmpty == true { waiting[producer] = nil } else { turns.append(producer) }
         return key

@@ -76,7 +76,7 @@ struct Disk: Sendable {
     private var lastBatch: UInt64 { open.isEmpty && waiting.isEmpty ? lastSubmitted : openBatch }
     private var lastSubmitted: UInt64 { underWay.last?.batch ?? durableBatch }
 
-    /// When `retry` or `look` is due.
+    /// When `retry` or `check` is due.
     var nextDeadline: BootTime? {
         if isHanging { return nil }
         if let retryAt, mayRetry { return retryAt }
@@ -192,7 +192,7 @@ struct Disk: Sendable {
     }
 
     /// Checks whether the oldest batch has been in flight for too long. Returns true when it first counts as hanging.
-    mutating func look(now: BootTime) -> Bool {
+    mutating func check(now: BootTime) -> Bool {
         defer { polledAt = now }
         guard !underWay.isEmpty, !isHanging, polledAt != .distantPast else { return false }
         waited += min(max(0, now - polledAt), Self.pollMilliseconds)

@@ -62,7 +62,7 @@ final class LeaseKeeper {
 
     /// Checks for clock jumps and returns `now` with the trusted wall time. Call it before handling any input. A node
     /// whose wall clock has jumped has no lease until the coordinator has seen the new time.
-    func look(at now: Moment) -> Moment {
+    func check(at now: Moment) -> Moment {
         switch clock.read(now) {
         case .none: break
         case .moved(let milliseconds): if milliseconds > 0 { client.shorten(byMilliseconds: milliseconds) }

@@ -82,7 +82,7 @@ final class Handoff {
     }
 
     /// Returns true if it is time to start and check handoffs again, and then schedules the next such check.
-    func beginRound(now: BootTime) -> Bool { tracker.beginLook(now: now) }
+    func beginRound(now: BootTime) -> Bool { tracker.beginPoll(now: now) }
 
     /// Pauses more shards for handoff, and releases the paused ones that have nothing in flight or have waited long
     /// enough. Returns the released shards, to be reported to the coordinator.

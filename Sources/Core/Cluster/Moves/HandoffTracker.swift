@@ -105,7 +105,7 @@ struct HandoffTracker: Sendable {
     }
 
     /// Returns true if it is time to start and check handoffs again, and then schedules the next such check.
-    mutating func beginLook(now: BootTime) -> Bool {
+    mutating func beginPoll(now: BootTime) -> Bool {
         guard nextDeadline != nil, now >= pollAt else { return false }
         waitNoLonger(now: now)
         pollAt = now + Self.everyMilliseconds

@@ -90,7 +90,7 @@ struct LinkWatch: Sendable {
         let isLarge = !isSilent && link.large == nil && now >= link.largeAt
         if isLarge { link.large = number }
         if now >= link.countsAt {
-            link.unanswered = link.unanswered + 1
+            link.unanswered += 1
             link.countsAt = now + Self.askMilliseconds
         }
         links[node] = link

@@ -3,15 +3,15 @@ package import Wire
 
 /// Which address this node connects to in order to reach a member.
 package enum MemberDial: Hashable, Sendable {
-    /// The member is dialled at the addresses that it has given.
+    /// The member is dialed at the addresses that it has given.
     case own
-    /// The member is dialled at this configured control address. Its data address is not known.
+    /// The member is dialed at this configured control address. Its data address is not known.
     case seed(control: String)
-    /// The member is not dialled, because its name now belongs to another node.
+    /// The member is not dialed, because its name now belongs to another node.
     case namesake
 }
 
-/// The rules for connections to other nodes: whose messages are trusted, and which address is dialled for each.
+/// The rules for connections to other nodes: whose messages are trusted, and which address is dialed for each.
 extension NodeCore {
     /// The header for a frame from this node to `target`. Pass nil for a seed, whose identity is not known.
     package func header(to target: Member?) -> MeshHeader {
@@ -48,7 +48,7 @@ extension NodeCore {
 
     /// Chooses the address for a new connection to `peer`, which is not connected yet, or has restarted or moved.
     package func dial(_ peer: Member) -> MemberDial {
-        // A node is dialled even if no member has its name, because a removed node must be told that it was removed.
+        // A node is dialed even if no member has its name, because a removed node must be told that it was removed.
         guard member(named: peer.name)?.id ?? peer.id == peer.id else { return .namesake }
         let state = member(peer.id)?.state
         guard state == .dead || state == .left else { return .own }
@@ -59,7 +59,7 @@ extension NodeCore {
         return .seed(control: seed.control)
     }
 
-    /// The addresses at which to dial a seed. Nil if the seed is an alive or suspect member, which is dialled at its
+    /// The addresses at which to dial a seed. Nil if the seed is an alive or suspect member, which is dialed at its
     /// own addresses. `data` is nil unless the member was last seen at the configured `control` address.
     package func dial(seed name: String, control: String) -> (control: String, data: String?)? {
         let known = member(named: name)

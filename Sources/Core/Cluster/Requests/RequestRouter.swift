@@ -82,7 +82,7 @@ final class RequestRouter {
 
     /// Where to send a query for a key's status. Unlike other requests, it cannot wait for the key's shard to be
     /// loaded.
-    func routeLook(_ key: Key, now: Moment) -> Routing {
+    func routeQuery(_ key: Key, now: Moment) -> Routing {
         let way = route(key, now: now)
         guard way == .here, let shard = log.shard(of: key), !owner.serves(shard) else { return way }
         return .nowhere(Fault(.shardMoves, "shard \(shard) is loading"))

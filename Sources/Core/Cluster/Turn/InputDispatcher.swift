@@ -37,7 +37,7 @@ final class InputDispatcher {
     }
 
     func handle(_ input: NodeInput, now: Moment) {
-        let now = lease.look(at: now)
+        let now = lease.check(at: now)
         switch input {
         case .request(let request): intake.request(request, now: now)
         case .channel(let request): channels.channel(request, now: now)
@@ -63,7 +63,7 @@ final class InputDispatcher {
     /// Applies the app settings in `new`, and starts serving the stored data of apps that were added. `new.apps` must
     /// begin with the apps known so far, in the same order.
     func useApps(of new: OwnerSettings, now: Moment) {
-        let now = lease.look(at: now)
+        let now = lease.check(at: now)
         let known = owner.settings.apps.count
         owner.loader.useApps(of: new, now: now)
         channels.use(owner.settings)

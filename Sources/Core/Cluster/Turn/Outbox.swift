@@ -57,5 +57,5 @@ final class Outbox {
     func failed(_ batch: UInt64, now: BootTime) -> Bool { disk.failed(batch, now: now) }
 
     /// Checks whether the oldest batch has been in flight for `hangMilliseconds`. Returns true once for each hang.
-    func detectHang(now: BootTime) -> Bool { disk.look(now: now) }
+    func detectHang(now: BootTime) -> Bool { disk.check(now: now) }
 }

@@ -49,7 +49,7 @@ final class TurnScheduler {
     /// Ends a turn: runs the timers, releases the keys that are due, sends changes to replicas and closes the turn's
     /// batch. Call it after the inputs of every turn, and when `nextDeadline` passes.
     func endTurn(now: Moment) {
-        var now: Moment = lease.look(at: now)
+        var now: Moment = lease.check(at: now)
         outbox.retryWrites(now: now.boot)
         health.watchDisk(now: now)
         timers.advance(now: now)

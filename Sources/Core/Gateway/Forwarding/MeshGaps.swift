@@ -15,7 +15,7 @@ package struct MeshGaps {
     package func isDue(now: BootTime) -> Bool { now >= pollAt }
 
     /// Records which live members are disconnected now, by name. All others count as connected.
-    package mutating func look(_ names: [String], now: BootTime) {
+    package mutating func check(_ names: [String], now: BootTime) {
         pollAt = now + Self.everyMilliseconds
         since = Dictionary(names.map { ($0, since[$0] ?? now) }, uniquingKeysWith: min)
     }

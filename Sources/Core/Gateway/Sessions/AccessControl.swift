@@ -7,7 +7,7 @@ extension Role {
     package func has(_ right: Right) -> Bool {
         switch (self, right) {
         case (.producer, .speak), (.producer, .publish): true
-        case (.reader, .speak), (.reader, .look): true
+        case (.reader, .speak), (.reader, .inspect): true
         case (.admin, _): true
         case (.producer, _), (.reader, _): false
         }

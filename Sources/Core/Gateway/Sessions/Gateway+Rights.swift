@@ -17,7 +17,7 @@ extension Gateway {
         }
         let document: JSONValue = [
             "apps": .array(names.map { ["app": .string($0)] }),
-            "may_read_reports": .bool(session.role?.has(.look) == true),
+            "may_read_reports": .bool(session.role?.has(.inspect) == true),
         ]
         return Array(document.line.utf8)
     }

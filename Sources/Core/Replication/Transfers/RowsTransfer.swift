@@ -76,7 +76,7 @@ final class RowsTransfer {
         if resends > 0, peerRespondedAt >= waitsSince { ignored += 1 }
         guard isLong, resends < Self.resendsMax, ignored < Self.ignoredMax else { return nil }
         waitsSince = now
-        resends = resends + 1
+        resends += 1
         return underWay.all.map(\.chunk)
     }
 }

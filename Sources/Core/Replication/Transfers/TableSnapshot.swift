@@ -39,7 +39,7 @@ final class TableSnapshot {
             if isWanted(former?.version ?? source[next].version) {
                 let row: ShardTable.Row = former ?? source[next]
                 if byteCount > 0, byteCount + row.byteCount > bytesMax { break }
-                rows.append(row.travelling)
+                rows.append(row.traveling)
                 byteCount += row.byteCount
             }
             if former != nil { overwritten[next] = nil }

@@ -119,7 +119,7 @@ package struct RecordSplitter: Sendable {
         case 1...0x20, 0xEF, 0xBB, 0xBF, UInt8(ascii: ","): break
         case UInt8(ascii: "[") where isArray || recordNumber == 0:
             isArray = true
-            openArrays = openArrays + 1
+            openArrays += 1
         case UInt8(ascii: "]") where isArray: openArrays = max(0, openArrays - 1)
         default:
             sharesLine = recordNumber > 0 && !isLineBlank

@@ -87,7 +87,7 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
     var traits: RequestTraits {
         let scope: RequestTraits.Scope = name.map { .report($0) } ?? (mayNeedAnother ? .cluster : .localNode)
         guard !wantsApps else { return RequestTraits("status", right: .speak, scope: scope, audit: .never) }
-        guard log == nil else { return RequestTraits("log", right: .look, scope: scope, weight: 100, audit: .never) }
+        guard log == nil else { return RequestTraits("log", right: .inspect, scope: scope, weight: 100, audit: .never) }
         let weight: Int =
             switch subject {
             // Listing thousands of shards or scanning all tokens takes milliseconds.
@@ -96,7 +96,7 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
             case .names, .waiting, .trace: 1_000
             case .keys, .name: 100
             }
-        return RequestTraits("status", right: .look, scope: scope, weight: weight, audit: .never)
+        return RequestTraits("status", right: .inspect, scope: scope, weight: weight, audit: .never)
     }
 
     init(_ header: inout HeaderReader) throws(WireFault) {

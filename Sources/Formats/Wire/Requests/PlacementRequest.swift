@@ -52,7 +52,7 @@ public struct PlacementRequest: Hashable, Sendable, HeaderCoded {
             case .resumeApp: ("app resume", app)
             }
         return RequestTraits(
-            command, right: action == .status ? .look : .administer,
+            command, right: action == .status ? .inspect : .administer,
             scope: action.isAboutApp && !isDryRun ? .app(app) : .cluster, weight: 2_500,
             dependsOnOrder: !isReadOnly, audit: isReadOnly ? .never : .always, subject: subject)
     }

@@ -64,7 +64,7 @@ package final class RequestSubject: Sendable {
         if case .key(let named) = traits.scope { key = named }
         return RequestSubject(
             command: traits.command, app: String(decoding: traits.app ?? [], as: UTF8.self), key: key, user: user,
-            isReport: traits.right == .look)
+            isReport: traits.right == .inspect)
     }
 }
 

@@ -5,7 +5,7 @@ public enum Right: Hashable, Sendable, CaseIterable {
     case speak
     /// To read the cluster's status and queues. This changes nothing and reveals no complete token; payloads need a
     /// separate permission.
-    case look
+    case inspect
     /// To publish, register and query, and to create and delete channels.
     case publish
     /// To accept data loss, remove or drain nodes, reload settings, export and import, and adopt or repair APNs

@@ -80,7 +80,7 @@ final class AccessTokenSource: Sendable {
             state.withLock { state in
                 state.current = (access.request(with: token), began + token.lifetimeMilliseconds)
                 state.refreshAt = began + token.lifetimeMilliseconds * 3 / 4
-                state.serial = state.serial + 1
+                state.serial += 1
                 state.fetchedAt = began
                 state.failures = 0
                 state.fault = nil
@@ -90,7 +90,7 @@ final class AccessTokenSource: Sendable {
             state.withLock { state in
                 let pause: Int64 = min(1_000 << min(state.failures, 6), Self.pauseMillisecondsMax)
                 state.refreshAt = Clock.bootMilliseconds() + Int64.random(in: pause / 2...pause)
-                state.failures = state.failures + 1
+                state.failures += 1
                 state.fault = error
             }
             return error

@@ -12,7 +12,7 @@ internal import Loops
 final class SendWorker: SenderIO {
     private static let wakeupTag = UInt64.max
     private static let publishMilliseconds: Int64 = 100
-    private static let leaseLookMilliseconds: Int64 = 100
+    private static let leasePollMilliseconds: Int64 = 100
     /// After a turn with at least this many offers, requests and responses, `gather` does not wait for more work.
     private static let fullTurn = 48
     /// An idle app gets its first connection only while fewer than this many are being opened. A thousand handshakes
@@ -161,7 +161,7 @@ final class SendWorker: SenderIO {
         if isUnpublished { consider(publishedAt + Self.publishMilliseconds) }
         // The end of a lease triggers no wake-up, so poll while there are requests whose connections might have to be
         // reset.
-        if sender.inFlight > 0 { consider(now.boot + Self.leaseLookMilliseconds) }
+        if sender.inFlight > 0 { consider(now.boot + Self.leasePollMilliseconds) }
         consider(stopDeadline)
         guard next < .distantFuture else { return 60_000 }
         return Int32(min(max(next - BootTime.now(), 0), 60_000))

@@ -1,11 +1,11 @@
 /// The outgoing connection to one peer on one `MeshPlane` (control or data): a write-only DEALER.
 ///
 /// libzmq reconnects by itself, but it gives up for good when the peer refuses our key, and it does not notice address
-/// changes. So a link that stays unreachable is dialled again.
+/// changes. So a link that stays unreachable is dialed again.
 ///
 /// A host name may have several addresses, some of them stale or of an unreachable address family. They are tried in
 /// turn at a steady pace. A name may also have no address yet, or get new ones, so it is resolved again at a steady
-/// pace, which is cheap. While look-ups fail or hang, the last known addresses are dialled.
+/// pace, which is cheap. While look-ups fail or hang, the last known addresses are dialed.
 ///
 /// During a key change the peer has two keys, and only a handshake shows which one it listens with, so every address is
 /// tried with both.
@@ -13,7 +13,7 @@
 /// Invariants:
 /// - A link has at most one socket, and `flight` counts only the frames of that socket.
 /// - The link neither dials nor resolves. It returns a `Step`, which `MeshPort` carries out.
-/// - `look` never redials a reachable link, because a new dial drops the queued messages.
+/// - `check` never redials a reachable link, because a new dial drops the queued messages.
 final class MeshLink {
     /// How long a link may be unreachable before its first redial. The delay doubles up to `redialMillisecondsMax`.
     static let redialMilliseconds: Int64 = 3000
@@ -31,7 +31,7 @@ final class MeshLink {
     static let silentMilliseconds: Int64 = 3000
     /// How many earlier addresses are kept when a peer whose host name does not resolve connects from a new address.
     private static let formerAddressesMax: Int = 4
-    /// Most unexpected incoming messages that one call of `look` discards.
+    /// Most unexpected incoming messages that one call of `check` discards.
     static let dropsMax = 10_000
 
     /// An address to dial, and the server key to expect there. The key is nil without encryption.
@@ -57,7 +57,7 @@ final class MeshLink {
     /// The public keys with which the peer may be listening, the likeliest first. Empty without encryption.
     private var keys: [PublicKey]
     /// The peer's public key that the last dial expected. Nil before the first dial, or without encryption.
-    private var dialledKey: PublicKey?
+    private var dialedKey: PublicKey?
     /// The key of the last connection, which is tried first. A shared key does not show which node has switched.
     private var workingKey: PublicKey?
     private let bytesMax: Int
@@ -68,7 +68,7 @@ final class MeshLink {
     private(set) var isResolving = false
     /// The last look-up returned no address.
     private var hasNoAddress = false
-    /// The peer's last known addresses. `candidates` holds the pairs of address and key that are still to be dialled.
+    /// The peer's last known addresses. `candidates` holds the pairs of address and key that are still to be dialed.
     private var addresses: [TCPEndpoint] = []
     private var candidates: ArraySlice<Way> = []
     /// Whether to dial after the next DNS look-up, even if the addresses have not changed.
@@ -100,11 +100,11 @@ final class MeshLink {
         return result == .unreachable && flight.load.frames > 0 ? .full : result
     }
 
-    /// Replaces the socket with one that was dialled with `key`. Messages still queued in the old one are dropped.
-    func use(_ new: Socket, dialledWith key: PublicKey?, now: Int64) {
+    /// Replaces the socket with one that was dialed with `key`. Messages still queued in the old one are dropped.
+    func use(_ new: Socket, dialedWith key: PublicKey?, now: Int64) {
         socket?.close()
         socket = new
-        dialledKey = key
+        dialedKey = key
         flight = SendFlight()
         isReachable = false
         triedAt = now
@@ -137,11 +137,11 @@ final class MeshLink {
     }
 
     /// Replaces the peer's public keys, and returns the next step. Returns nil, changing nothing, if `keys` lacks the
-    /// key that the link was dialled with; the caller must then replace the link.
+    /// key that the link was dialed with; the caller must then replace the link.
     func replaceKeys(_ keys: [PublicKey]) -> Step? {
         guard keys != self.keys else { return .nothing }
-        if let dialledKey, !keys.contains(dialledKey) { return nil }
-        let isElsewhere = dialledKey != nil && keys.first != self.keys.first && keys.first != dialledKey
+        if let dialedKey, !keys.contains(dialedKey) { return nil }
+        let isElsewhere = dialedKey != nil && keys.first != self.keys.first && keys.first != dialedKey
         self.keys = keys
         workingKey = nil
         // A peer that has authenticated with its other key has restarted, and now listens with that key.
@@ -157,12 +157,12 @@ final class MeshLink {
 
     /// Checks the connection and returns the next step. `isHeard` says that the peer has sent a message since the last
     /// check.
-    func look(now: Int64, isHeard: Bool) -> Step {
+    func check(now: Int64, isHeard: Bool) -> Step {
         dropWhatIsSaid()
         // With messages in flight there is a connection, however slow.
         isReachable = socket.map { $0.isWritable || flight.load.frames > 0 } ?? false
         guard !isReachable else {
-            workingKey = dialledKey
+            workingKey = dialedKey
             triedAt = now
             redialDelay = Self.redialMilliseconds
             heardRedialDelay = Self.redialHeardMilliseconds

@@ -37,7 +37,7 @@ extension MeshPort {
             for found in bounds.excess(loads, name: { senders.name(of: $0) }) { cut(found, plane) }
             silentSince += loads.filter { $0.connection == nil }.map(\.acceptedAt)
         }
-        if settings.security != nil { settings.whenLooked(changes, silentSince) }
+        if settings.security != nil { settings.whenPolled(changes, silentSince) }
     }
 
     private func cut(_ found: MeshBounds.Cut, _ plane: MeshPlane) {

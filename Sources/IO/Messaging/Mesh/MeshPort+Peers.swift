@@ -35,7 +35,7 @@ extension MeshPort {
     }
 
     /// Redials a peer that has restarted: its host name may have a new address, and a connection to the old one looks
-    /// healthy for seconds. A numeric address is redialled only if `isBalanced` says that it is a load balancer's.
+    /// healthy for seconds. A numeric address is redialed only if `isBalanced` says that it is a load balancer's.
     public func dialAgain(_ peer: String, isBalanced: Bool = false, now: Int64) {
         guard let entry = peers[peer] else { return }
         for plane in MeshPlane.allCases {
@@ -51,23 +51,23 @@ extension MeshPort {
         // libzmq blocks once a thousand monitor events are unread.
         for plane in [MeshPlane.control, .data] where !self[plane].monitor.takeCalm() { readMonitor(plane) }
         keepBounds(now: now)
-        guard now >= looksAt else { return }
-        looksAt = now + Self.pollMilliseconds
+        guard now >= nextPollAt else { return }
+        nextPollAt = now + Self.pollMilliseconds
         _ = senders.refresh()
         for (name, entry) in peers {
-            for plane in MeshPlane.allCases { look(name, entry, plane, now) }
+            for plane in MeshPlane.allCases { check(name, entry, plane, now) }
             entry.isHeard = false
         }
     }
 
-    private func look(_ name: String, _ entry: Peer, _ plane: MeshPlane, _ now: Int64) {
+    private func check(_ name: String, _ entry: Peer, _ plane: MeshPlane, _ now: Int64) {
         do throws(Fault) {
             try update(name, entry, plane, now)
         } catch {
             self[plane].statistics.dialsFailed += 1
         }
         guard let link = entry[plane] else { return }
-        carryOut(link.look(now: now, isHeard: entry.isHeard), name, link, now)
+        carryOut(link.check(now: now, isHeard: entry.isHeard), name, link, now)
     }
 
     /// Creates, replaces or drops the peer's `MeshLink` for `plane`, to match the peer's current endpoint and keys.
@@ -103,7 +103,7 @@ extension MeshPort {
         sources[name] = PeerAddress(message.descriptor)?.host
     }
 
-    // MARK: Dialling
+    // MARK: Dialing
 
     private func carryOut(_ step: MeshLink.Step, _ name: String, _ link: MeshLink, _ now: Int64) {
         switch step {
@@ -153,7 +153,7 @@ extension MeshPort {
         }
         let socket = try Socket(.dealer, context: context, options: options)
         try socket.connect(way.address.text)
-        link.use(socket, dialledWith: way.key, now: now)
-        self[link.plane].statistics.dialled += 1
+        link.use(socket, dialedWith: way.key, now: now)
+        self[link.plane].statistics.dialed += 1
     }
 }

@@ -104,7 +104,7 @@ public final class MeshPort {
     /// Whether a look-up was ever started. A cluster with only numeric endpoints need not poll for results.
     var hasAskedResolver = false
     var answers: [NameResolver.Answer] = []
-    var looksAt: Int64 = 0
+    var nextPollAt: Int64 = 0
     var boundsAt: Int64 = 0
 
     /// Binds the listening sockets of both planes. If `settings.security` is set, an `Authenticator` that admits node
@@ -211,7 +211,7 @@ public final class MeshPort {
 
     private func receive(_ plane: MeshPlane, budget: Int, _ body: (Message) -> Void) -> Int {
         let inlet = self[plane]
-        if senders.refresh() { looksAt = 0 }
+        if senders.refresh() { nextPollAt = 0 }
         for taken in 0..<budget {
             let result = inlet.socket.receive(into: &inlet.buffer)
             guard result != .empty else { return taken }

@@ -27,7 +27,7 @@ public struct MeshSettings: Sendable {
     /// Called ten times a second, and only with encryption, to feed the connection limit that handshakes check.
     /// `changes` lists the connections that sent their first message or closed. `silentSince` has the accept time, in
     /// milliseconds since boot, of each connection that has sent no message yet.
-    public var whenLooked: @Sendable (_ changes: [ProducerPort.Change], _ silentSince: [Int64]) -> Void = { _, _ in }
+    public var whenPolled: @Sendable (_ changes: [ProducerPort.Change], _ silentSince: [Int64]) -> Void = { _, _ in }
 
     /// How nodes authenticate each other.
     public struct Security: Sendable {

@@ -34,7 +34,7 @@ public struct MeshStatistics: Sendable, Equatable {
     public var disconnected: UInt64 = 0
     /// Outgoing sockets created: one for each link's first dial, and one for each redial after a change of address or
     /// key, or while the peer is unreachable.
-    public var dialled: UInt64 = 0
+    public var dialed: UInt64 = 0
     /// Dials that failed locally, because the peer's endpoint was invalid or no socket could be set up.
     public var dialsFailed: UInt64 = 0
     /// DNS look-ups that failed or returned no address.
@@ -58,7 +58,7 @@ public struct MeshStatistics: Sendable, Equatable {
         case .handshakeFailed: handshakesFailed += 1
         case .handshakeRefused: handshakesRefused += 1
         case .disconnected: disconnected += 1
-        case .listening, .connected, .redialling: break
+        case .listening, .connected, .redialing: break
         }
     }
 }

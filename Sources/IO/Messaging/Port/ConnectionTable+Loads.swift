@@ -20,7 +20,7 @@ extension ConnectionTable {
             // This connection has delivered no message, so the bytes of its previous `Sight` (sample) are reported.
             // Bytes that arrived since then may be a valid message that could not be read yet.
             let sight = Sight(takenBytes: taken(descriptor, of: bytes.received), messages: messages)
-            let former = look(at: descriptor, sight, isEmpty: isEmpty)
+            let former = check(at: descriptor, sight, isEmpty: isEmpty)
             return ProducerPort.Load(
                 connection: nil, descriptor: descriptor, acceptedAt: entry.acceptedAt,
                 waitingBytes: Int(clamping: former?.takenBytes ?? 0))

@@ -162,7 +162,7 @@ struct ConnectionTable {
     /// Takes a new sample of a connection that has delivered no message, and returns the previous one, whose bytes are
     /// now known to form no complete message. Returns nil for the first sample, and while a message that was complete
     /// at the previous one could still be unread.
-    mutating func look(at descriptor: Int32, _ sight: Sight, isEmpty: Bool) -> Sight? {
+    mutating func check(at descriptor: Int32, _ sight: Sight, isEmpty: Bool) -> Sight? {
         guard let former = open[descriptor]?.sight else {
             open[descriptor]?.sight = sight
             return nil

@@ -262,7 +262,7 @@ public final class ProducerPort {
             case .disconnected(let descriptor):
                 counters.disconnected += 1
                 connections.closed(descriptor)
-            case .listening, .connected, .redialling: break
+            case .listening, .connected, .redialing: break
             }
         }
     }

@@ -53,7 +53,7 @@ struct HandshakeWatch {
             guard let guest = guests.removeValue(forKey: descriptor) else { return nil }
             if let reason { return refused(guest, reason) }
             if guest.verdictsBefore == verdicts { return refused(guest, .notZeroMQ) }
-        case .listening, .connected, .redialling: break
+        case .listening, .connected, .redialing: break
         }
         return nil
     }

@@ -14,7 +14,7 @@ public final class SocketMonitor {
         /// An outgoing TCP connection was established; the handshake follows.
         case connected
         /// There is no TCP connection, and another attempt follows.
-        case redialling
+        case redialing
         /// The peer is authenticated and may send.
         case handshakeSucceeded
         /// The handshake broke off.
@@ -47,7 +47,7 @@ public final class SocketMonitor {
     /// The descriptor of the outgoing connection whose handshake is under way.
     private var handshaking: Int32?
 
-    /// Watches `socket` from now on. `redialling` is reported only if `tellsRedials` is set.
+    /// Watches `socket` from now on. `redialing` is reported only if `tellsRedials` is set.
     public init(_ socket: Socket, context: MessagingContext, tellsRedials: Bool = false) throws(Fault) {
         let endpoint = "inproc://monitor-\(UInt(bitPattern: socket.pointer))"
         let events =
@@ -102,7 +102,7 @@ public final class SocketMonitor {
         case ZMQ_EVENT_LISTENING: .listening(descriptor: Int32(truncatingIfNeeded: value))
         case ZMQ_EVENT_ACCEPTED: .accepted(descriptor: Int32(truncatingIfNeeded: value))
         case ZMQ_EVENT_CONNECTED: .connected
-        case ZMQ_EVENT_CONNECT_RETRIED: .redialling
+        case ZMQ_EVENT_CONNECT_RETRIED: .redialing
         case ZMQ_EVENT_HANDSHAKE_SUCCEEDED: .handshakeSucceeded
         case ZMQ_EVENT_DISCONNECTED: .disconnected(descriptor: Int32(truncatingIfNeeded: value))
         case ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL: .handshakeFailed(.brokenOff)

@@ -176,7 +176,7 @@ final class PhoneSite: HTTPHandler {
 
     /// Times out requests that the core has not answered, and forgets the quotas of idle devices. Call it about once a
     /// second.
-    func look(now: Int64) {
+    func check(now: Int64) {
         for (number, request) in pending where request.deadline < now {
             pending[number] = nil
             release(request)

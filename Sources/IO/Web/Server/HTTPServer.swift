@@ -102,8 +102,8 @@ public final class HTTPServer {
     /// The libmicrohttpd instances that use an earlier TLS certificate. Each runs until its last connection closes.
     private var former: [OpaquePointer] = []
     private var connections: [ObjectIdentifier: HTTPConnection] = [:]
-    /// How many calls of `look` in a row have found a client waiting to be accepted, with none accepted in between.
-    private var deafLooks = 0
+    /// How many calls of `check` in a row have found a client waiting to be accepted, with none accepted in between.
+    private var deafPolls = 0
     /// Whether `run` must be called even if no descriptor is ready, as after a connection was resumed.
     var isDue = true
     /// Called for each client that connects with ZeroMQ instead of HTTP, so that the mistake can be logged.
@@ -214,7 +214,7 @@ public final class HTTPServer {
 
     /// Closes connections that are past their deadline, and stops the instances in `former` that have no connection
     /// left. Call it about once a second.
-    public func look(now bootMilliseconds: Int64) {
+    public func check(now bootMilliseconds: Int64) {
         for connection in connections.values where connection.deadline < bootMilliseconds { connection.cut() }
         // libmicrohttpd does not watch suspended connections, so it would not notice that a stream's client has left.
         for connection in connections.values {
@@ -236,9 +236,9 @@ public final class HTTPServer {
     /// which a stream or a metrics scraper may never do.
     private func resumeAccepting() {
         var waiting = pollfd(fd: listener.descriptor, events: Int16(POLLIN), revents: 0)
-        deafLooks = poll(&waiting, 1, 0) > 0 ? deafLooks + 1 : 0
-        guard deafLooks > 2, Wakeup.ifPossible() != nil else { return }
-        deafLooks = 0
+        deafPolls = poll(&waiting, 1, 0) > 0 ? deafPolls + 1 : 0
+        guard deafPolls > 2, Wakeup.ifPossible() != nil else { return }
+        deafPolls = 0
         // Unauthenticated connections are cut first, and among equals the longest idle one.
         func rank(_ connection: HTTPConnection) -> (Int, Int64) { (connection.isKnown ? 1 : 0, connection.idleSince) }
         connections.values.filter { !$0.isCut }.min { rank($0) < rank($1) }?.cut()
@@ -287,7 +287,7 @@ public final class HTTPServer {
     // MARK: From libmicrohttpd
 
     fileprivate func connected(_ connection: OpaquePointer) -> HTTPConnection {
-        deafLooks = 0
+        deafPolls = 0
         // Run again at once: libmicrohttpd reads a new connection only in its next run, and more may wait to be
         // accepted.
         isDue = true
@@ -298,8 +298,8 @@ public final class HTTPServer {
         handshakes?.add(made.descriptor, connection)
         connections[ObjectIdentifier(made)] = made
         shared.counts.withLock {
-            $0.open = $0.open + 1
-            $0.accepted = $0.accepted + 1
+            $0.open += 1
+            $0.accepted += 1
         }
         return made
     }

@@ -9,7 +9,7 @@ internal import Wire
 /// Invariants:
 /// - `accounts` has an entry exactly for the callers with an API request in progress, and `bytes` is the sum of their
 ///   body bytes. `end` takes a request out of both.
-/// - A token is checked when the header arrives and again when the body is complete. `look` ends the streams whose
+/// - A token is checked when the header arrives and again when the body is complete. `check` ends the streams whose
 ///   token is no longer valid.
 /// - API requests, `OutcomeSite`, `ChangesSite` and `ConsoleSite` use disjoint ranges of sequence numbers, so the
 ///   number alone routes a response from the core.
@@ -51,11 +51,11 @@ final class APISite: HTTPHandler {
     private let tokens: TokenDirectory?
     /// The earliest time at which an unknown token may trigger another reload, in milliseconds since boot.
     private var pollAgainAt = Int64.min
-    private static let lookAgainMilliseconds: Int64 = 100
+    private static let pollAgainMilliseconds: Int64 = 100
     /// When to check next for bearer tokens that expire soon. `endingTokens` is the list last reported to the core.
     private var endsPollAt: Int64 = 0
     private var endingTokens: [AccessTokens.End] = []
-    private static let endsLookMilliseconds: Int64 = 60_000
+    private static let endsPollMilliseconds: Int64 = 60_000
     private static let endsAheadMilliseconds: Int64 = 30 * 86_400_000
     private var accounts: [String: Account] = [:]
     private var bytes = 0
@@ -130,7 +130,7 @@ final class APISite: HTTPHandler {
         let now = Clock.bootMilliseconds()
         guard case .failure(let fault) = owner, fault.code == .tokenUnknown, now >= pollAgainAt else { return owner }
         // Reload so that a new token works at once. The rate is limited so that bad tokens cannot keep the disk busy.
-        pollAgainAt = now + Self.lookAgainMilliseconds
+        pollAgainAt = now + Self.pollAgainMilliseconds
         reloadTokens()
         return tokens.owner(of: token)
     }
@@ -464,17 +464,17 @@ final class APISite: HTTPHandler {
     /// Tells the core which callers' tokens expire soon, if that has changed.
     private func checkEnds(now: Int64) {
         guard let tokens, now >= endsPollAt else { return }
-        endsPollAt = now + Self.endsLookMilliseconds
+        endsPollAt = now + Self.endsPollMilliseconds
         let wall = Clock.wallMilliseconds()
         let ending = tokens.table.ending(before: wall + Self.endsAheadMilliseconds, nowMilliseconds: wall)
         if ending != endingTokens, node.asked.post([.endingTokens(ending)]) { endingTokens = ending }
     }
 
     /// Times out unanswered requests, reloads changed tokens, and ends streams whose token is no longer valid.
-    func look(now: Int64) {
+    func check(now: Int64) {
         reloadTokens()
         checkEnds(now: now)
-        console.look(now: now)
+        console.check(now: now)
         budget.forgetSettled(now: now)
         let late = waiting.values.filter { exchange in
             (exchange.note as? APICall).map { $0.deadline < now } ?? true
@@ -490,7 +490,7 @@ final class APISite: HTTPHandler {
             for watcher in own where !isStill(watcher.owner, watcher.exchange) { watcher.stream.end() }
             if isPulse { write(ReceiptMemory.pulse, to: own) }
         }
-        changes.look(now: now, isPulse: isPulse) { isStill($0, $1) }
+        changes.check(now: now, isPulse: isPulse) { isStill($0, $1) }
     }
 
     /// Whether a stream may continue: its token must still be valid, with the same name and role.

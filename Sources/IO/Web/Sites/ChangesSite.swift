@@ -84,7 +84,7 @@ final class ChangesSite {
         case .state(let state): broadcast(StateChange(state), to: subject)
         case .nack(let nack) where nack.known == .unknownKey: broadcast(nil, to: subject)
         case .nack(let nack) where nack.retryMilliseconds == nil && nack.known?.retryable != true: refuse(nack, subject)
-        // Open streams survive a retryable refusal; the next `look` polls again.
+        // Open streams survive a retryable refusal; the next `check` polls again.
         case .nack(let nack): refuseWhoWaits(subject, HTTPResponse(refusing: nack))
         default: break
         }
@@ -115,7 +115,7 @@ final class ChangesSite {
 
     /// Polls every watched key. `isStill` says whether a watcher is still authorized. With `isPulse`, streams send a
     /// keep-alive so that both sides notice a lost connection.
-    func look(now: Int64, isPulse: Bool, _ isStill: (AccessTokens.Owner, HTTPExchange) -> Bool) {
+    func check(now: Int64, isPulse: Bool, _ isStill: (AccessTokens.Owner, HTTPExchange) -> Bool) {
         if isPulse { questions = questions.filter { all[$0.value] != nil } }
         // The stalest key goes first, so that keys take turns when a caller's limits let only some polls through.
         for (subject, followed) in all.sorted(by: { $0.value.heardAt < $1.value.heardAt }) {

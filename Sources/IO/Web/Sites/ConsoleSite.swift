@@ -277,7 +277,7 @@ final class ConsoleSite {
     // MARK: Time
 
     /// Renders overdue pages without the silent nodes, and drops stale histories and cached responses.
-    func look(now: Int64) {
+    func check(now: Int64) {
         for exchange in Array(visits.values) {
             guard let visit = exchange.note as? Visit, visit.deadline < now, !visit.waiting.isEmpty else { continue }
             for number in visit.waiting.keys { numbers[number] = nil }

@@ -96,7 +96,7 @@ final class ProbeSite: HTTPHandler {
     /// Caches the core's status document, and responds to the probes that waited for it.
     func handle(_ number: Int64, _ bytes: [UInt8]) {
         if statusNumber == number { statusNumber = nil }
-        // If the document cannot be parsed, the probes keep waiting until `look` times them out.
+        // If the document cannot be parsed, the probes keep waiting until `check` times them out.
         guard let document = try? JSONValue(parsing: bytes.span, limits: .nodeReport) else { return }
         let waiting = questions.removeValue(forKey: number) ?? []
         status = (document, Clock.bootMilliseconds())
@@ -104,7 +104,7 @@ final class ProbeSite: HTTPHandler {
     }
 
     /// Fails the probes that the core has not answered in time.
-    func look(now: Int64) {
+    func check(now: Int64) {
         let late = questions.filter { $0.value.contains { now - $0.askedAt > Self.timeoutMilliseconds } }
         for (number, waiting) in late {
             questions[number] = nil

@@ -27,7 +27,7 @@ struct ConditionWatch {
 
     /// Returns the health conditions to log. `begun` are those not logged yet that the previous check saw too, and
     /// `ended` are those that were logged and are now gone.
-    mutating func look(_ conditions: [HealthCondition], now: BootTime) -> (
+    mutating func check(_ conditions: [HealthCondition], now: BootTime) -> (
         begun: [HealthCondition], ended: [HealthCondition]
     ) {
         pollAt = now + Self.everyMilliseconds

@@ -165,7 +165,7 @@ final class HealthMonitor {
         hostMemory = HostMemory.current
         if let waited = RunQueue.waitedMilliseconds { cpu.record(waited: waited, now: boot) }
         let view = ClusterView(core, settings, reloader.nodeName, now: now)
-        let (begun, ended) = conditionWatch.look(conditions(view, gateway, apns.statistics(), now: now), now: boot)
+        let (begun, ended) = conditionWatch.check(conditions(view, gateway, apns.statistics(), now: now), now: boot)
         for problem in begun {
             log.log(
                 problem.code.isUnhealthy ? .error : .warning, "health condition raised",

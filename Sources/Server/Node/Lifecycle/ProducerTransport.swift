@@ -142,7 +142,7 @@ struct ProducerTransport {
             guard let limit = CallerLimit(of: refused.fault), !refused.name.isEmpty else { return }
             members.withLock { $0.refused(refused.name, limit) }
         }
-        mesh.whenLooked = { [members] changes, silentSince in
+        mesh.whenPolled = { [members] changes, silentSince in
             members.withLock { $0.follow(changes, silentSince: silentSince, now: Clock.bootMilliseconds()) }
         }
         return try PortRetry(log).open { () throws(Fault) in try MeshPort(context: context, settings: mesh) }

@@ -98,7 +98,7 @@ final class NodeIO: PipelineIO {
             until: pipeline.gateway.batching.until, isServing: pipeline.gateway.stage == .serving, now: now)
         // The producers' socket is ignored while its requests are left unread, or it would end every wait at once.
         poll.wait(
-            milliseconds: min(Int(min(milliseconds, producers.connectionLook)), gathers ?? .max),
+            milliseconds: min(Int(min(milliseconds, producers.connectionPollPause)), gathers ?? .max),
             ignoresProducers: gathers != nil || !producers.acceptsRequests(now: now))
     }
 
@@ -269,7 +269,7 @@ final class NodeIO: PipelineIO {
         case .document(let query, let connection):
             let document = documents.document(query, pipeline.gateway, asker: connection.number, now: now)
             producers.send(.message(ReportThrottle.response(query, with: document)), to: connection.route)
-        case .look(let query, let origin, let payloadApps):
+        case .inspect(let query, let origin, let payloadApps):
             if let log = query.log { return eventLog.ask(log, origin: origin, now: now) }
             let document: [UInt8]? = documents.document(
                 query, pipeline.gateway, asker: 0, payloadApps: payloadApps, now: now)

@@ -278,7 +278,7 @@ final class MeshTransport {
         let names = peers.names.filter { name in
             core.isOutOfReach(name) { mesh.isReachable(name, .control) && mesh.isReachable(name, .data) }
         }
-        gateway.gaps.look(names, now: now.boot)
+        gateway.gaps.check(names, now: now.boot)
     }
 
     /// Maintains connections, and closes those to former members and idle duplicates.
@@ -294,7 +294,7 @@ final class MeshTransport {
         }
         if hasSharedKey { redialAbsent(mesh, now: now) }
         setup?.sweep(now: now.boot.milliseconds)
-        secrets?.look { mesh.isReachable($0, .control) }
+        secrets?.check { mesh.isReachable($0, .control) }
         for name in peers.takeSilentDuplicates(now: now.boot) { mesh.disconnect(name) }
         outbox.keep { core.member($0) != nil }
     }

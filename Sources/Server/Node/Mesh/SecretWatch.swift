@@ -27,7 +27,7 @@ struct SecretWatch {
     var refusingSeeds: [String] { refusing.withLock { $0.intersection(unreachable).sorted() } }
 
     /// Probes the seeds that were unreachable at the last call too. Call it every few seconds.
-    mutating func look(isReachable: (String) -> Bool) {
+    mutating func check(isReachable: (String) -> Bool) {
         let before: Set<String> = unreachable
         unreachable = Set(seeds.map(\.name).filter { !isReachable($0) })
         let suspects: Set<String> = unreachable.intersection(before)

@@ -161,7 +161,7 @@ extension Metrics {
             .counter("revoked", "Messages dropped because their certificate was revoked.") { $0.revoked },
             .counter("handshakes_refused", "Handshakes rejected for an unauthorized key.") { $0.handshakesRefused },
             .counter("connections_cut", "Peer connections closed by this node.") { $0.cut },
-            .counter("dialled", "Outgoing peer sockets created.") { $0.dialled },
+            .counter("dialled", "Outgoing peer sockets created.") { $0.dialed },
         ]
         return MetricSection(["mesh", MetricStep(stringLiteral: name)], rows)
     }

@@ -163,13 +163,13 @@ final class ProducerListener {
 
     /// The current interval between runs of `watchConnections`, in milliseconds. It is normally 100. While a connection
     /// has sent no message it is 10 to 100, rising with the number of connections, which make a check more expensive.
-    var connectionLook: Int64 {
+    var connectionPollPause: Int64 {
         let counts = port.connectionCounts
         guard counts.unheard > 0 else { return Self.connectionPollMilliseconds }
         return min(max(Self.strangerPollMilliseconds, Int64(counts.open / 10)), Self.connectionPollMilliseconds)
     }
 
-    private func isPollDue(_ now: Moment) -> Bool { now.boot >= connectionsPolledAt + connectionLook }
+    private func isPollDue(_ now: Moment) -> Bool { now.boot >= connectionsPolledAt + connectionPollPause }
 
     /// Updates `quotaTracker` with the connections that have opened or closed, and ends the sessions of the closed
     /// ones. Suspends a producer that has set a forbidden routing ID.

@@ -10,7 +10,7 @@ struct PayloadReading {
     var state: [UInt8] = []
     /// Bytes of `alert`; empty when absent.
     var alert: [UInt8] = []
-    /// Whether the alert has a form that a device drops: flat localisation keys (Docs/APNs.md 4.2).
+    /// Whether the alert has a form that a device drops: flat localization keys (Docs/APNs.md 4.2).
     var alertIsFlat = false
     var attributes: [UInt8] = []
     var attributesType: String?

@@ -35,7 +35,7 @@ final class PausingAdmin {
         } completion: { [unowned self] _ in
             if pauses {
                 pausedAt = client.now
-                pauseCount = pauseCount + 1
+                pauseCount += 1
             }
             nextAt = min(until, client.now + dice.between(1_000, 20_000))
         }

@@ -177,7 +177,7 @@ struct ReceiptChecks: Sendable {
 
     /// Checks a final outcome that `status` gives. `isWitness` says that it comes from the owner that acknowledged the
     /// event, which must stand by its receipt.
-    func looked(
+    func checked(
         up mark: EventMark, _ report: EventReport, newest: EventMark, mayHaveExpired: Bool, isWitness: Bool
     ) -> Checks.Problem? {
         let said = "the status of \(mark) is \(report.outcome.rawValue) \(report.reason)"

@@ -79,7 +79,7 @@ struct ReplicaChecks: Sendable {
         _ core: NodeCore, on node: Int, at time: Int64, begun: inout [UInt16], purged: inout [UInt16]
     ) -> Checks.Problem? {
         for (at, shard) in watched.enumerated() {
-            if let problem = looked(core, node, at, shard, time, &begun) { return problem }
+            if let problem = checked(core, node, at, shard, time, &begun) { return problem }
             guard places[node][at].isActive else { continue }
             let purge = core.purged(of: shard)
             if purge > places[node][at].purged, purge > earlyPurges[shard] ?? .zero {
@@ -92,7 +92,7 @@ struct ReplicaChecks: Sendable {
         return nil
     }
 
-    private mutating func looked(
+    private mutating func checked(
         _ core: NodeCore, _ node: Int, _ at: Int, _ shard: UInt16, _ time: Int64, _ begun: inout [UInt16]
     ) -> Checks.Problem? {
         let watermark = core.watermark(of: shard)

@@ -83,7 +83,7 @@ extension World {
         if ReceiptChecks.areWanted(mark), !checks.receipts.isTold(mark) { report.outcomesAsked += 1 }
         checks.receipts.moved[mark]?.isSettled = true
         let source = producer(of: whole(mark))
-        let problem = checks.receipts.looked(
+        let problem = checks.receipts.checked(
             up: mark, said,
             newest: EventMark(producer: mark.producer, instance: source.instance, number: source.number),
             mayHaveExpired: mayHaveExpired(mark), isWitness: hasFirstOwner(mark) && !mayBeGone(mark))

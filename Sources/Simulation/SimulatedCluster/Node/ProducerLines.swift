@@ -58,7 +58,7 @@ struct ProducerLines: Sendable {
         var later = self
         let user = Seat.user(producer)
         let then = now + 3_000
-        later.look(now: then)
+        later.check(now: then)
         let counted = later.quotaTracker.reports.first { $0.name == user }?.connections ?? 0
         let silent = later.quotaTracker.silentCount(of: user, as: Seat.credential(producer))
         let open = byProducer[producer] == nil ? 0 : 1
@@ -69,14 +69,14 @@ struct ProducerLines: Sendable {
     }
 
     private mutating func allows(_ line: UInt64, of producer: Int, now: Int64) -> Bool {
-        look(now: now)
+        check(now: now)
         return quotaTracker.allowsCaller(
             line, of: Seat.user(producer), as: Seat.credential(producer), now: BootTime(milliseconds: now))
     }
 
     /// A real node looks ten times a second. Only a new connection depends on the result, so the world looks then.
     /// No open connection is silent, hidden or has bytes waiting, so the tracker needs to be shown none.
-    private mutating func look(now: Int64) {
+    private mutating func check(now: Int64) {
         if quotaTracker.hidden.isCountDue(now: BootTime(milliseconds: now)) {
             quotaTracker.hidden.counted(0, now: BootTime(milliseconds: now))
         }

@@ -69,7 +69,7 @@ extension World {
                     other.isUp && !network.isDisconnected(node.index, other.index, now: time)
                 }
         }
-        node.pipeline.gateway.gaps.look(apart.map(\.name), now: now.boot)
+        node.pipeline.gateway.gaps.check(apart.map(\.name), now: now.boot)
     }
 }
 

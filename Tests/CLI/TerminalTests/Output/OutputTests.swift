@@ -40,17 +40,17 @@ import Testing
     }
 
     @Test func humanisedNumbers() {
-        #expect(Humanised.count(0) == "0")
-        #expect(Humanised.count(-1_234_567) == "-1,234,567")
-        #expect(Humanised.count(UInt64.max) == "18,446,744,073,709,551,615")
-        #expect(Humanised.bytes(1023) == "1023 B")
-        #expect(Humanised.bytes(4096) == "4.0 KiB")
-        #expect(Humanised.bytes(.max) == "8388608.0 TiB")
-        #expect(Humanised.rate(12.34) == "12.3/s")
-        #expect(Humanised.rate(12_345.6) == "12,346/s")
-        #expect(Humanised.rate(.nan) == "-")
-        #expect(Humanised.fixed(-0.04, 1) == "0.0")
-        #expect(Humanised.fixed(2.5, 0) == "3")
+        #expect(Humanized.count(0) == "0")
+        #expect(Humanized.count(-1_234_567) == "-1,234,567")
+        #expect(Humanized.count(UInt64.max) == "18,446,744,073,709,551,615")
+        #expect(Humanized.bytes(1023) == "1023 B")
+        #expect(Humanized.bytes(4096) == "4.0 KiB")
+        #expect(Humanized.bytes(.max) == "8388608.0 TiB")
+        #expect(Humanized.rate(12.34) == "12.3/s")
+        #expect(Humanized.rate(12_345.6) == "12,346/s")
+        #expect(Humanized.rate(.nan) == "-")
+        #expect(Humanized.fixed(-0.04, 1) == "0.0")
+        #expect(Humanized.fixed(2.5, 0) == "3")
     }
 
     @Test(
@@ -60,12 +60,12 @@ import Testing
             (187_200_000_000_000, "2d 4h"), (-1_500, "-1.50 µs"),
         ] as [(Int64, String)])
     func durations(nanoseconds: Int64, text: String) {
-        #expect(Humanised.duration(nanoseconds: nanoseconds) == text)
+        #expect(Humanized.duration(nanoseconds: nanoseconds) == text)
     }
 
     @Test func extremeDurationsDoNotTrap() {
-        #expect(Humanised.duration(nanoseconds: .min).hasPrefix("-"))
-        #expect(Humanised.duration(milliseconds: .max).hasSuffix("h"))
+        #expect(Humanized.duration(nanoseconds: .min).hasPrefix("-"))
+        #expect(Humanized.duration(milliseconds: .max).hasSuffix("h"))
     }
 
     @Test func dataAndTalkGoToDifferentStreams() throws {

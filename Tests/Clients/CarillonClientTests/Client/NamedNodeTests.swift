@@ -14,7 +14,7 @@ import Testing
         node.resolved(.success(addresses))
     }
 
-    @Test mutating func anAddressThatHasWorkedIsDialledAgainBeforeTheNext() {
+    @Test mutating func anAddressThatHasWorkedIsDialedAgainBeforeTheNext() {
         node.connected()
         node.isConnected = false
         node.leave(addresses[0])

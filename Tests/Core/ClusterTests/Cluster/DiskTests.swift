@@ -46,7 +46,7 @@ import Testing
     /// A turn in which one row is written.
     private mutating func turn(_ row: UInt8? = nil) -> [NodeEffect] {
         disk.retry(now: now)
-        _ = disk.look(now: now)
+        _ = disk.check(now: now)
         if let row { disk.write([StoreWrite(kind: .record, key: [row], value: [])]) }
         var effects: [NodeEffect] = []
         disk.close(into: &effects)

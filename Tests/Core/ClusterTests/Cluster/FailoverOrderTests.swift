@@ -31,7 +31,7 @@ import Wire
 
     @Test func noDocumentSaysThatAnUnreadKeyIsUnknown() throws {
         let (node, unread) = try restarted()
-        guard case .nowhere(let fault) = node.core.routeLook(unread, now: node.now) else {
+        guard case .nowhere(let fault) = node.core.routeQuery(unread, now: node.now) else {
             Issue.record("the document would be made here")
             return
         }

@@ -12,7 +12,7 @@ import Testing
         return tracker
     }
 
-    private func looks(_ tracker: inout HandoffTracker, now: BootTime) -> Bool { tracker.beginLook(now: now) }
+    private func looks(_ tracker: inout HandoffTracker, now: BootTime) -> Bool { tracker.beginPoll(now: now) }
 
     @Test func aShardCountsUntilItsNewOwnerServesIt() {
         var tracker = draining()

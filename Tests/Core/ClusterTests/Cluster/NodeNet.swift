@@ -80,7 +80,7 @@ struct NodeNet {
     private var commits: [String: (batches: Int, endsAt: BootTime)] = [:]
     /// How long every message takes, in milliseconds.
     var delayMilliseconds: Int64 = 0
-    private var travelling: [(arrivesAt: BootTime, to: String, input: NodeInput)] = []
+    private var traveling: [(arrivesAt: BootTime, to: String, input: NodeInput)] = []
     /// The voters in the configuration of nodes that start from now on.
     var voters: [String]
     /// The nodes to ask when a node knows no other.
@@ -187,13 +187,13 @@ struct NodeNet {
         guard !isTooOld || olderMinors[to] != nil else { return }
         guard !cut.contains([from, to]) else { return }
         guard delayMilliseconds > 0 else { return inbox.append((to, input)) }
-        travelling.append((now.boot + delayMilliseconds, to, input))
+        traveling.append((now.boot + delayMilliseconds, to, input))
     }
 
     /// Lets messages arrive and commits end whose time has come.
     private mutating func finishWhatIsSlow() {
-        while let first = travelling.first, first.arrivesAt <= now.boot {
-            inbox.append((first.to, travelling.removeFirst().input))
+        while let first = traveling.first, first.arrivesAt <= now.boot {
+            inbox.append((first.to, traveling.removeFirst().input))
         }
         for (name, milliseconds) in slow.sorted(by: { $0.key < $1.key }) {
             if let commit = commits[name] {

@@ -42,7 +42,7 @@ import Wire
         #expect(!core.isSender("n9", of: nil, header(from: stranger)))
     }
 
-    @Test func aNamesakeIsNotDialledButAnUnknownNodeIs() throws {
+    @Test func aNamesakeIsNotDialedButAnUnknownNodeIs() throws {
         let (_, core, peer) = try whole()
         var namesake = peer
         namesake.id = stranger.id

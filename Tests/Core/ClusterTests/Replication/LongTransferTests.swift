@@ -128,7 +128,7 @@ import Wire
         }
         for _ in 0..<200 { change() }
         let after = ShardVersion(epoch: 1, count: seed * 8)
-        let expected = table.rows.filter { $0.version > after }.map(\.travelling)
+        let expected = table.rows.filter { $0.version > after }.map(\.traveling)
         let snapshot = table.snapshot(after: after)
         var read: [ShardRow] = []
         while !snapshot.isRead {

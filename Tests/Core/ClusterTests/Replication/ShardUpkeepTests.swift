@@ -294,7 +294,7 @@ extension ShardSetTests {
         #expect(writes.map(\.key) == keys.map { StoredShard.key(shard: shard) + $0 })
         let table = sets[1].shards[Int(shard)].table
         #expect(
-            table.rows.sorted { $0.content.key[0] < $1.content.key[0] }.map(\.travelling) == rows
+            table.rows.sorted { $0.content.key[0] < $1.content.key[0] }.map(\.traveling) == rows
                 && table.watermark == new)
     }
 

@@ -21,7 +21,7 @@ import Wire
         var comparison = TableComparison(table)
         let changed = [row(2, count: 3), row(3, value: 9), row(5), row(2)]
         #expect(comparison.differing([row(1)] + changed, from: table) == changed)
-        #expect(comparison.surplus(in: table).map(\.travelling) == [row(4)])
+        #expect(comparison.surplus(in: table).map(\.traveling) == [row(4)])
     }
 
     @Test func anInvalidTableTakesEveryRowEvenOneThatTheTransferAdded() {
@@ -29,7 +29,7 @@ import Wire
         var comparison = TableComparison(table)
         table.put(row(5).content, version: .at(1, 2))
         #expect(comparison.differing([row(1), row(5)], from: table) == [row(1), row(5)])
-        #expect(comparison.surplus(in: table).map(\.travelling) == [row(2), row(3), row(4)])
+        #expect(comparison.surplus(in: table).map(\.traveling) == [row(2), row(3), row(4)])
     }
 
     @Test(arguments: [.valid, .invalid] as [ShardTable.Validity])

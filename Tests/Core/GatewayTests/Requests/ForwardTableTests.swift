@@ -78,12 +78,12 @@ import Wire
 
     @Test func aConnectionIsMissedAfterAWhile() {
         var gaps = MeshGaps()
-        gaps.look(["n2"], now: 1_000)
+        gaps.check(["n2"], now: 1_000)
         #expect(!gaps.contains("n2", now: 3_999) && gaps.contains("n2", now: 4_000) && !gaps.contains("n3", now: 4_000))
-        gaps.look(["n2", "n3"], now: 4_000)
+        gaps.check(["n2", "n3"], now: 4_000)
         #expect(gaps.contains("n2", now: 4_000) && gaps.areThere(now: 4_000))
-        gaps.look(["n3"], now: 4_500)
-        gaps.look(["n2", "n3"], now: 5_000)
+        gaps.check(["n3"], now: 4_500)
+        gaps.check(["n2", "n3"], now: 5_000)
         #expect(!gaps.areThere(now: 5_000), "a connection that was there in between is a new one")
     }
 

@@ -15,7 +15,7 @@ import Wire
     }
 
     @Test(arguments: [
-        (Role.producer, [Right.speak, .publish]), (.reader, [.speak, .look]),
+        (Role.producer, [Right.speak, .publish]), (.reader, [.speak, .inspect]),
         (.admin, Right.allCases),
     ])
     func eachRoleHasItsRights(role: Role, rights: [Right]) {

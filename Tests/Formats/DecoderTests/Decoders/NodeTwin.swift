@@ -64,7 +64,7 @@ final class NodeTwin {
                 core.handle(input, now: now)
                 hasWork = true
             case .response(let response, _), .receipt(let response, _): responses.append(response.frames)
-            case .look(_, let origin, _), .reload(let origin, _): gateway.finish(origin, document: Array("{}".utf8))
+            case .inspect(_, let origin, _), .reload(let origin, _): gateway.finish(origin, document: Array("{}".utf8))
             default: break
             }
         }

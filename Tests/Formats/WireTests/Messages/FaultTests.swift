@@ -133,7 +133,7 @@ import Wire
 
     @Test func eachRequestNeedsOneRight() throws {
         let names: [(Right, [String])] = [
-            (.speak, ["hello", "batch", "ping", "bye"]), (.look, ["node-status"]),
+            (.speak, ["hello", "batch", "ping", "bye"]), (.inspect, ["node-status"]),
             (
                 .administer,
                 ["shard-recover", "member-remove", "reload", "channel-reconcile", "channel-discard", "channel-restore"]

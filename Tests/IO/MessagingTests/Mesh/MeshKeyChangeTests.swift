@@ -48,15 +48,15 @@ import Testing
         #expect(try files.beginChange())
         try one.list?.reload()
         #expect(receive(one, try #require(former), "both"))
-        let dialled = one.port.statistics(.control).dialled
+        let dialed = one.port.statistics(.control).dialed
         let two = try restart(&former)
         try two.meet(one)
         #expect(receive(one, two, "next"))
-        #expect(one.port.statistics(.control).dialled == dialled + 1, "its first message tells which key it has")
+        #expect(one.port.statistics(.control).dialed == dialed + 1, "its first message tells which key it has")
         try files.finishChange()
         try one.list?.reload()
         #expect(receive(one, two, "after"))
-        #expect(one.port.statistics(.control).dialled == dialled + 1, "nothing is connected anew at the end")
+        #expect(one.port.statistics(.control).dialed == dialed + 1, "nothing is connected anew at the end")
     }
 
     /// Then none of them can prove itself before it has found out which key the other one has.

@@ -50,7 +50,7 @@ import Testing
         names.set("two.test", "127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.1")
         try call(one, two, as: "two.test")
         #expect(reach(one, two))
-        #expect(one.port.statistics(.control).dialled == 4)
+        #expect(one.port.statistics(.control).dialed == 4)
         #expect(names.count(of: "two.test") == 1, "the other addresses were in the first answer")
     }
 

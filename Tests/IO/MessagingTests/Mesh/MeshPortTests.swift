@@ -83,7 +83,7 @@ import Testing
         #expect(wait(one, two) { two.data.last?.bytes == bytes("bulk") && two.data.last?.name == "n1" })
         #expect(one.port.isReachable("n2", .control) && one.port.isReachable("n2", .data))
         #expect(two.port.statistics(.data).received == 1 && two.port.statistics(.data).receivedBytes == 4)
-        #expect(one.port.statistics(.data).sent == 1 && one.port.statistics(.control).dialled == 1)
+        #expect(one.port.statistics(.data).sent == 1 && one.port.statistics(.control).dialed == 1)
         #expect(wait { one.port.dataBytesInFlight(to: "n2") == 0 })
     }
 
@@ -121,7 +121,7 @@ import Testing
         let again = try restarted(two.certificate, control, data)
         try again.meet(one)
         #expect(reach(one, again, "again") && reach(again, one, "back"))
-        #expect(one.port.statistics(.control).dialled == 1)
+        #expect(one.port.statistics(.control).dialed == 1)
     }
 
     @Test func aNewAddressMakesANewConnection() throws {
@@ -131,7 +131,7 @@ import Testing
         try one.meet(moved)
         #expect(reach(one, moved, "there"))
         try one.meet(moved)
-        #expect(one.port.statistics(.control).dialled == 2)
+        #expect(one.port.statistics(.control).dialed == 2)
         one.port.disconnect("n2")
         #expect(one.port.sendControl(bytes("x"), to: "n2") == .unknown)
     }

@@ -198,7 +198,7 @@ import Testing
                 _ = one.port.sendControl(bytes("late"), to: "n2")
                 return two.control.contains { $0.bytes == bytes("late") }
             })
-        #expect(one.port.statistics(.control).dialled > 1)
+        #expect(one.port.statistics(.control).dialed > 1)
     }
 
     @Test func aPeerIsReachedOnceItsCertificateIsThere() throws {

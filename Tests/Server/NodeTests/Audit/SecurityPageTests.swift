@@ -25,7 +25,7 @@ import Wire
         let page = try lines("Docs/Security.md")
         let row = try #require(page.first { $0.hasPrefix("| `\(role.rawValue)` | ") })
         let said = cells(row).dropFirst().map { $0.hasPrefix("yes") }
-        #expect(said == [Right.look, .publish, .administer].map { Role(role)?.has($0) ?? false })
+        #expect(said == [Right.inspect, .publish, .administer].map { Role(role)?.has($0) ?? false })
     }
 
     @Test func everyMistakeHasItsCode() throws {

@@ -306,12 +306,12 @@ import Wire
     @Test func onlyWhatStaysIsWorthALine() {
         var watch = ConditionWatch()
         let lease = HealthCondition(.leaseMissing, about: "n1", "n1 has no lease")
-        #expect(watch.look([lease], now: 0).begun == [])
+        #expect(watch.check([lease], now: 0).begun == [])
         #expect(!watch.isDue(now: 4_999) && watch.isDue(now: 5_000))
-        #expect(watch.look([lease], now: 5_000).begun == [lease])
-        #expect(watch.look([lease], now: 10_000).begun == [], "said once")
-        #expect(watch.look([], now: 15_000).ended == [lease])
-        #expect(watch.look([], now: 20_000).ended == [])
+        #expect(watch.check([lease], now: 5_000).begun == [lease])
+        #expect(watch.check([lease], now: 10_000).begun == [], "said once")
+        #expect(watch.check([], now: 15_000).ended == [lease])
+        #expect(watch.check([], now: 20_000).ended == [])
     }
 
     @Test func aShardNeedsEnoughReplicasForTheNextLoss() {

@@ -23,7 +23,7 @@ import Wire
         #expect(peers.isNew(member(1, "n1")) && peers.names.isEmpty)
     }
 
-    @Test func aNewRunIsDialledAgainEvenWhenTheOldOneWasForgottenMeanwhile() {
+    @Test func aNewRunIsDialedAgainEvenWhenTheOldOneWasForgottenMeanwhile() {
         var peers = MeshPeers()
         let runs: [UInt64] = [1, 2, 2, 1, 3]
         let restarts = runs.map { generation in

@@ -34,7 +34,7 @@ struct DemoFrame {
     private var introduction: [String] {
         [
             paint("Carillon keeps Live Activities current, even when a server dies.", .bold),
-            "This demo replays a cricket final to \(Humanised.count(scene.phoneCount)) simulated phones.",
+            "This demo replays a cricket final to \(Humanized.count(scene.phoneCount)) simulated phones.",
             scene.killShare == nil
                 ? "No node is killed in this run."
                 : "Late in the match it kills the node in charge. Watch what the fans notice.",
@@ -48,7 +48,7 @@ struct DemoFrame {
         let isLate: Bool = missed > 0 && (isInterrupted || fans.behindMilliseconds >= Self.lateMilliseconds)
         let count: Int = isLate ? 0 : fans.withCard
         let share = Double(count) / Double(max(fans.online, 1))
-        let phones: String = "\(Humanised.count(count)) of \(Humanised.count(fans.online)) keep up (iOS 18, online)"
+        let phones: String = "\(Humanized.count(count)) of \(Humanized.count(fans.online)) keep up (iOS 18, online)"
         let delay: String =
             missed > 0
             ? "phones are \(missed) update\(missed == 1 ? "" : "s") behind (\(Self.seconds(fans.behindMilliseconds)))"
@@ -95,6 +95,6 @@ struct DemoFrame {
     }
 
     private static func seconds(_ milliseconds: Int64) -> String {
-        Humanised.fixed(Double(milliseconds) / 1000, 1) + " s"
+        Humanized.fixed(Double(milliseconds) / 1000, 1) + " s"
     }
 }

@@ -95,6 +95,6 @@ final class DemoView {
             + "published \(ledger.published), acknowledged \(ledger.acknowledged), "
             + "conflated \(node.sum(\.admit[.conflated])), sent \(node.sum(\.settle.metrics[.reports])), "
             + "devices up to date \(channel.shown.currentOnline) of \(channel.shown.online), "
-            + "ack p50 \(Humanised.duration(nanoseconds: ledger.ackNanoseconds.percentile(0.5)))"
+            + "ack p50 \(Humanized.duration(nanoseconds: ledger.ackNanoseconds.percentile(0.5)))"
     }
 }

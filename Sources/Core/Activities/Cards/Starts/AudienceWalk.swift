@@ -74,7 +74,7 @@ struct AudienceWalk {
                 following: targets.topics[topic], app: app, cursor: &cursor, atMost: count - found.count,
                 filter: share?.includes, provider: provider)
             guard cursor.isFinished else { break }
-            topic = topic + 1
+            topic += 1
             cursor = TopicCursor()
         }
         isThrough = recipient == targets.recipients.count && topic == targets.topics.count

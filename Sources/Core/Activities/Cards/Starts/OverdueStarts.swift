@@ -5,7 +5,7 @@ import CarillonRows
 
 /// Reports starts after which the app has not registered an update token in time.
 struct OverdueStarts {
-    private static let looksPerTurn: Int = 2_000
+    private static let checksPerTurn: Int = 2_000
 
     let context: OwnerContext
     let tokens: UpdateTokens
@@ -16,7 +16,7 @@ struct OverdueStarts {
     func reportDue() {
         let now = context.now
         var logged: StartPlan?
-        for _ in 0..<Self.looksPerTurn {
+        for _ in 0..<Self.checksPerTurn {
             guard let first = records.tokenWaits.first else { return }
             let waited = now.boot - first.time
             guard waited >= context.settings.startTokenWaitMilliseconds else { return }

@@ -58,7 +58,7 @@ package final class DeliveryMonitor {
     }
 
     package func longestUnsent(atMost count: Int) -> [TimeLine<BootTime, KeyState>.Entry] {
-        unsent.earliest(count, lookingAt: 2_000) { entry in
+        unsent.earliest(count, scanning: 2_000) { entry in
             entry.item.unsentSinceMilliseconds == entry.time
         }
     }

@@ -16,7 +16,7 @@ package struct Misses {
     /// How long a miss counts as recent. It needs a time limit, because no later event clears a refused end.
     private static let recentMilliseconds: Int64 = 900_000
     /// The maximum number of misses that one query examines.
-    private static let lookMax = 20_000
+    private static let scanMax = 20_000
 
     /// Activities whose last state found no token.
     package private(set) var tokenless = KeySet()
@@ -28,10 +28,10 @@ package struct Misses {
 
     package subscript(keyState: KeyState) -> Miss? { byKey[keyState] }
 
-    /// The keys with a miss in the last 15 minutes, in no order. At most `lookMax` misses are examined.
+    /// The keys with a miss in the last 15 minutes, in no order. At most `scanMax` misses are examined.
     package func recent(now: Moment) -> [KeyState] {
         let since = now.wall - Self.recentMilliseconds
-        let found = byKey.sample(Self.lookMax).filter { $0.value.at > since }.map(\.key)
+        let found = byKey.sample(Self.scanMax).filter { $0.value.at > since }.map(\.key)
         // The sample may hold only old misses, so fall back to the latest one.
         guard found.isEmpty, let latest, let miss = byKey[latest], miss.at > since else { return found }
         return [latest]

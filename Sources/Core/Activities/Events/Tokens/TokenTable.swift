@@ -123,7 +123,7 @@ package final class TokenTable {
 
     /// Samples up to `most` tokens in no particular order, and returns those whose key is still here. `isWhole` says
     /// whether the sample covered the whole table.
-    package func some(lookingAt most: Int) -> (entries: [TokenEntry], isWhole: Bool) {
+    package func some(scanning most: Int) -> (entries: [TokenEntry], isWhole: Bool) {
         (entries.prefix(most).map(\.key.token).filter { !$0.keyState.hasLeft }, entries.count <= most)
     }
 

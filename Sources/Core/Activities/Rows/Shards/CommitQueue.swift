@@ -37,13 +37,13 @@ struct CommitQueue: Sendable {
         /// How many consecutive calls of `watch`, a second apart, have found effects waiting with no commit in between.
         var looks = 0
 
-        var isStuck: Bool { looks == CommitQueue.looksMax }
+        var isStuck: Bool { looks == CommitQueue.pollsMax }
     }
 
     /// After this many checks without a commit, a shard counts as stuck. That takes five to six seconds, by which time
     /// the gateway has timed out its first request. Checks are counted instead of time, so that a pause of the process
     /// counts as one second at most.
-    private static let looksMax = 6
+    private static let pollsMax = 6
     private static let pollMilliseconds: Int64 = 1_000
 
     private var items: [Item] = []
@@ -80,7 +80,7 @@ struct CommitQueue: Sendable {
         }
     }
 
-    private mutating func resetLooks(_ number: Int) {
+    private mutating func resetPolls(_ number: Int) {
         if queues[number].isStuck { stuckCount -= queues[number].count }
         queues[number].looks = 0
     }
@@ -140,7 +140,7 @@ struct CommitQueue: Sendable {
         seconds: inout [(effect: OwnerEffect, second: Second)]
     ) {
         let number = Int(shard)
-        resetLooks(number)
+        resetPolls(number)
         while queues[number].first >= 0 {
             let index = queues[number].first
             guard items[Int(index)].batch <= batch else { return }
@@ -196,7 +196,7 @@ struct CommitQueue: Sendable {
     }
 
     private mutating func closeQueue(_ number: Int) {
-        resetLooks(number)
+        resetPolls(number)
         queues[number].last = -1
         let position = queues[number].position
         guard position >= 0 else { return }

@@ -154,7 +154,7 @@ package final class WriteBuffer {
         for write in writes { shards.noteWrite(to: write.shard, batch: batchNumber) }
         assert(writes.allSatisfy { shards[$0.shard].committed < batchNumber }, "a batch number is used again")
         outbox.emit(.write(writes, batch: batchNumber))
-        batchNumber = batchNumber + 1
+        batchNumber += 1
         writes = []
     }
 

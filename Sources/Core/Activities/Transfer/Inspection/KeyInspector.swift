@@ -15,7 +15,7 @@ package final class KeyInspector {
     /// The maximum number of late keys that are counted. An operator needs to know that many are late, not how many.
     private static let lateMax = 10_000
     /// Most keys that one query scans.
-    private static let lookMax = 20_000
+    private static let scanMax = 20_000
     /// For how many of those keys each device is examined, to see why it has no card.
     private static let detailedMax: Int = 100
     /// Most topics of one activity that are listed.
@@ -82,9 +82,9 @@ package final class KeyInspector {
     }
 
     /// How many activities' last state has reached no phone although nobody has chosen that, and rows for up to `count`
-    /// of them. Only the latest `lookMax` that found no token are examined.
+    /// of them. Only the latest `scanMax` that found no token are examined.
     package func unreachedKeys(atMost count: Int, now: Moment) -> (count: Int, rows: [KeyRow]) {
-        let tokenless = events.monitor.misses.tokenless.keyStates.suffix(Self.lookMax).reversed().enumerated()
+        let tokenless = events.monitor.misses.tokenless.keyStates.suffix(Self.scanMax).reversed().enumerated()
         let unsplit: [KeyState] = tokenless.filter { index, keyState in
             !wasStartedLate(keyState)
                 && cards.absence(of: keyState, isDetailed: index < Self.detailedMax)?.isChosen != true
@@ -128,7 +128,7 @@ package final class KeyInspector {
     ) -> (rows: [KeyRow], next: Int?) {
         var rows: [KeyRow] = []
         var slot = min(max(0, first), events.keys.states.slots.count)
-        let end = min(events.keys.states.slots.count, slot + Self.lookMax)
+        let end = min(events.keys.states.slots.count, slot + Self.scanMax)
         while slot < end, rows.count < count {
             if let keyState = events.keys.states.slots[slot], !keyState.stem.isOfPartition,
                 list == .ofTopic ? cards.topics(of: keyState).contains(text) : keyState.stem.ownNameBytes.holds(text),
@@ -194,13 +194,13 @@ package final class KeyInspector {
         guard let keyState = events.keys.states[key], case let totals = startTotals(of: keyState), !totals.isEmpty
         else { return [:] }
         let all: StartList = cards.queries.starts(of: keyState)
-        var counts = ["known": totals.reduce(0) { $0 + $1.count }, "counted": min(all.count, Self.lookMax)]
+        var counts = ["known": totals.reduce(0) { $0 + $1.count }, "counted": min(all.count, Self.scanMax)]
         for (state, reason, count) in totals {
             counts[state.name, default: 0] += count
             if reason == StartState.activitiesOff { counts[reason, default: 0] += count }
         }
         guard counts[StartState.joined.name] != nil else { return counts }
-        for start in all.suffix(Self.lookMax) where start.state == .joined {
+        for start in all.suffix(Self.scanMax) where start.state == .joined {
             if let token = events.tokens.reportedToken(of: start.name, instance: start.instance, keyState),
                 events.tokens.active[token]?.wasServed == true
             {
@@ -222,7 +222,7 @@ package final class KeyInspector {
         let started: StartList = cards.queries.starts(of: keyState)
         let total: Int = held.count + used.count + started.count
         var index = min(max(0, first), total)
-        let end = min(total, index + Self.lookMax)
+        let end = min(total, index + Self.scanMax)
         var rows: [ActivityToken] = []
         while index < end {
             var found: ActivityToken?
@@ -384,7 +384,7 @@ package final class KeyInspector {
         found.tokenFaults = keyState.share?.others.tokenFaults ?? [:]
         found.topics = cards.topics(of: keyState).prefix(Self.topicsMax).sorted { $0.lexicographicallyPrecedes($1) }
             .map { topics.row($0, app: keyState.account.app) }
-        for destination in events.tokens.quarantine.destinations(of: keyState).prefix(Self.lookMax) {
+        for destination in events.tokens.quarantine.destinations(of: keyState).prefix(Self.scanMax) {
             guard let row = events.tokens.quarantine[destination]?.row, row.instance == keyState.instance,
                 let fault = row.fault, fault != .dead
             else { continue }

@@ -14,7 +14,7 @@ package final class PhoneLookup {
     /// The maximum number of rows in a response.
     private static let phonesMax = 256
     /// Most tokens, devices and activities that a search scans. There is no index of device IDs.
-    private static let phoneLookMax = 50_000
+    private static let phoneScanMax = 50_000
     /// The most pairs of a device and an activity that one search checks for a start record.
     private static let probesMax: Int = 200_000
 
@@ -67,19 +67,19 @@ package final class PhoneLookup {
     /// Finds the tokens, starts and cards of the users and devices that match `text`. `direct` are the devices that an
     /// index has already found; if there are any, a large registry is not scanned for more.
     private func search(for text: [UInt8], _ direct: [DeviceName], _ now: Moment) -> PhoneFindings {
-        let isLarge: Bool = max(registry.table.load, tokens.active.positionCount) > Self.phoneLookMax
-        let scanMax: Int = isLarge && !direct.isEmpty ? 0 : Self.phoneLookMax
-        let activities: [KeyState] = cards.queries.activities(atMost: Self.phoneLookMax + 1)
-        let held = tokens.quarantine.tokens.last(Self.phoneLookMax)
+        let isLarge: Bool = max(registry.table.load, tokens.active.positionCount) > Self.phoneScanMax
+        let scanMax: Int = isLarge && !direct.isEmpty ? 0 : Self.phoneScanMax
+        let activities: [KeyState] = cards.queries.activities(atMost: Self.phoneScanMax + 1)
+        let held = tokens.quarantine.tokens.last(Self.phoneScanMax)
         let heldOwners: [DeviceName] = held.map { ActivityToken($0.key, $0.value.row).name }
-        var inUse: [TokenEntry] = scanMax == 0 ? [] : tokens.active.some(lookingAt: scanMax).entries
+        var inUse: [TokenEntry] = scanMax == 0 ? [] : tokens.active.some(scanning: scanMax).entries
         var started: [DeviceName] = []
         for keyState in activities where started.count < scanMax {
             started += cards.queries.starts(of: keyState).suffix(scanMax - started.count).map(\.name)
         }
         let known: [[DeviceName]] = [
             registry.table.someDevices(scanMax), heldOwners, inUse.map(Self.owner), started,
-            registry.signOuts.all.last(Self.phoneLookMax).map(\.key),
+            registry.signOuts.all.last(Self.phoneScanMax).map(\.key),
         ]
         var search = PhoneSearch(text: text)
         search.follow(direct, among: Array(known.joined()), isComplete: !isLarge)
@@ -110,11 +110,11 @@ package final class PhoneLookup {
         }
         // All starts of an app that identifies its cards are found by index.
         let hasAllStarts: Bool =
-            activities.count * max(1, devices.count) <= Self.probesMax && activities.count <= Self.phoneLookMax
+            activities.count * max(1, devices.count) <= Self.probesMax && activities.count <= Self.phoneScanMax
             || !direct.isEmpty && direct.allSatisfy { context.settings.cardPolicies[$0.app] != nil }
         let isWhole: Bool =
             (!direct.isEmpty || !isLarge && started.count < scanMax) && hasAllStarts && search.count == devices.count
-            && tokens.quarantine.count <= Self.phoneLookMax && rows.count <= Self.phonesMax
+            && tokens.quarantine.count <= Self.phoneScanMax && rows.count <= Self.phonesMax
         return PhoneFindings(
             rows: Array(rows.prefix(Self.phonesMax)), devices: devices.map(describe),
             unregistered: direct.isEmpty ? unregistered(text, among: activities, now) : [], isWhole: isWhole)

@@ -14,7 +14,7 @@ package struct ScheduleListing {
     }
 
     /// Most activities that are scanned, and most starts that are sorted.
-    private static let lookMax: Int = 20_000
+    private static let scanMax: Int = 20_000
     private static let topicsMax: Int = 8
 
     /// The matching scheduled starts, the earliest first.
@@ -25,14 +25,14 @@ package struct ScheduleListing {
 
     /// Lists the starts of the activities whose name contains `text`.
     init(_ schedules: ScheduleEditor, topics: TopicInspector, holding text: [UInt8], atMost most: Int) {
-        let activities: [KeyState] = schedules.activities(atMost: Self.lookMax + 1)
-        isWhole = activities.count <= Self.lookMax
+        let activities: [KeyState] = schedules.activities(atMost: Self.scanMax + 1)
+        isWhole = activities.count <= Self.scanMax
         var found: [(keyState: KeyState, start: ScheduledStart)] = []
         var effort: Int = 0
         for keyState in activities where !keyState.stem.isOfPartition && keyState.stem.ownNameBytes.holds(text) {
             let number: Int = schedules.count(of: keyState)
             count += number
-            guard effort + number <= Self.lookMax else {
+            guard effort + number <= Self.scanMax else {
                 isWhole = false
                 continue
             }

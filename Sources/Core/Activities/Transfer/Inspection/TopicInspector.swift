@@ -20,7 +20,7 @@ package struct TopicRow: Sendable {
 /// Serves operators' queries about topics. No query's cost depends on the number of followers.
 package struct TopicInspector {
     /// Most topics or activities that one query scans.
-    private static let lookMax: Int = 20_000
+    private static let scanMax: Int = 20_000
     private static let followersShown: Int = 20
     /// How many topics `resembling` compares at most: `own` that the devices follow, and `used` of running or scheduled
     /// activities.
@@ -36,7 +36,7 @@ package struct TopicInspector {
     /// Scans the followed topics from position `first`, and returns the most followed ones that contain `text`, after
     /// any exact match. `next` is the position to continue from; nil at the end.
     package func largest(holding text: [UInt8], from first: Int, atMost most: Int) -> (rows: [TopicRow], next: Int?) {
-        let positions: Range<Int> = (0..<count).dropFirst(max(0, first)).prefix(Self.lookMax)
+        let positions: Range<Int> = (0..<count).dropFirst(max(0, first)).prefix(Self.scanMax)
         let found = positions.lazy.map(table.followedTopic).filter { $0.name != text && $0.name[...].holds(text) }
         let rows: [TopicRow] = found.sorted { $0.followerCount > $1.followerCount }.prefix(most).map {
             TopicRow(app: $0.app, name: $0.name, followerCount: $0.followerCount)
@@ -49,11 +49,11 @@ package struct TopicInspector {
     package func inUse(holding text: [UInt8], atMost most: Int) -> (rows: [TopicRow], isWhole: Bool) {
         var rows: [TopicRow] = []
         var effort: Int = 0
-        for keyState in cards.queries.activities(atMost: Self.lookMax + 1) {
+        for keyState in cards.queries.activities(atMost: Self.scanMax + 1) {
             let topics: Set<[UInt8]> =
                 keyState.hasEnded || keyState.stem.isOfPartition ? [] : cards.topics(of: keyState)
             effort += max(1, topics.count)
-            guard effort <= Self.lookMax else { return (rows, false) }
+            guard effort <= Self.scanMax else { return (rows, false) }
             for topic in topics where topic[...].holds(text) {
                 guard rows.count < most else { return (rows, false) }
                 rows.append(row(topic, app: keyState.account.app, activity: keyState.key.name))

@@ -1,5 +1,5 @@
 /// Numbers as people read them; JSON output has the raw ones.
-public enum Humanised {
+public enum Humanized {
     /// `1,234,567`.
     public static func count(_ value: some BinaryInteger) -> String {
         let digits = Array(String(value.magnitude))

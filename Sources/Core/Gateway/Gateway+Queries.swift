@@ -7,7 +7,7 @@ import Wire
 
 /// Routes each `DocumentQuery`, such as that of `carillon status`, to the node it is about or to the owner of its key.
 extension Gateway {
-    mutating func look(_ query: DocumentQuery, _ call: Call, _ core: NodeCore, now: Moment) {
+    mutating func inspect(_ query: DocumentQuery, _ call: Call, _ core: NodeCore, now: Moment) {
         var query = query
         var role: Role?
         if case .session(let serial) = call.caller { role = sessions[serial]?.role }
@@ -18,7 +18,7 @@ extension Gateway {
                 return refuse(pending(query.sequence, .document, call), Fault(missingApp: app, on: settings.node))
             }
             let origin = remember(query.sequence, kind: .document, call: call)
-            effects.append(.look(query, origin: origin, payloadApps: apps))
+            effects.append(.inspect(query, origin: origin, payloadApps: apps))
         case .node(let member):
             // The role is not forwarded, so an admin must not gain the rights of a reader that has the same name.
             query.wantsPayloads = !apps.isEmpty && apps == payloadApps(query, call, role: nil)
@@ -40,7 +40,7 @@ extension Gateway {
     }
 
     private func way(of query: DocumentQuery, _ core: NodeCore, now: Moment) -> Routing {
-        if let name = query.name { return core.routeLook(name, now: now) }
+        if let name = query.name { return core.routeQuery(name, now: now) }
         return way(toNode: query.node, core)
     }
 
