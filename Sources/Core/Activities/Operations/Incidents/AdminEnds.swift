@@ -81,7 +81,7 @@ package struct AdminEnds {
             memory.closure = .confirmed(at: context.now.wall)
         }
         if keyState.hasUnsentAlert { memory.forgetLastAlert() }
-        _ = publisher.accept(end, keyState, instance: instance)
+        _ = publisher.acceptor.accept(end, in: keyState, instance: instance)
         if memory != former { keys.writer.write(runs: memory, of: keyState) }
     }
 

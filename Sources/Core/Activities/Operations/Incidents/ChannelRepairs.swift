@@ -28,7 +28,8 @@ package struct ChannelRepairs {
             }
             let seconds: Int32 = context.settings.lifecycles[app]?.dismissAfterSeconds ?? -1
             let end: PublishInput = keyState.makeAdminEnd(input, dismissAfterSeconds: seconds, now: context.now)
-            _ = publisher.accept(end, keyState, instance: try publisher.checks.check(end, end.key, keyState).get())
+            let instance: UInt32 = try publisher.checks.check(end, end.key, keyState).get()
+            _ = publisher.acceptor.accept(end, in: keyState, instance: instance)
         }
     }
 

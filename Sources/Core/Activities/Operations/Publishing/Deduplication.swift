@@ -61,7 +61,6 @@ final class Deduplication {
             eventID: event.eventID, version: Version(epoch: epoch, sequence: known.sequence),
             instance: known.instance, replicaCount: replicaCount, isRepeated: true, outcome: known.outcome)
         ack.matchesEarlierRun = event.instance == nil && known.instance < keyState.instance
-        if ack.matchesEarlierRun { keyState.silencedEventID = event.eventID }
         return .success(ack)
     }
 
@@ -122,4 +121,9 @@ final class Deduplication {
         else { return known.content == payloadHash }
         return recent.content == payloadHash ^ event.timelineHash
     }
+}
+
+extension KeyState {
+    /// Records for `why` that an event was dropped because an earlier run had its ID, if that is the case.
+    func noteRepeat(_ ack: Acknowledgment) { if ack.matchesEarlierRun { silencedEventID = ack.eventID } }
 }

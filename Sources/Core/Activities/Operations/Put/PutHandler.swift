@@ -143,7 +143,7 @@ package final class PutHandler {
         else { return context.outbox.refuseAtKeyLimit(origin) }
         var stored: Acknowledgment? = newestEvent(of: keyState)
         if let event = plan.event {
-            if event.replaces, let fault = publisher.endInstance(replacedBy: event, keyState, next: instance) {
+            if event.replaces, let fault = publisher.endInstance(replacedBy: event, in: keyState, next: instance) {
                 throw fault
             }
             if plan.keepsCards {
@@ -154,13 +154,13 @@ package final class PutHandler {
                 keyState.clearRevision()
                 events.timelines.clear(keyState)
             }
-            stored = publisher.accept(event, keyState, instance: instance)
+            stored = publisher.acceptor.accept(event, in: keyState, instance: instance)
             if let callHash { keyState.identifyNewest(by: callHash) }
         }
         plan.memory.instance = instance
         store(plan.memory, of: keyState)
         if let start = plan.start {
-            _ = publisher.accept(start, keyState, instance: instance)
+            _ = publisher.acceptor.accept(start, in: keyState, instance: instance)
             keyState.postponeCheckOfStarts(now: context.now)
         }
         guard var stored else { return context.outbox.refuseMoved(origin) }

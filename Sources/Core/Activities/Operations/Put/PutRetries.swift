@@ -43,7 +43,9 @@ struct PutRetries {
             for timeline in Self.hashedTimelines(of: event) {
                 event.timeline = timeline
                 switch deduplication.repeated(event, keyState, callHash: hash) {
-                case .success(let ack): return ack
+                case .success(let ack):
+                    keyState.noteRepeat(ack)
+                    return ack
                 case .failure(let fault): refusal = PutRefusal(Fault(fault.code, fault.detail, at: "id"), .reusedID)
                 case nil: break
                 }
