@@ -106,8 +106,8 @@ struct CardEffects: OptionSet, Hashable {
     static let flush = CardEffects(rawValue: 1 << 8)
     static let reportDismissal = CardEffects(rawValue: 1 << 9)
 
-    /// The first start has failed, so its alert may be sent as an ordinary notification instead. `StartSender` does
-    /// that instead of `CardEditor`, because it needs the start.
+    /// The first start has failed, so its alert may be sent as an ordinary notification instead. `StartReportHandler`
+    /// does that instead of `CardEditor`, because it needs the start.
     static let considerFallback = CardEffects(rawValue: 1 << 10)
 
     func when(_ condition: Bool) -> CardEffects { condition ? self : [] }
