@@ -316,8 +316,10 @@ final class DeviceEditor {
         let mayAddTopics: Bool =
             (caller.producer.isOfPhones || isMove)
             && max(new.topics.count, new.mutedTopics.count, new.endedTopics.count) <= Self.fewTopics
-        let addsTopics: Bool = new.listedTopicCount > old.profile?.listedTopicCount ?? 0 && !mayAddTopics
-        if addsTopics || !isMove && (old.isNew || tokens > old.tokens.count) { throw fault }
+        let addsTopics: Bool = new.listedTopicCount > (old.profile?.listedTopicCount ?? 0)
+        if addsTopics, !mayAddTopics { throw fault }
+        let addsDeviceOrToken: Bool = old.isNew || tokens > old.tokens.count
+        if addsDeviceOrToken, !isMove { throw fault }
     }
 
     private func checkRoom(for growth: Int, freed: Int, by caller: Caller) throws(Fault) {

@@ -127,6 +127,11 @@ package struct PublishInput: Hashable, Sendable {
     }
 }
 
+extension PublishInput {
+    /// Whether the event names this instance, or none.
+    @inline(__always) package func fits(instance other: UInt32) -> Bool { instance == nil || instance == other }
+}
+
 /// The events that an owner publishes by itself.
 extension PublishInput {
     /// An end without an alert, such as the automatic one.

@@ -48,6 +48,9 @@ package struct RegisterInput: Hashable, Sendable {
     /// An empty name is no run.
     package mutating func setRun(named name: String) { run = name.isEmpty ? nil : StableHash.of(name) }
 
+    /// Whether the card's generation shows that a push has started it, and not the app.
+    package var namesPushedCard: Bool { (generation ?? 0) > 0 }
+
     /// The device that the token is on.
     package var deviceName: DeviceName { DeviceName(app: destination.app, user: user, device: device) }
 }

@@ -13,6 +13,11 @@ package struct StartTargets: Hashable, Sendable {
             self.user = user
             self.device = device
         }
+
+        /// Whether it names this device, or all devices of its user.
+        package func includes(_ name: DeviceName) -> Bool {
+            user == name.user && (device.isEmpty || device == name.device)
+        }
     }
 
     /// The value of `aps.alert`, as JSON, for devices with this language.

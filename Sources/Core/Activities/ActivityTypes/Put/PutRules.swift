@@ -85,7 +85,9 @@ package struct PutRules {
 
     /// Whether the call's `run` shows that it is no retry, although an earlier call had its `id`.
     package func outranksID(isOfEarlierRun: Bool) -> Bool {
-        call.run != 0 && !namesEndedRun && (namesOtherRun || isOfEarlierRun && call.run == memory.run)
+        guard call.run != 0, !namesEndedRun else { return false }
+        let namesRunAfterThatCall: Bool = isOfEarlierRun && call.run == memory.run
+        return namesOtherRun || namesRunAfterThatCall
     }
 
     /// Whether a retry may still start the names that it adds.
@@ -101,13 +103,17 @@ package struct PutRules {
         if namesEndedRun {
             return .refuse(PutRefusal(Fault(.ended, "this run has ended; give the next one another `run`"), .runEnded))
         }
-        if namesOtherRun || !phase.isOpen, timelineEnd ?? .distantFuture <= now {
+        let wouldOpenRun: Bool = namesOtherRun || !phase.isOpen
+        let hasTimelineEnded: Bool = (timelineEnd ?? .distantFuture) <= now
+        if wouldOpenRun, hasTimelineEnded {
             return .refuse(PutRefusal(Fault(.ended, "the timeline's end has passed, so the call opens no run"), nil))
         }
         if resumesResetRun { return .open(.resumes) }
         if namesOtherRun {
+            guard phase.isOpen else { return .open(.follows) }
             // The former run's users must not see a run that is meant for others.
-            return .open(!phase.isOpen ? .follows : call.startsCards || isForOthers ? .replaces : .keepsCards)
+            let needsNewCards: Bool = call.startsCards || isForOthers
+            return .open(needsNewCards ? .replaces : .keepsCards)
         }
         if let fault = revisionFault { return .refuse(PutRefusal(fault, .revision)) }
         switch phase {
@@ -163,7 +169,9 @@ package struct PutRules {
 
     /// A refresh keeps the caller's priority, but leaves half of the hourly allowance to real changes.
     package static func refreshPriority(given: UInt8?, used: Int, allowance: Int?) -> UInt8 {
-        2 * used < allowance ?? .max ? given ?? 5 : 5
+        let hasSpareAllowance: Bool = 2 * used < (allowance ?? .max)
+        guard hasSpareAllowance, let given else { return 5 }
+        return given
     }
 
     /// Whether a poller should go on. `cards` counts those that exist or are awaited.
@@ -177,10 +185,13 @@ package struct PutRules {
         if memory.pastRuns.contains(call.run) { return .skip }
         switch phase {
         case .unused: return .end
-        case .open: return namesOtherRun ? .retire : revisionFault.map { .refuse(PutRefusal($0, .revision)) } ?? .end
+        case .open:
+            if namesOtherRun { return .retire }
+            return revisionFault.map { .refuse(PutRefusal($0, .revision)) } ?? .end
         case .lapsed: return namesOtherRun && memory.run != 0 ? .retire : .close
         case .cutShort(let end), .ended(let end), .reopenable(let end):
-            return namesOtherRun ? .retire : end.isSent ? decideRepeatedEnd() : .end
+            if namesOtherRun { return .retire }
+            return end.isSent ? decideRepeatedEnd() : .end
         }
     }
 

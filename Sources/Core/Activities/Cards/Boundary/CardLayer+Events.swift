@@ -90,7 +90,7 @@ extension CardLayer {
     package func earlierStart(withIDOf event: PublishInput, _ keyState: KeyState) -> (
         entry: RecentEvents.Entry, targets: StartTargets
     )? {
-        guard let plan = records[keyState], event.instance ?? keyState.instance == keyState.instance,
+        guard let plan = records[keyState], event.fits(instance: keyState.instance),
             !keyState.mayReuseIDs(event, now: context.now) || plan.isJoined(by: event, now: context.now),
             let start = plan.requests[EventID.mark(of: event.eventID)]
         else { return nil }

@@ -22,7 +22,7 @@ package struct CardSuccession {
         let known: Int? = hasCards ? holder(ofCardOn: input.deviceName, in: plan) : nil
         let sent: CardRecord = known.map(plan.ledger.record) ?? CardRecord()
         // A record is not kept up after the end, and a guest's token can match that of the phone's former user.
-        if let known, input.user.isEmpty || plan.keyState.hasEnded, input.generation ?? 0 > 0,
+        if let known, input.user.isEmpty || plan.keyState.hasEnded, input.namesPushedCard,
             case let name = plan.ledger.device(at: known),
             !name.user.isEmpty, collector.facts(of: name, in: plan).wanted.audience == .signedOut
         {

@@ -209,7 +209,9 @@ package struct ScheduleEditor {
             count(of: keyState) == (former == nil ? 0 : 1), let state = keyState.newest, !state.isEnd,
             state.isDue(now: context.now) || state === former?.storedEvent, keyState.participation == nil
         else { return false }
-        return (state.isStart || keyState.tokenCount == 0) && start.revision ?? .max >= state.record.revision ?? .min
-            && !plan.mayHaveCards && plan.requests.all.allSatisfy { isGone($0.value) }
+        let mayHaveReachedTokens: Bool = !state.isStart && keyState.tokenCount > 0
+        let hasLowerRevision: Bool = (start.revision ?? .max) < (state.record.revision ?? .min)
+        guard !mayHaveReachedTokens, !hasLowerRevision else { return false }
+        return !plan.mayHaveCards && plan.requests.all.allSatisfy { isGone($0.value) }
     }
 }

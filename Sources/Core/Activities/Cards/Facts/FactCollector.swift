@@ -203,9 +203,8 @@ final class FactCollector {
             seen = read(profile, for: plan)
             if seen.listsCards { wanted.policy = wanted.policy?.renewing }
             if table.isFull(name), seen.listsCards { seen.room = .full }
-            seen.mayLackLaterList =
-                seen.reportedAt < plan.anchor?.loadedAt ?? .zero && seen.room != .full
-                && profile.cards.allSatisfy(\.isCurrent)
+            let predatesLoad: Bool = seen.reportedAt < (plan.anchor?.loadedAt ?? .zero)
+            seen.mayLackLaterList = predatesLoad && seen.room != .full && profile.cards.allSatisfy(\.isCurrent)
             seen.hadFallbackBefore =
                 wanted.hasFallback && sent.phase.isVacant && hadFallback(as: profile.formerNames, in: plan)
         }

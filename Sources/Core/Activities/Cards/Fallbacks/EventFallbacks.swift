@@ -80,9 +80,11 @@ final class EventFallbacks {
         guard !context.isAppPaused(plan.keyState) else { return false }
         guard passCounts[plan.keyState] == nil else { return true }
         guard let end = plan.keyState.newest, end.record.flags.contains(.fallback) else { return false }
-        return !end.isReleased && end.isDue(now: now)
-            && (plan.ledger.isEmpty || plan.notifiesUsers
-                || plan.ledger.totals.contains { $0.status.state != .joined && $0.status.state != .channel })
+        guard !end.isReleased, end.isDue(now: now) else { return false }
+        var hasDeviceWithoutCard: Bool {
+            plan.ledger.totals.contains { $0.status.state != .joined && $0.status.state != .channel }
+        }
+        return plan.ledger.isEmpty || plan.notifiesUsers || hasDeviceWithoutCard
     }
 
     /// Begins looking for the devices without a card, to send them the alert of an event that has just been released

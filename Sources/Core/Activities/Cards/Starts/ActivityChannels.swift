@@ -80,9 +80,11 @@ final class ActivityChannels {
         guard state != .live, state != .replacing else { return false }
         let since: WallTime = max(
             binding.row.createdAt, request.storedEvent.record.notBeforeMilliseconds ?? .distantPast)
-        let mayCome: Bool = !binding.isRefused && state ?? .intended == .intended
+        let mayCome: Bool = !binding.isRefused && (state == nil || state == .intended)
         let isOver: Bool = !mayCome || !now.isWithin(Self.waitMilliseconds, ofStored: since)
-        if let reason = (state == nil ? shortage(for: request, need) : nil) ?? (isOver ? .unavailable : nil) {
+        let lack: NoChannel? = state == nil ? shortage(for: request, need) : nil
+        if lack != nil || isOver {
+            let reason: NoChannel = lack ?? .unavailable
             if !isMuted { request.plan.noChannel = request.plan.noChannel ?? reason }
             return false
         }

@@ -94,8 +94,7 @@ struct AudienceWalk {
 extension StartTargets {
     /// Whether a device that was in the audience has not left it.
     func stillIncludes(_ name: DeviceName, in table: DeviceTable) -> Bool {
-        topics.isEmpty || table.follows(name, anyOf: topics)
-            || recipients.contains { $0.user == name.user && ($0.device.isEmpty || $0.device == name.device) }
+        topics.isEmpty || table.follows(name, anyOf: topics) || recipients.contains { $0.includes(name) }
     }
 }
 

@@ -57,9 +57,9 @@ final class BroadcastRepeater {
     /// Notes a start on a channel that APNs has accepted, or may have.
     func noteStart(_ start: StartPlan.Attempt, in plan: StartPlan, expiresAt: WallTime, isLate: Bool) {
         let current: StoredEvent? = plan.keyState.current
-        var lacksBroadcast: Bool =
-            current.map { $0.isReleased && !$0.isStart && ($0.originalSequence != start.state || start.isPostdated) }
-            ?? false
+        let wasBroadcast: Bool = current?.isReleased == true && current?.isStart == false
+        let carriesCurrent: Bool = current?.originalSequence == start.state && !start.isPostdated
+        var lacksBroadcast: Bool = wasBroadcast && !carriesCurrent
         if start.isPostdated, current?.isStart == true {
             let repeats: Repeats = repeats(of: plan)
             if repeats.schedule.dueAt == nil { repeats.postdatedStart = sharedStart(in: plan) }

@@ -107,7 +107,8 @@ final class StaleDateSender {
         let expiry: WallTime =
             sent.card?.expiresAt ?? sent.since + 1_000 * (own > 0 ? own : context.settings.storedSeconds)
         let postdate: WallTime = StaleDate.earliest(forStartExpiringAt: expiry)
-        let isNeeded: Bool = StaleDate.time(in: record) ?? .distantFuture < postdate && context.now.wall < postdate
+        let staleAt: WallTime = StaleDate.time(in: record) ?? .distantFuture
+        let isNeeded: Bool = staleAt < postdate && context.now.wall < postdate
         return isNeeded ? request.storedEvent : nil
     }
 }

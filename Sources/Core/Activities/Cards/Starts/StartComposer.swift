@@ -73,8 +73,8 @@ struct StartComposer {
                 return nil
             }
             // An older event still due on the channel would revert the phone's state, so the phone uses a token.
-            let isBehind: Bool =
-                keyState.protected.map { $0.originalSequence < update?.originalSequence ?? 0 && own.lacks($0) } ?? false
+            let carried: UInt64 = update?.originalSequence ?? 0
+            let isBehind: Bool = keyState.protected.map { $0.originalSequence < carried && own.lacks($0) } ?? false
             let wouldRingTwice: Bool =
                 request.options.isLasting && !isMuted
                 && keyState.isBroadcastingAlert(before: request.storedEvent, now: now)

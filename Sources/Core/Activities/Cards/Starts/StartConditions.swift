@@ -89,8 +89,9 @@ final class StartConditions {
         guard context.pauses.wasResumed(keyState.account.app, within: wait, now: now.wall) else {
             return false
         }
-        return isPartition
-            ? keyState.share?.hasPendingEntry != false : keyState.nextEntryMilliseconds ?? .distantFuture <= now.wall
+        if isPartition { return keyState.share?.hasPendingEntry != false }
+        let nextEntryAt: WallTime = keyState.nextEntryMilliseconds ?? .distantFuture
+        return nextEntryAt <= now.wall
     }
 
     /// A new card would get that alert twice. If the broadcast is stuck, `StartComposer` keeps cards off the channel.
@@ -228,9 +229,9 @@ final class StartConditions {
     /// ones.
     func keeps(_ request: StartRequest) -> Bool {
         guard let policy = request.plan.policy(context.settings) else { return false }
-        return request.hasTopics
-            || !request.targets.recipients.isEmpty
-                && (policy.renews || request.plan.requests.count < Self.keptRequestsMax)
+        if request.hasTopics { return true }
+        guard !request.targets.recipients.isEmpty else { return false }
+        return policy.renews || request.plan.requests.count < Self.keptRequestsMax
     }
 }
 

@@ -223,10 +223,11 @@ final class StartPlan {
     /// the next instance instead.
     func isJoined(by event: PublishInput, now: Moment) -> Bool {
         guard let audience = event.audience, let anchor, keyState.hasEnded, !hasEnded(now: now), !event.begins,
-            event.instance ?? instance == instance
+            event.fits(instance: instance)
         else { return false }
-        return !anchor.isSingle || audience.user != anchor.options.user || anchor.storedEvent.isLost
-            || requests.all.contains { $0.value !== anchor && !$0.value.isCancelled }
+        let isForSameSingleUser: Bool = anchor.isSingle && audience.user == anchor.options.user
+        var hasOtherStarts: Bool { requests.all.contains { $0.value !== anchor && !$0.value.isCancelled } }
+        return !isForSameSingleUser || anchor.storedEvent.isLost || hasOtherStarts
     }
 
     func policy(_ settings: OwnerSettings) -> CardPolicy? {

@@ -202,8 +202,8 @@ final class StartReconciler {
 
     private func nextProvider(of request: StartRequest) -> PushProvider {
         let hasAndroid: Bool = request.canAdvance(.fcm) && (registry.table.hasAndroid || request.walks[.fcm].hasBegun)
-        request.lastProvider =
-            hasAndroid && (request.lastProvider == .apns || !request.canAdvance(.apns)) ? .fcm : .apns
+        let isAndroidsTurn: Bool = hasAndroid && (request.lastProvider == .apns || !request.canAdvance(.apns))
+        request.lastProvider = isAndroidsTurn ? .fcm : .apns
         return request.lastProvider
     }
 

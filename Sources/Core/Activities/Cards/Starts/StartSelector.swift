@@ -86,9 +86,12 @@ struct StartSelector {
         guard request.wantsChannel, registry.table.hasMutes,
             request.keyState.channel(of: request.plan.instance, isMuted: true) == nil
         else { return false }
-        return devices.contains {
-            collector.isMuted($0, in: request.plan) && registry.table.provider(of: $0).hasChannels
-                && registry.table.candidate($0, attributesType: [])?.osMajor ?? 0 >= StartComposer.channelsSince
+        return devices.contains { device in
+            guard collector.isMuted(device, in: request.plan), registry.table.provider(of: device).hasChannels else {
+                return false
+            }
+            let osMajor = registry.table.candidate(device, attributesType: [])?.osMajor ?? 0
+            return osMajor >= StartComposer.channelsSince
         }
     }
 

@@ -232,7 +232,8 @@ final class StartRecords {
         let marks: CardMarks = plan.ledger.status(at: ordinal).marks
         let needsMarks: Bool = marks.contains(.hadFallback) || start.card?.card.isRetired == true
         if needsMarks { start.marks = marks }
-        let isBlank: Bool = start.state == .wanted && start.card?.card.floor ?? 0 == 0 && start.marks == nil
+        let hasFloor: Bool = (start.card?.card.floor ?? 0) != 0
+        let isBlank: Bool = start.state == .wanted && !hasFloor && start.marks == nil
         let value = isBlank ? nil : DeviceStartRows.startValue(start)
         context.buffer.write(keyState, .start, DeviceStartRows.startKey(keyState.rowKey, start.name), value)
         holdHandoff(keyState.shard)

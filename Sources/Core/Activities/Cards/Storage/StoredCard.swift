@@ -22,11 +22,23 @@ struct StoredCard: Hashable, Sendable {
     var fate: Fate {
         get {
             if let revocation { return revocation == .user ? .revokedForUser : .revoked }
-            return card.fate == .unchanged ? .unchanged : card.fate == .restarted ? .restarted : .withdrawn
+            switch card.fate {
+            case .unchanged: return .unchanged
+            case .withdrawn: return .withdrawn
+            case .restarted: return .restarted
+            }
         }
         set {
-            revocation = newValue == .revokedForUser ? .user : newValue == .revoked ? .device : nil
-            card.fate = newValue == .unchanged ? .unchanged : newValue == .restarted ? .restarted : .withdrawn
+            switch newValue {
+            case .revoked: revocation = .device
+            case .revokedForUser: revocation = .user
+            case .unchanged, .withdrawn, .restarted: revocation = nil
+            }
+            switch newValue {
+            case .unchanged: card.fate = .unchanged
+            case .restarted: card.fate = .restarted
+            case .withdrawn, .revoked, .revokedForUser: card.fate = .withdrawn
+            }
         }
     }
 

@@ -89,7 +89,8 @@ extension DeviceName {
     /// The device name that an update token has after it is registered again as `given`. A user or device that `given`
     /// leaves out is kept. If `given` has no user, it cannot change the device of a token that has both.
     package func updated(by given: DeviceName) -> DeviceName {
-        let keepsDevice: Bool = !given.isNamed || given.user.isEmpty && !user.isEmpty && isNamed
+        let hasBoth: Bool = !user.isEmpty && isNamed
+        let keepsDevice: Bool = !given.isNamed || given.user.isEmpty && hasBoth
         return DeviceName(
             app: app, user: given.user.isEmpty ? user : given.user, device: keepsDevice ? device : given.device)
     }

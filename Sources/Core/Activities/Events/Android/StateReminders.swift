@@ -68,7 +68,9 @@ package final class StateReminders {
             guard let keyState = checks.takeDue(now) else { return }
             guard let pace = paces.removeValue(forKey: keyState), keyState.isUsed else { continue }
             let isBusy: Bool = !context.shards.releases(keyState.shard) || context.isAppPaused(keyState)
-            if now < (pace.fleetingAt ?? pace.storedAt) + Self.lifetime || pace.fleetingAt != nil && isBusy {
+            let isEarly: Bool = now < (pace.fleetingAt ?? pace.storedAt) + Self.lifetime
+            let isPostponed: Bool = pace.fleetingAt != nil && isBusy
+            if isEarly || isPostponed {
                 watch(keyState, pace)
             } else if pace.fleetingAt != nil, let state = keyState.current {
                 remind(of: state, keyState)

@@ -211,9 +211,8 @@ package final class DeliveryMonitor {
             $0.instance == keyState.instance || sequence != keyState.newest?.sequence
         }
         // A channel that was created for a start which found no device does not count as a subscriber.
-        let hasSubscribers =
-            keyState.isChannel || keyState.tokenCount > 0
-            || hasChannels && keyState.newest?.isStart == false && !outcome.foundNoDevice
+        let hasUsedChannels: Bool = hasChannels && keyState.newest?.isStart == false && !outcome.foundNoDevice
+        let hasSubscribers: Bool = keyState.isChannel || keyState.tokenCount > 0 || hasUsedChannels
         // A key whose tokens have simply died has no miss: that happens whenever users close their cards.
         guard isRefusal || outcome.blamesSettings || hasSubscribers
         else {

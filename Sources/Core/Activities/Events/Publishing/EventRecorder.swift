@@ -31,10 +31,12 @@ package final class EventRecorder {
         let protected = keyState.protected.flatMap(ifUrgent)
         let newest = keyState.newest.flatMap(ifUrgent)
         let rule: KeyTimestamps.Rule = context.effective(conflation.makeWay(keyState, for: event))
-        let replacesUrgent =
-            protected != nil && protected !== keyState.protected || newest != nil && newest !== keyState.protected
+        // An urgent record lives on only in the protected slot.
+        let dropsProtected: Bool = protected != nil && protected !== keyState.protected
+        let dropsNewest: Bool = newest != nil && newest !== keyState.protected
+        let inheritsUrgency: Bool = (dropsProtected || dropsNewest) && !event.waits(now)
         // No later push makes up for an end that a locked phone holds back.
-        let priority = event.event == .end || replacesUrgent && !event.waits(now) ? 10 : event.priority
+        let priority = event.event == .end || inheritsUrgency ? 10 : event.priority
         if isNext { keyState.closeInstance(nextKeyHandle: keys.makeKeyHandle(for: keyState), now: now) }
         let epoch = context.shards[keyState.shard].epoch
         let stored = keyState.accept(event, instance: instance, epoch: epoch, rule: rule, priority: priority, now: now)

@@ -15,8 +15,8 @@ package struct IdlePolicy {
         let isBuiltIn: Bool = context.settings.appsWithBuiltInIdleTime.contains(event.app)
         let seconds: Int32 = context.settings.lifecycles[event.app]?.endAfterIdleSeconds ?? 0
         // A node of 0.10 would make the end final, although nobody has asked for it.
-        usual =
-            isBuiltIn && !storesIdleTimes ? nil : IdleTime(seconds: seconds, source: isBuiltIn ? .builtIn : .setting)
+        let mayEndForGood: Bool = isBuiltIn && !storesIdleTimes
+        usual = mayEndForGood ? nil : IdleTime(seconds: seconds, source: isBuiltIn ? .builtIn : .setting)
     }
 
     /// Gives `stored` the automatic end of an event that is due at `dueSeconds`.

@@ -71,8 +71,8 @@ package final class Timelines {
 
     /// Whether the next entry was due when its timeline arrived, and the event that carried it is still the newest.
     private func isDueWithCarrier(_ timeline: StoredTimeline, _ keyState: KeyState) -> Bool {
-        timeline.pending.first?.atMilliseconds ?? .max <= timeline.acceptedAt
-            && keyState.newest?.record.eventID == timeline.eventID
+        let wasDueOnArrival: Bool = (timeline.pending.first?.atMilliseconds ?? .max) <= timeline.acceptedAt
+        return wasDueOnArrival && keyState.newest?.record.eventID == timeline.eventID
     }
 
     /// Whether the key's due timeline entry is held back because its producer lacks the right to publish on this node.
@@ -98,8 +98,9 @@ package final class Timelines {
             return nil
         }
         // After a recovery, devices may show a newer state. An end can leave that alone, but an update needs a state.
-        let isEnding: Bool = timeline.endMilliseconds ?? .distantFuture <= now
-        let newest: EventRecord? = state.flatMap { $0.isCancelled || $0.isRetired && isEnding ? nil : $0.record }
+        let isEnding: Bool = (timeline.endMilliseconds ?? .distantFuture) <= now
+        let omitsState: Bool = state?.isCancelled == true || state?.isRetired == true && isEnding
+        let newest: EventRecord? = omitsState ? nil : state?.record
         let yieldsToAlert: Bool = isDueWithCarrier(timeline, keyState) && newest?.flags.contains(.keepsAlert) == true
         if keyState.hasRunMemory { timeline.silenceDueEntries(sent: keyState.runMemory.alertIDs, now: now) }
         guard let due = timeline.takeDue(now: now, newest: newest, kind: keyState.isChannel ? .broadcast : .device)

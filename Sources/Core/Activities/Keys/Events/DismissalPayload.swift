@@ -13,7 +13,8 @@ package struct DismissalPayload {
     /// The `dismissal-date` for a value of `dismiss_after_s`, in seconds since 1970. Nil for a negative value, which
     /// leaves the time to iOS.
     package static func date(after seconds: Int32, nowSeconds: Int64) -> Int64? {
-        seconds < 0 ? nil : seconds == 0 ? nowSeconds - pastSeconds : nowSeconds + Int64(seconds)
+        guard seconds >= 0 else { return nil }
+        return seconds == 0 ? nowSeconds - pastSeconds : nowSeconds + Int64(seconds)
     }
 
     /// Builds the end, with the `content-state` of the payload `state` unless that would make it too large for APNs.

@@ -135,7 +135,9 @@ package final class StoredEvent {
 
     package func isDue(now: Moment) -> Bool { dueAtMilliseconds <= now.wall }
     package func isExpired(now: Moment) -> Bool {
-        isSettledExpired || isRetired || record.expiresAtMilliseconds ?? .distantFuture <= now.wall
+        if isSettledExpired || isRetired { return true }
+        let expiresAt: WallTime = record.expiresAtMilliseconds ?? .distantFuture
+        return expiresAt <= now.wall
     }
 
     /// Whether the subscriber counts for the receipt, because it joined before the record was released.

@@ -27,7 +27,9 @@ extension KeyState {
         let repair: Dispute.Repair = needsForget ? .forget : event.event == .end ? .end : .reset
         let count: Int = 1 + (dispute.flatMap { $0.cause == cause ? $0.count : nil } ?? 0)
         // A backend may never repeat a refused end, so one is enough.
-        let isLate: Bool = hasEnded && hasBackendsEnd || event.event != .end && count < Dispute.lastingRefusalsMin
+        let isLasting: Bool = event.event == .end || count >= Dispute.lastingRefusalsMin
+        let followsBackendsEnd: Bool = hasEnded && hasBackendsEnd
+        let isLate: Bool = followsBackendsEnd || !isLasting
         changeCalls { $0.record(Dispute(cause, repair, isLate: isLate), now: now.wall) }
     }
 
@@ -35,7 +37,7 @@ extension KeyState {
         switch fault.code {
         case .superseded: .revision
         case .reusedID: .reusedID
-        case .ended where scheduledEnd(now: now) != nil && event.instance ?? instance == instance: .scheduledEnd
+        case .ended where scheduledEnd(now: now) != nil && event.fits(instance: instance): .scheduledEnd
         case .ended: event.instance == nil ? .runEnded : .runReplaced
         default: nil
         }

@@ -25,8 +25,9 @@ extension KeyState {
 
     /// Whether the event is an immediate end that replaces a scheduled one, or an admin's that replaces an unsent one.
     package func isOvertaken(by event: PublishInput, now: Moment) -> Bool {
-        event.event == .end && !event.waits(now) && !event.mayBeginInstance && event.instance ?? instance == instance
-            && (scheduledEnd(now: now) != nil || hasUnsentEnd && event.isAdminEnd)
+        let isImmediateEnd: Bool = event.event == .end && !event.waits(now)
+        guard isImmediateEnd, !event.mayBeginInstance, event.fits(instance: instance) else { return false }
+        return scheduledEnd(now: now) != nil || hasUnsentEnd && event.isAdminEnd
     }
 
     /// Whether the event is an update that replaces a scheduled one.
@@ -111,7 +112,8 @@ extension KeyState {
     package func takesTokens(of asked: UInt32) -> Bool {
         guard let newest = newest?.record.instance else { return true }
         if let protected, protected.isEnd, protected.record.instance == asked { return true }
-        return asked == newest || hasEnded && asked > newest && asked - 1 == newest
+        let isNext: Bool = asked > newest && asked - 1 == newest
+        return asked == newest || isNext && hasEnded
     }
 
     /// Notes that a token has registered for an instance. Until the key's first event, `instance` is the highest such
@@ -122,7 +124,9 @@ extension KeyState {
 
     /// Whether an instance is over: a later one has begun, or its end is due.
     package func isOver(_ asked: UInt32, now: Moment) -> Bool {
-        newest != nil && asked < instance || asked == instance && hasEnded && scheduledEnd(now: now) == nil
+        let hasSuccessor: Bool = newest != nil && asked < instance
+        var hasDueEnd: Bool { asked == instance && hasEnded && scheduledEnd(now: now) == nil }
+        return hasSuccessor || hasDueEnd
     }
 
     /// Records for `why` that a new token has joined an instance, if that is over.

@@ -63,7 +63,8 @@ extension KeyState {
     /// The response to `status`; nil if the event is not among the recent ones.
     package func status(of eventID: [UInt8], instance: UInt32?) -> StatusResponse? {
         // A reset frees the IDs, but the ack of an unchanged `put` still names the newest event.
-        let isNewest: Bool = newest?.record.eventID == eventID && instance ?? self.instance == self.instance
+        let fitsInstance: Bool = instance == nil || instance == self.instance
+        let isNewest: Bool = newest?.record.eventID == eventID && fitsInstance
         guard let known = recent.find(id: eventID, instance: instance) ?? (isNewest ? recent.last : nil) else {
             return nil
         }

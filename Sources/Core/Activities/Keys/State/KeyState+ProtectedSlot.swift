@@ -12,8 +12,9 @@ extension KeyState {
     /// Whether subscribers still need the event: it is unreleased, its offers lack results, or it is an end and tokens
     /// of its instance have had no state yet.
     package func isAwaited(_ event: StoredEvent) -> Bool {
-        !event.isReleased || !event.isSettled && event.tally.outstanding > 0
-            || event.isEnd && subscribers.hasTokensBehind(event.record.instance)
+        guard event.isReleased else { return true }
+        let lacksResults: Bool = !event.isSettled && event.tally.outstanding > 0
+        return lacksResults || event.isEnd && subscribers.hasTokensBehind(event.record.instance)
     }
 
     /// The record that is the current state while the newest one waits for its `not_before_ms`.
@@ -128,13 +129,13 @@ extension KeyState {
             if isAppPaused, subscribers.count(of: instance) == 0 { return nil }
             return holdsEnd(now: now) && isAwaited(newest) ? "the ends of two instances are still being sent" : nil
         }
-        if event.waits(now), newest.record.event == .update, newest.isDue(now: now), !protected.stands,
-            holdsEnd(now: now)
-                || isAwaited(protected) && !protected.isExpired(now: now) && !waitsForOneProvider(now: now)
-        {
-            return "an event cannot be scheduled while two earlier ones are waiting to be sent"
+        let newestNeedsSlot: Bool = event.waits(now) && newest.record.event == .update && newest.isDue(now: now)
+        guard newestNeedsSlot, !protected.stands else { return nil }
+        var isStillSent: Bool {
+            isAwaited(protected) && !protected.isExpired(now: now) && !waitsForOneProvider(now: now)
         }
-        return nil
+        guard holdsEnd(now: now) || isStillSent else { return nil }
+        return "an event cannot be scheduled while two earlier ones are waiting to be sent"
     }
 }
 

@@ -198,10 +198,13 @@ extension KeyState {
     /// there is none. Its only subscriber's lane has deferred it, it has reached no device, and no later event has an
     /// intent row.
     package var recordToPutBack: StoredEvent? {
-        unsettled.first {
-            ($0 === newest || $0 === protected) && intended <= $0.originalSequence && $0.tally.outstanding > 0
-                && $0.tally.accepted == 0 && $0.tally.unknown == 0 && !$0.mayHaveArrived
-                && isPutOffForOnlySubscriber($0)
+        unsettled.first { event in
+            let isKept: Bool = event === newest || event === protected
+            let hasLaterIntent: Bool = intended > event.originalSequence
+            let mayHaveReachedDevice: Bool =
+                event.tally.accepted != 0 || event.tally.unknown != 0 || event.mayHaveArrived
+            guard isKept, !hasLaterIntent, event.tally.outstanding > 0, !mayHaveReachedDevice else { return false }
+            return isPutOffForOnlySubscriber(event)
         }
     }
 
@@ -244,8 +247,10 @@ extension KeyState {
     /// It must be for tokens and have an intent, and be either the newest record or a protected one that holds back the
     /// newest.
     package func mayPassOn(_ event: StoredEvent) -> Bool {
-        !isChannel && event.record.layout.hasAlert && !event.isStart && hasIntent(for: event)
-            && (event === newest || event === protected && holdsBack(event) && !event.stands)
+        let isAlertForTokens: Bool = !isChannel && event.record.layout.hasAlert && !event.isStart
+        guard isAlertForTokens, hasIntent(for: event) else { return false }
+        var holdsBackNewest: Bool { event === protected && holdsBack(event) && !event.stands }
+        return event === newest || holdsBackNewest
     }
 
     /// The unsettled alerts that a handoff can leave for the next owner to send (`mayPassOn`), the older one first.

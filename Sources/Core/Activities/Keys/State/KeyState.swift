@@ -111,9 +111,9 @@ package final class KeyState {
     /// Whether those invariants hold that can be checked without going through the subscribers.
     package var keepsInvariants: Bool {
         guard let newest else { return protected == nil }
-        return newest.originalSequence <= newest.sequence && newest.sequence <= lastSequence
-            && protected?.originalSequence ?? 0 < newest.originalSequence
-            && pendingSubscribers.last?.isPending != false
+        let hasIssuedSequence: Bool = newest.originalSequence <= newest.sequence && newest.sequence <= lastSequence
+        let isProtectedOlder: Bool = (protected?.originalSequence ?? 0) < newest.originalSequence
+        return hasIssuedSequence && isProtectedOlder && pendingSubscribers.last?.isPending != false
     }
 
     /// Whether outcomes of the key wait for the next batch.

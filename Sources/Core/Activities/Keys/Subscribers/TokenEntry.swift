@@ -98,7 +98,10 @@ package final class TokenEntry: Subscriber {
     /// APNs that the token was dead at an earlier time then no longer apply.
     package func renew(now: Moment, environment: Destination.Environment?, run: UInt64?, label: TokenRow.Label?) {
         var row = row
-        if row.awaitsRun { row.label = run ?? row.run == row.run ? label ?? row.label : label }
+        // A label belongs to its run, so only a token that stays with its run may keep the one that it has.
+        let staysWithRun: Bool = run == nil || run == row.run
+        let keepsLabel: Bool = label == nil && staysWithRun
+        if row.awaitsRun, !keepsLabel { row.label = label }
         updateNotes {
             $0.followsSinceMilliseconds = followsSinceMilliseconds
             $0.disputedSequence = 0

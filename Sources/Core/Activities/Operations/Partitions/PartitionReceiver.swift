@@ -73,7 +73,8 @@ final class PartitionReceiver {
             id != message.splitID || feed.isOver
         {
             // A partition of a different split is deleted only to make room for one of a later split.
-            guard id == message.splitID || id ?? .min < message.splitID && feed.split != nil else {
+            let beginsLaterSplit: Bool = (id ?? .min) < message.splitID && feed.split != nil
+            guard id == message.splitID || beginsLaterSplit else {
                 return feed.isOver || feed.split == nil ? reportMissing(message) : ()
             }
             forget(known)
@@ -181,7 +182,8 @@ final class PartitionReceiver {
     /// after the end wait for the next run.
     private func remember(runs: KnownRuns?, usesPut: Bool, in keyState: KeyState) {
         let known: KnownRuns = keyState.knownRuns(now: context.now)
-        guard runs ?? known != known || usesPut && !keyState.usesPut else { return }
+        let changesRuns: Bool = runs != nil && runs != known
+        guard changesRuns || usesPut && !keyState.usesPut else { return }
         var memory: RunMemory = (runs ?? known).memory(of: keyState.instance)
         memory.usesPut = usesPut || keyState.usesPut
         inspector.events.writer.write(runs: memory, of: keyState)

@@ -128,7 +128,8 @@ final class SummedEvents {
     func finish() {
         for entry in entries where entry.awaitingReceipt != nil {
             let isIdle: Bool = entry.sum.participation == .idle
-            entry.sum.outcome = entry.sum.tally.accepted > 0 ? .apnsAccepted : isIdle ? .superseded : .unknown
+            let withoutSuccess: EventOutcome = isIdle ? .superseded : .unknown
+            entry.sum.outcome = entry.sum.tally.accepted > 0 ? .apnsAccepted : withoutSuccess
             announce(entry)
         }
         entries = []

@@ -55,7 +55,7 @@ final class PublishCheck {
         // time, by which it postpones that end.
         if event.audience != nil, event.waits(now), !event.replaces, let keyState, !keyState.hasBuiltInIdleTime,
             let idle = keyState.newest?.record.idleSeconds, event.lifecycle.endAfterIdleSeconds == nil,
-            defaults?.endAfterIdleSeconds ?? 0 == 0 || context.settings.appsWithBuiltInIdleTime.contains(event.app)
+            !hasChosenIdleTime(app: event.app, defaults: defaults)
         {
             event.lifecycle.endAfterIdleSeconds = Int32(clamping: idle)
         }
@@ -70,6 +70,12 @@ final class PublishCheck {
             event = dated
             return instance
         }
+    }
+
+    /// Whether the app's settings name an idle time, other than the built-in one.
+    private func hasChosenIdleTime(app: UInt16, defaults: LifecycleOptions?) -> Bool {
+        guard let seconds = defaults?.endAfterIdleSeconds, seconds != 0 else { return false }
+        return !context.settings.appsWithBuiltInIdleTime.contains(app)
     }
 
     /// Inlining it into `admit` would copy the event.
@@ -120,9 +126,10 @@ final class PublishCheck {
 
     /// Whether the key can take its due timeline entry now. The limits that refuse producers do not apply.
     func takesEntry(_ keyState: KeyState) -> Bool {
-        context.shards.releases(keyState.shard) && !context.buffer.isStuck(keyState.shard)
-            && (!keyState.isChannel || keys.hasChannel(keyState.key))
-            && (keyState.share == nil || splits.refusal(toChange: keyState) == nil)
+        guard context.shards.releases(keyState.shard), !context.buffer.isStuck(keyState.shard) else { return false }
+        let lacksChannel: Bool = keyState.isChannel && !keys.hasChannel(keyState.key)
+        var awaitsPartitions: Bool { keyState.share != nil && splits.refusal(toChange: keyState) != nil }
+        return !lacksChannel && !awaitsPartitions
     }
 
     /// The instance that an event is for, or why it is refused.

@@ -23,7 +23,10 @@ struct PutRetries {
         self.known = known
     }
 
-    var isOfEarlierRun: Bool { known.instance < keyState.instance || known.sequence < keyState.calls?.runBeganAt ?? 0 }
+    var isOfEarlierRun: Bool {
+        let firstSequenceOfRun: UInt64 = keyState.calls?.runBeganAt ?? 0
+        return known.instance < keyState.instance || known.sequence < firstSequenceOfRun
+    }
 
     /// Whether the cards still show what the call states.
     var isShown: Bool {

@@ -35,9 +35,10 @@ package struct WaitingCards {
         case .check(generation: 0): return .keep(nil, began: nil)
         case .check, .restart: return nil
         case .end:
-            let tokens: [TokenEntry] = events.tokens.active.tokens(matching: input.name).filter {
-                $0.keyState == keyState
-                    && ($0.row.awaitsRun || keyState.hasEnded && $0.owner.instance > keyState.instance)
+            let tokens: [TokenEntry] = events.tokens.active.tokens(matching: input.name).filter { token in
+                guard token.keyState == keyState else { return false }
+                let awaitsNextInstance: Bool = keyState.hasEnded && token.owner.instance > keyState.instance
+                return token.row.awaitsRun || awaitsNextInstance
             }
             for token in tokens { signOuts.stop(token, ends: true) }
             return tokens.isEmpty ? nil : .changed(devices: tokens.count)

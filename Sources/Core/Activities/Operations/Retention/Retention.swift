@@ -278,6 +278,7 @@ package final class Retention {
     /// Whether an event of the key may still wait for its replicas. Forgetting the key now would acknowledge an event
     /// that no longer exists.
     private func mayAwaitReplicas(_ keyState: KeyState) -> Bool {
-        keyState.lifetime.wasUsedHere && keyState.newest?.batch ?? 0 > context.shards[keyState.shard].committed
+        let batch: UInt64 = keyState.newest?.batch ?? 0
+        return keyState.lifetime.wasUsedHere && batch > context.shards[keyState.shard].committed
     }
 }

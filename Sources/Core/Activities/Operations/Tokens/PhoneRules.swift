@@ -112,9 +112,9 @@ package final class PhoneRules {
     private func namesOtherToken(_ input: RegisterInput) -> Bool {
         guard let row = row(of: input) else { return false }
         guard !row.user.isEmpty || !row.device.isEmpty else { return !row.activity.elementsEqual(input.key.nameBytes) }
-        let differs: Bool =
-            !row.user.isEmpty && row.user != input.user || !row.device.isEmpty && row.device != input.device
-        return differs && !hasFormerID(row, of: input)
+        let hasOtherUser: Bool = !row.user.isEmpty && row.user != input.user
+        let hasOtherDevice: Bool = !row.device.isEmpty && row.device != input.device
+        return (hasOtherUser || hasOtherDevice) && !hasFormerID(row, of: input)
     }
 
     /// Whether the same phone has registered the token under an earlier device ID.

@@ -28,7 +28,7 @@ struct TokenPlacer {
         self.now = now
         if input.run != nil {
             // Without a generation, the instance may just be a client's default.
-            if input.generation ?? 0 == 0 { self.input.instance = nil }
+            if !input.namesPushedCard { self.input.instance = nil }
         } else if input.instance == nil, keyState?.subscribers.awaitingRuns.isEmpty == false, let row, row.awaitsRun {
             self.input.run = row.run
         }
@@ -54,8 +54,10 @@ struct TokenPlacer {
     /// Records that the token is that of a former start, unless it goes to the newest instance or a later one. There it
     /// may be another card's, and the former start's token may still come.
     func noteTokenOfFormerStart() {
-        guard let keyState, let formerStart, placement?.wait == nil, placement?.instance ?? 0 < keyState.instance
-        else { return }
+        guard let keyState, let formerStart else { return }
+        let place: TokenPlacement? = placement
+        let instance: UInt32 = place?.instance ?? TokenPlacement.noInstance
+        guard place?.wait == nil, instance < keyState.instance else { return }
         cards.noteToken(input.destination, of: formerStart, in: keyState)
     }
 
@@ -70,7 +72,7 @@ struct TokenPlacer {
                 let fitsInstance: Bool =
                     input.instance == nil || input.instance == start.instance || !start.hasKnownInstance
                 // A restart gives a device a second card, whose token shows by its generation that it was pushed.
-                let mayLackToken: Bool = start.tokenMark == nil || input.generation ?? 0 > 0
+                let mayLackToken: Bool = start.tokenMark == nil || input.namesPushedCard
                 return mayLackToken && !isStartedByApp && fitsRun && fitsInstance
             }
     }
@@ -151,6 +153,6 @@ struct TokenPlacer {
 extension CardLayer {
     /// Whether a new token is of a card that a push has started, and not the app.
     func hasPushedCard(of input: RegisterInput, in keyState: KeyState) -> Bool {
-        input.generation ?? 0 > 0 || awaitsToken(of: input.deviceName, in: keyState)
+        input.namesPushedCard || awaitsToken(of: input.deviceName, in: keyState)
     }
 }

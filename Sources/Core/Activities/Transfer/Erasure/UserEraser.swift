@@ -68,7 +68,8 @@ package final class UserEraser {
     package var deadline: BootTime { min(scanAt, ends.deadline, postponed.isEmpty ? .distantFuture : revisitAt) }
 
     private var scanAt: BootTime {
-        !pass.isEmpty || registry.erasures.count > 0 && scanned != revision ? stepAt : .distantFuture
+        let hasWork: Bool = !pass.isEmpty || registry.erasures.count > 0 && scanned != revision
+        return hasWork ? stepAt : .distantFuture
     }
 
     package func step(now: BootTime) {

@@ -94,9 +94,9 @@ struct RecordImporter {
     /// Whether an imported subscriber must be sent its key's current state.
     func lacksState(of keyState: KeyState, isBehind: Bool) -> Bool {
         guard let state = keyState.current else { return isBehind && options.resumes }
-        return !state.isExpired(now: now)
-            && (isBehind || !state.isSettled
-                || state.record.acceptedAtMilliseconds > WallTime(milliseconds: options.exportedAt))
+        guard !state.isExpired(now: now) else { return false }
+        let isNewerThanExport: Bool = state.record.acceptedAtMilliseconds > WallTime(milliseconds: options.exportedAt)
+        return isBehind || !state.isSettled || isNewerThanExport
     }
 
     // MARK: States

@@ -157,8 +157,10 @@ package final class KeyInspector {
                 events.monitor.misses[keyState] != nil
                 || isTokenless(keyState) && cards.absence(of: keyState, isDetailed: false)?.isChosen != true
             let others: AudienceTotals? = keyState.share?.others
-            let isLateElsewhere: Bool = others?.unsentSeconds ?? 0 >= Self.lateMilliseconds / 1_000
-            return (isLate(keyState, now) || misses || isLateElsewhere || others?.miss != nil) && hasBegun
+            let isLateElsewhere: Bool = (others?.unsentSeconds ?? 0) >= Self.lateMilliseconds / 1_000
+            let failsHere: Bool = isLate(keyState, now) || misses
+            let failsElsewhere: Bool = isLateElsewhere || others?.miss != nil
+            return (failsHere || failsElsewhere) && hasBegun
         }
     }
 

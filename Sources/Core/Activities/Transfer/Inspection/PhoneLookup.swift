@@ -108,13 +108,15 @@ package final class PhoneLookup {
         if context.shards.owns(Shard.registry) {
             for device in devices where rows.count <= Self.phonesMax { rows += tokens(of: device) }
         }
+        let probeCount: Int = activities.count * max(1, devices.count)
+        let hasProbedAll: Bool = probeCount <= Self.probesMax && activities.count <= Self.phoneScanMax
         // All starts of an app that identifies its cards are found by index.
-        let hasAllStarts: Bool =
-            activities.count * max(1, devices.count) <= Self.probesMax && activities.count <= Self.phoneScanMax
-            || !direct.isEmpty && direct.allSatisfy { context.settings.cardPolicies[$0.app] != nil }
-        let isWhole: Bool =
-            (!direct.isEmpty || !isLarge && started.count < scanMax) && hasAllStarts && search.count == devices.count
-            && tokens.quarantine.count <= Self.phoneScanMax && rows.count <= Self.phonesMax
+        let isIndexed: Bool = !direct.isEmpty && direct.allSatisfy { context.settings.cardPolicies[$0.app] != nil }
+        let hasAllStarts: Bool = hasProbedAll || isIndexed
+        let hasScannedAll: Bool = !isLarge && started.count < scanMax
+        let hasAllDevices: Bool = (!direct.isEmpty || hasScannedAll) && search.count == devices.count
+        let hasAllRows: Bool = tokens.quarantine.count <= Self.phoneScanMax && rows.count <= Self.phonesMax
+        let isWhole: Bool = hasAllDevices && hasAllStarts && hasAllRows
         return PhoneFindings(
             rows: Array(rows.prefix(Self.phonesMax)), devices: devices.map(describe),
             unregistered: direct.isEmpty ? unregistered(text, among: activities, now) : [], isWhole: isWhole)

@@ -86,8 +86,7 @@ struct StartInspector {
     }
 
     private func includes(_ device: DeviceName, _ targets: StartTargets) -> Bool {
-        targets.recipients.contains { $0.user == device.user && ($0.device.isEmpty || $0.device == device.device) }
-            || table.follows(device, anyOf: targets.topics)
+        targets.recipients.contains { $0.includes(device) } || table.follows(device, anyOf: targets.topics)
     }
 
     /// Collects matches within `effortMax`. `names` returns the devices or users that a start matches, and scans the
