@@ -77,8 +77,7 @@ final class BatchLog {
     /// Throws if the disk has lost batches, which SQLite may not notice. The numbers missing up to `newest` must equal
     /// the count in the `gaps` table. Only sweeps change that count, so a commit need not write an extra page.
     private func checkCount() throws(Fault) {
-        // A database with an older schema, opened only to be checked, has no `gaps` table.
-        guard try database.integer("SELECT count(*) FROM sqlite_master WHERE name = 'gaps'") > 0 else { return }
+        guard try DatabaseSchema.hasGapsTable(database) else { return }
         let count = try database.integer("SELECT count(*) FROM batches")
         guard try database.integer("SELECT count FROM gaps") == newest - count else {
             throw Fault(.storageCorrupt, "some of the \(newest) batches are missing", at: database.path)

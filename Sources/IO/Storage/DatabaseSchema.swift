@@ -9,18 +9,13 @@ enum DatabaseSchema {
     /// Marks the file as ours: "CRL1".
     static let applicationID: Int64 = 0x4352_4C31
 
+    /// `gaps` counts the batch numbers that sweeps have removed.
     private static let tables = """
         CREATE TABLE batches (number INTEGER PRIMARY KEY, entries BLOB NOT NULL);
         CREATE TABLE swept (up_to INTEGER NOT NULL, bytes INTEGER NOT NULL);
         INSERT INTO swept VALUES (0, 0);
+        CREATE TABLE gaps AS SELECT 0 AS count;
         PRAGMA application_id = \(applicationID);
-        """
-
-    /// SQL that creates the `gaps` table, which counts the batch numbers that sweeps have removed. It also runs when an
-    /// older file is upgraded.
-    private static let gaps = """
-        CREATE TABLE IF NOT EXISTS gaps AS
-        SELECT max((SELECT up_to FROM swept), coalesce(max(number), 0)) - count(*) AS count FROM batches
         """
 
     /// Throws if the header of a Carillon database has an unsupported layout. Call it before anything else touches the
@@ -67,8 +62,7 @@ enum DatabaseSchema {
         let found = try layout(of: database, settings)
         guard found ?? 0 < Int64(settings.layout) else { return }
         try database.transaction { () throws(Fault) in
-            if found == nil { try database.execute(tables) }
-            try database.execute(gaps)
+            if found == nil { try database.execute(tables) } else { try addGapsTableIfMissing(to: database) }
             try database.execute("PRAGMA user_version = \(settings.layout)")
         }
         // A checkpoint puts the new version into the file's header, which `checkHeader` reads. If checkpoints keep

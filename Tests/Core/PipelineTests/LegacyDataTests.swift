@@ -59,6 +59,21 @@ import Wire
         #expect(poller.pushes() == ["1 update 1 Hello", "1 update 2"])
     }
 
+    /// Version 3 ends with the producer, and version 4 with `keptUntil`.
+    @Test(arguments: [UInt8(3), 4]) func aChannelOf05HasNoCreationTimeAndKeepsItsRow(version: UInt8) throws {
+        var dated = ChannelEntry(app: 0, policy: .mostRecent, state: .live)
+        dated.channelID = [65]
+        dated.keptUntil = WallTime(milliseconds: 9)
+        dated.createdAt = WallTime(milliseconds: 7)
+        var row = Array(dated.row.dropLast(version == 3 ? 16 : 8))
+        row[0] = version
+        let entry = try #require(ChannelEntry(row: row, app: 0))
+        #expect(entry.channelID == [65])
+        #expect(entry.createdAt == .zero)
+        #expect(entry.keptUntil.milliseconds == (version == 3 ? 0 : 9))
+        #expect(entry.row == row)
+    }
+
     /// The phones are still registered as guests, and 0.4 has put each token in the part of its new user.
     @Test func aTokenThat04HasPlacedIsEnded() throws {
         let cluster = poller.cluster

@@ -55,6 +55,19 @@ import Testing
         #expect(throws: Fault.self) { try BatchLog(database, sliceBytes: 1) }
     }
 
+    @Test func aDatabaseWithoutTheGapsTableOpensAndGetsOne() throws {
+        let database = try database()
+        let log = try BatchLog(database, sliceBytes: 1)
+        for key in ["a", "a", "b", "c"] { try log.commit([StoreBatch(number: 1, writes: [RawWrite(key, "1")])]) }
+        repeat { try log.sweepSlice() } while log.isSweeping
+        try database.execute("DROP TABLE gaps")
+        #expect(try BatchLog(database, sliceBytes: 1).newest == 4)
+        try DatabaseSchema.prepare(database, StoreSettings(layout: 2))
+        #expect(try BatchLog(database, sliceBytes: 1).newest == 4)
+        try database.execute("DELETE FROM batches WHERE number = 3")
+        #expect(throws: Fault.self) { try BatchLog(database, sliceBytes: 1) }
+    }
+
     @Test func everyBitOfAnEntryIsCovered() {
         var batch: [UInt8] = []
         Entry.append(RawWrite("match/7", "home 1, away 0"), to: &batch)

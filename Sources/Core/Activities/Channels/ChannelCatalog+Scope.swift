@@ -33,8 +33,9 @@ extension ChannelCatalog {
             return
         }
         let hasChanged = storedScopes[app] != nil
-        // A simulator may forget its channels at a restart, so its list does not tell where old data came from.
-        guard hasChanged || !scope.isSimulator, !keys(of: app).isEmpty else { return storeScope(scope.row, app: app) }
+        guard hasChanged || canTraceUnscopedChannels(in: scope), !keys(of: app).isEmpty else {
+            return storeScope(scope.row, app: app)
+        }
         if hasChanged { storeScope(ChannelScope.mixedRow, app: app) }
         scopeChecks[app] = ScopeCheck(hasChanged: hasChanged)
         lines[app, default: Line()].comparison = nil
@@ -97,7 +98,7 @@ extension ChannelCatalog {
     /// only scheduled for a check.
     private func moveNames(of app: UInt16, to ids: Set<[UInt8]>, hasChanged: Bool, now: BootTime) {
         let keys = keys(of: app)
-        let hasMoved = hasChanged || !keys.contains { ids.contains(entries[$0]?.channelID ?? []) }
+        let hasMoved = hasChanged || areOfOtherScope(unscoped: keys, listed: ids)
         if hasMoved { storeScope(ChannelScope.mixedRow, app: app) }
         for key in keys {
             guard let entry = entries[key], entry.takesEvents, let id = entry.channelID else { continue }

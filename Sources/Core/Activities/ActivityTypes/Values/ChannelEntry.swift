@@ -6,6 +6,8 @@ package import Wire
 package struct ChannelEntry: Hashable, Sendable {
     /// The layout version of a row without `keptUntil`, `createdAt` and `marks`. The next versions add these in turn.
     static let layoutVersion: UInt8 = 3
+    private static let datedVersion: UInt8 = layoutVersion + 2
+    private static let markedVersion: UInt8 = layoutVersion + 3
     /// The longest channel ID that is accepted from APNs or from a stored row, in bytes.
     package static let channelIDBytesMax = ProducerProtocol.channelIDBytesMax
     /// Longest name of a producer, in bytes.
@@ -78,11 +80,16 @@ package struct ChannelEntry: Hashable, Sendable {
         mayExist = state == .intended || state == .replacing
     }
 
+    /// The lowest layout version that holds the entry.
+    private var lowestVersion: UInt8 {
+        guard marks.isEmpty else { return Self.markedVersion }
+        return createdAt == .zero ? undatedVersion : Self.datedVersion
+    }
+
     private mutating func code(_ coder: inout Coder) {
-        var version: UInt8 =
-            Self.layoutVersion + (!marks.isEmpty ? 3 : createdAt != .zero ? 2 : keptUntil != .zero ? 1 : 0)
+        var version: UInt8 = lowestVersion
         coder.field(&version)
-        coder.require((Self.layoutVersion...Self.layoutVersion + 3).contains(version))
+        coder.require((Self.layoutVersion...Self.markedVersion).contains(version))
         coder.choice(&policy)
         coder.choice(&state)
         var id = channelID ?? []
@@ -92,11 +99,10 @@ package struct ChannelEntry: Hashable, Sendable {
         coder.field(&revision)
         coder.field(&replacements)
         coder.bytes(&producer, limit: Self.producerBytesMax)
-        guard version > Self.layoutVersion else { return }
+        guard version >= Self.datedVersion else { return codeUndatedTail(&coder, version: version) }
         coder.field(&keptUntil.milliseconds)
-        guard version > Self.layoutVersion + 1 else { return coder.require(keptUntil > .zero) }
         coder.field(&createdAt.milliseconds)
-        guard version > Self.layoutVersion + 2 else { return coder.require(keptUntil >= .zero && createdAt > .zero) }
+        guard version >= Self.markedVersion else { return coder.require(keptUntil >= .zero && createdAt > .zero) }
         var bits: UInt8 = marks.rawValue
         coder.field(&bits)
         marks = ChannelMarks(rawValue: bits)
