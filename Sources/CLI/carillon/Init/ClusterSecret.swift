@@ -55,7 +55,7 @@ struct ClusterSecret {
 
     /// 256 bits in hexadecimal.
     func digits(for label: String) throws(Fault) -> String {
-        try bytes(for: label, count: 32).map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
+        Hex.encode(try bytes(for: label, count: 32))
     }
 
     func curveKey(for label: String) throws(Fault) -> String { Self.curveKey(from: try bytes(for: label, count: 40)) }

@@ -93,7 +93,7 @@ struct InitPlace {
 
     /// 256 bits in hexadecimal, from the system's cryptographic generator.
     static func newSecret() -> String {
-        (0..<64).map { _ in String(UInt8.random(in: 0..<16), radix: 16) }.joined()
+        Hex.encode((0..<32).map { _ in UInt8.random(in: 0...255) })
     }
 
     private func write(_ bytes: [UInt8], to path: String, mode: UInt32) throws(Fault) {

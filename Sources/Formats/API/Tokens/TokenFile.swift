@@ -1,3 +1,5 @@
+import Codes
+
 /// What a node stores of an HTTP token: its hash and expiry. The file is `keys/ROLE/NAME.token`, beside the
 /// certificates.
 public struct TokenFile: Sendable, Hashable {
@@ -23,15 +25,8 @@ public struct TokenFile: Sendable, Hashable {
             if sides.count == 2 { values[Substring(sides[0])] = Substring(sides[1]) }
         }
         guard let digits = values["sha256"], digits.utf8.count == 64, let until = values["expires_at_ms"],
-            let milliseconds = Int64(until)
+            let milliseconds = Int64(until), let hash = Hex.decode(digits)
         else { return nil }
-        var hash: [UInt8] = []
-        var rest = digits
-        while !rest.isEmpty {
-            guard let byte = UInt8(rest.prefix(2), radix: 16) else { return nil }
-            hash.append(byte)
-            rest = rest.dropFirst(2)
-        }
         self.init(hash: hash, expiresAtMilliseconds: milliseconds)
     }
 
@@ -47,6 +42,6 @@ public struct TokenFile: Sendable, Hashable {
 
     /// The hash in hexadecimal digits.
     public var digits: String {
-        hash.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        Hex.encode(hash)
     }
 }

@@ -1,3 +1,5 @@
+import Codes
+
 /// Validates strings: eight bytes at a time in plain ASCII, and one UTF-8 sequence at a time elsewhere.
 extension JSONBytes {
     /// Checks a string from the byte after its opening quote; returns the offset of the closing quote and whether there
@@ -79,7 +81,7 @@ extension JSONBytes {
         guard start + 6 <= count else { throw JSONFault(.unexpectedEnd, at: count) }
         var unit: UInt32 = 0
         for offset in start + 2..<start + 6 {
-            guard let digit = JSONText.hexDigit(base[offset]) else { throw JSONFault(.badEscape, at: start) }
+            guard let digit = Hex.value(of: base[offset]) else { throw JSONFault(.badEscape, at: start) }
             unit = unit << 4 | UInt32(digit)
         }
         return unit

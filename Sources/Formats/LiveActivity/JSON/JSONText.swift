@@ -1,3 +1,5 @@
+import Codes
+
 /// Reads single values from a document that `JSONScanner` has accepted, using the ranges that it reported.
 ///
 /// Unvalidated bytes give nil or a wrong value, but never trap. A range outside `bytes` traps.
@@ -119,19 +121,9 @@ public enum JSONText {
         guard start + 6 <= contents.count, contents[start] == 0x5C, contents[start + 1] == 0x75 else { return nil }
         var value: UInt32 = 0
         for offset in start + 2..<start + 6 {
-            guard let digit = hexDigit(contents[offset]) else { return nil }
+            guard let digit = Hex.value(of: contents[offset]) else { return nil }
             value = value << 4 | UInt32(digit)
         }
         return value
-    }
-
-    /// The value of a hexadecimal digit of either case.
-    static func hexDigit(_ byte: UInt8) -> UInt8? {
-        switch byte {
-        case 0x30...0x39: byte - 0x30
-        case 0x41...0x46: byte - 0x37
-        case 0x61...0x66: byte - 0x57
-        default: nil
-        }
     }
 }

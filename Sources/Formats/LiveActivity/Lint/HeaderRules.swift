@@ -69,7 +69,7 @@ private struct HeaderRules {
         }
         let token = path.dropFirst("/3/device/".utf8.count)
         let isToken = !token.isEmpty && token.utf8.count % 2 == 0
-        guard path.hasPrefix("/3/device/"), isToken, token.utf8.allSatisfy({ JSONText.hexDigit($0) != nil }) else {
+        guard path.hasPrefix("/3/device/"), isToken, token.utf8.allSatisfy({ Hex.value(of: $0) != nil }) else {
             return add(.headerPath, .error, ":path", "the path must be /3/device/<token in hexadecimal>")
         }
     }

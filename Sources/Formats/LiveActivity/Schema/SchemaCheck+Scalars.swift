@@ -160,7 +160,7 @@ extension SchemaCheck {
         return text.indices.allSatisfy { index in
             switch index {
             case 8, 13, 18, 23: text[index] == UInt8(ascii: "-")
-            default: JSONText.hexDigit(text[index]) != nil
+            default: Hex.value(of: text[index]) != nil
             }
         }
     }

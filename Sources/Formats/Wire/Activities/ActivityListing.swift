@@ -1,3 +1,5 @@
+import Codes
+
 /// The command `activities`: selects a page of an app's activities.
 package struct ActivityListing: Hashable, Sendable {
     /// A position in the activity list, which is ordered by shard and then by name. That order is the same on all
@@ -18,13 +20,12 @@ package struct ActivityListing: Hashable, Sendable {
         package init?(_ text: String) {
             let parts: [Substring] = text.split(separator: ".", omittingEmptySubsequences: false)
             guard parts.count == 2, let shard = UInt16(parts[0]), shard <= Shard.count else { return nil }
-            let digits: [Int] = parts[1].compactMap(\.hexDigitValue)
-            guard digits.count == parts[1].utf8.count, digits.count.isMultiple(of: 2) else { return nil }
+            guard let name = Hex.decode(parts[1]) else { return nil }
             self.shard = shard
-            name = stride(from: 0, to: digits.count, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) }
+            self.name = name
         }
 
-        package var text: String { "\(shard)." + name.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined() }
+        package var text: String { "\(shard)." + Hex.encode(name) }
 
         package static func < (left: Cursor, right: Cursor) -> Bool {
             left.shard == right.shard ? left.name.lexicographicallyPrecedes(right.name) : left.shard < right.shard

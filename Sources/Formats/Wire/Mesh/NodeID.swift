@@ -1,3 +1,5 @@
+import Codes
+
 /// A node's identity: 16 random bytes created with its data directory. Wiping the directory makes it a new node.
 public struct NodeID: Hashable, Comparable, Sendable {
     /// Bytes of the identifier.
@@ -34,13 +36,5 @@ public struct NodeID: Hashable, Comparable, Sendable {
 
 extension NodeID: CustomStringConvertible {
     /// 32 lower-case hexadecimal digits.
-    public var description: String {
-        let digits = Array("0123456789abcdef".utf8)
-        var text: [UInt8] = []
-        for byte in bytes {
-            text.append(digits[Int(byte >> 4)])
-            text.append(digits[Int(byte & 15)])
-        }
-        return String(decoding: text, as: UTF8.self)
-    }
+    public var description: String { Hex.encode(bytes) }
 }

@@ -1,3 +1,5 @@
+import Codes
+
 /// Where an export continues. It travels with the requests, so nodes keep nothing between pages.
 ///
 /// `advance` moves through the phases in their order, and never back. In the `shards` phase, `shard` is the shard that
@@ -54,15 +56,11 @@ package struct ExportCursor: Hashable, Sendable {
 
     var text: String {
         var copy = self
-        return Coder.encode { copy.code(&$0) }.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        return Hex.encode(Coder.encode { copy.code(&$0) })
     }
 
     init?(text: String) {
-        let digits: [UInt8] = Array(text.utf8)
-        let bytes: [UInt8] = stride(from: 0, to: digits.count - 1, by: 2).compactMap {
-            UInt8(String(decoding: digits[$0...$0 + 1], as: UTF8.self), radix: 16)
-        }
-        guard 2 * bytes.count == digits.count, Coder.decode(bytes, { code(&$0) }) else { return nil }
+        guard let bytes = Hex.decode(text), Coder.decode(bytes, { code(&$0) }) else { return nil }
     }
 
     private mutating func code(_ coder: inout Coder) {

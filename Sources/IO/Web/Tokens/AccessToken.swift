@@ -26,7 +26,7 @@ public struct AccessToken: Sendable {
     ) throws(Fault) -> AccessToken {
         var random = [UInt8](repeating: 0, count: 32)
         guard getrandom(&random, random.count, 0) == random.count else { throw Fault(.noRandomness) }
-        let text = "crl_" + random.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        let text = "crl_" + Hex.encode(random)
         let file = TokenFile(hash: hash(text), expiresAtMilliseconds: expiresAtMilliseconds)
         let first = KeyDirectory.locate("\(directory)/\(name)\(ending)")
         let next = KeyDirectory.locate("\(directory)/\(name)\(nextEnding)")

@@ -1,7 +1,6 @@
 internal import CarillonRandomness
 internal import Codes
 
-private let lowerDigits = [UInt8]("0123456789abcdef".utf8)
 private let upperDigits = [UInt8]("0123456789ABCDEF".utf8)
 
 extension SplitMix64 {
@@ -26,11 +25,7 @@ extension SplitMix64 {
     }
 
     /// A random device token of `byteCount` bytes in lower-case hex.
-    mutating func deviceToken(byteCount: Int) -> String {
-        String(
-            decoding: bytes(byteCount).flatMap { [lowerDigits[Int($0 >> 4)], lowerDigits[Int($0 & 15)]] }, as: UTF8.self
-        )
-    }
+    mutating func deviceToken(byteCount: Int) -> String { Hex.encode(bytes(byteCount)) }
 
     /// A random channel ID: 16 bytes in padded base64, the size seen at Apple (Docs/APNs.md 3.3).
     mutating func channelID() -> String { Base64.encode(bytes(16)) }
@@ -52,22 +47,12 @@ struct UUIDBits: Hashable, Sendable {
                 guard byte == UInt8(ascii: "-") else { return nil }
                 continue
             }
-            guard let value = hexValue(byte) else { return nil }
+            guard let value = Hex.value(of: byte) else { return nil }
             words.0 = words.0 << 4 | words.1 >> 60
             words.1 = words.1 << 4 | UInt64(value)
             digits += 1
         }
         guard index == 36, digits == 32 else { return nil }
         (high, low) = words
-    }
-}
-
-/// The value of a hex digit in either case.
-func hexValue(_ byte: UInt8) -> UInt8? {
-    switch byte {
-    case UInt8(ascii: "0")...UInt8(ascii: "9"): byte - UInt8(ascii: "0")
-    case UInt8(ascii: "a")...UInt8(ascii: "f"): byte - UInt8(ascii: "a") + 10
-    case UInt8(ascii: "A")...UInt8(ascii: "F"): byte - UInt8(ascii: "A") + 10
-    default: nil
     }
 }

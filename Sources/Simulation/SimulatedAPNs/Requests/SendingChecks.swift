@@ -1,3 +1,4 @@
+internal import Codes
 internal import LiveActivity
 
 /// Checks of a request's header fields, payload, device token and rate.
@@ -83,7 +84,7 @@ extension SimulatedAPNs {
     func checkDeviceToken(_ inquiry: inout Inquiry) throws(SimulatedRefusal) {
         guard case .device(let text) = inquiry.route else { return }
         let token = text.lowercased()
-        let isHex = token.utf8.count % 2 == 0 && token.utf8.allSatisfy { hexValue($0) != nil }
+        let isHex = token.utf8.count % 2 == 0 && token.utf8.allSatisfy { Hex.value(of: $0) != nil }
         guard isHex, Limits.tokenBytes.contains(token.utf8.count / 2) else { throw SimulatedRefusal(.badDeviceToken) }
         if let denial = faults.denial, denial != .channelNotRegistered {
             throw SimulatedRefusal(denial, sinceMilliseconds: denial.status == 410 ? inquiry.now : nil, isOrdered: true)

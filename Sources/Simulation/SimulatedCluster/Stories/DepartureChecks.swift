@@ -1,3 +1,5 @@
+internal import Codes
+
 /// I36: a user who dismisses a card, signs out or is erased is left alone, and nothing of an erased user stays stored.
 struct DepartureChecks {
     let story: Story
@@ -38,10 +40,8 @@ struct DepartureChecks {
     static func first(of texts: [String], in rows: [[UInt8]]) -> String? {
         texts.first { text in
             let bytes: [UInt8] = Array(text.utf8)
-            let packed: [UInt8] = stride(from: 0, to: bytes.count - 1, by: 2).compactMap {
-                UInt8(String(decoding: bytes[$0...$0 + 1], as: UTF8.self), radix: 16)
-            }
-            return rows.contains { Self.has($0, bytes) || packed.count * 2 == bytes.count && Self.has($0, packed) }
+            let packed: [UInt8]? = Hex.decode(text)
+            return rows.contains { row in Self.has(row, bytes) || packed.map { Self.has(row, $0) } == true }
         }
     }
 
