@@ -1,4 +1,5 @@
 internal import CCurl
+internal import Codes
 package import Loops
 
 /// Where `ConcurrentPosts` sends its requests.
@@ -19,12 +20,11 @@ package struct PostTarget: Sendable {
 
     /// Sends requests through an HTTP proxy. `credentials` are `USER:PASSWORD`, not percent-encoded.
     package mutating func useProxy(host: String, port: UInt16, credentials: [UInt8]?) {
-        var login: String = ""
-        for byte in credentials ?? [] {
-            let isSeparator: Bool = byte == UInt8(ascii: ":") && !login.contains(":")
-            login += isSeparator ? ":" : (byte < 16 ? "%0" : "%") + String(byte, radix: 16)
+        // curl splits the credentials at their first colon, so colons stay.
+        let escaped: String? = credentials.map {
+            PercentCoding.encode($0) { PercentCoding.isUnreserved($0) || $0 == UInt8(ascii: ":") }
         }
-        if !login.isEmpty { login += "@" }
+        let login: String = escaped.map { $0 + "@" } ?? ""
         proxy = host.contains(":") ? "http://\(login)[\(host)]:\(port)" : "http://\(login)\(host):\(port)"
     }
 }

@@ -39,7 +39,7 @@ package struct PhoneRequest {
 
     /// The POST to `path` below this request's `/v1/apps/APP/`. Nil if phones have no such route.
     func sibling(path: String) -> PhoneRequest? {
-        let segment: String = app.utf8.map { ($0 < 16 ? "%0" : "%") + String($0, radix: 16) }.joined()
+        let segment: String = PercentCoding.encode(Array(app.utf8))
         let other: PhoneRequest? = try? PhoneRequest(HTTPRequest(method: "POST", target: "/v1/apps/\(segment)/\(path)"))
         return other?.app == app ? other : nil
     }

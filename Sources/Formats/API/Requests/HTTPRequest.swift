@@ -1,3 +1,5 @@
+import Codes
+
 /// An HTTP request before authentication and validation.
 public struct HTTPRequest: Sendable {
     /// The header fields that the API reads, in lower case. Others are ignored.
@@ -78,11 +80,7 @@ public struct HTTPTarget {
         var text: String = ""
         for byte in bytes {
             guard text.utf8.count < shownBytesMax else { return text + "…" }
-            if (0x21...0x7E).contains(byte), !"\"'<>`\\".utf8.contains(byte) {
-                text.unicodeScalars.append(UnicodeScalar(byte))
-            } else {
-                text += (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-            }
+            text += PercentCoding.encode([byte]) { (0x21...0x7E).contains($0) && !"\"'<>`\\".utf8.contains($0) }
         }
         return text
     }
@@ -100,28 +98,8 @@ public struct HTTPTarget {
         guard text.contains(where: { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "+") }) else {
             return String(decoding: text, as: UTF8.self)
         }
-        var bytes: [UInt8] = []
-        var rest = text[...]
-        while let byte = rest.popFirst() {
-            switch byte {
-            case UInt8(ascii: "%"):
-                guard let high = rest.popFirst().flatMap(digit), let low = rest.popFirst().flatMap(digit) else {
-                    return nil
-                }
-                bytes.append(high << 4 | low)
-            case UInt8(ascii: "+") where plusIsSpace: bytes.append(UInt8(ascii: " "))
-            default: bytes.append(byte)
-            }
-        }
-        return String(validating: bytes, as: UTF8.self)
-    }
-
-    private static func digit(_ byte: UInt8) -> UInt8? {
-        switch byte {
-        case UInt8(ascii: "0")...UInt8(ascii: "9"): byte - UInt8(ascii: "0")
-        case UInt8(ascii: "a")...UInt8(ascii: "f"): byte - UInt8(ascii: "a") + 10
-        case UInt8(ascii: "A")...UInt8(ascii: "F"): byte - UInt8(ascii: "A") + 10
-        default: nil
+        return PercentCoding.decode(Array(text), plusIsSpace: plusIsSpace).flatMap {
+            String(validating: $0, as: UTF8.self)
         }
     }
 }

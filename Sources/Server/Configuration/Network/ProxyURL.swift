@@ -40,18 +40,7 @@ package struct ProxyURL: Sendable, Hashable, CustomStringConvertible {
 
     /// Decodes the `%XX` escapes in `text`. A percent sign without two hex digits stays as it is.
     private static func decoded(_ text: Substring) -> String {
-        var bytes: [UInt8] = []
-        var rest: Substring = text
-        while let character = rest.popFirst() {
-            if character == "%", rest.prefix(2).count(where: \.isHexDigit) == 2,
-                let byte = UInt8(rest.prefix(2), radix: 16)
-            {
-                bytes.append(byte)
-                rest = rest.dropFirst(2)
-            } else {
-                bytes += character.utf8
-            }
-        }
-        return String(decoding: bytes, as: UTF8.self)
+        let escaped: Substring = text.replacing(#/%(?![0-9A-Fa-f]{2})/#, with: "%25")
+        return String(decoding: PercentCoding.decode(Array(escaped.utf8)) ?? [], as: UTF8.self)
     }
 }

@@ -1,3 +1,5 @@
+internal import Codes
+
 /// HTML markup. Interpolated strings are escaped, so that a channel named `<script>` is shown as text.
 struct HTML: Sendable, Hashable, ExpressibleByStringInterpolation {
     private(set) var text = ""
@@ -70,20 +72,5 @@ struct Link: Sendable, Hashable {
     }
 
     /// Percent-encodes a path segment or a query value.
-    static func escaped(_ text: String) -> String {
-        var result = ""
-        for byte in text.utf8 {
-            let isPlain =
-                (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte)
-                || (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(byte)
-                || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) || "-._~".utf8.contains(byte)
-            if isPlain {
-                result.unicodeScalars.append(Unicode.Scalar(byte))
-            } else {
-                let digits = String(byte, radix: 16, uppercase: true)
-                result += "%" + (digits.count < 2 ? "0" : "") + digits
-            }
-        }
-        return result
-    }
+    static func escaped(_ text: String) -> String { PercentCoding.encode(Array(text.utf8)) }
 }

@@ -1,3 +1,4 @@
+internal import Codes
 internal import LiveActivity
 
 /// One POST of a phone's app (Docs/Protocol/Phones.md). A newer request with the same subject makes it obsolete.
@@ -42,11 +43,10 @@ struct AppRequest: Equatable, Sendable {
     static let removePredecessor = AppRequest(subject: "predecessor", path: "devices/remove", fields: ["end": false])
 
     static func path(_ activity: String, _ route: String) -> String {
-        let escaped: [String] = activity.utf8.map { byte in
-            let character = Character(Unicode.Scalar(byte))
-            let isPlain: Bool = character.isASCII && (character.isLetter || character.isNumber)
-            return isPlain ? String(character) : (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+        // A name such as `..` would otherwise be resolved as a part of the path.
+        let name: String = PercentCoding.encode(Array(activity.utf8)) {
+            PercentCoding.isUnreserved($0) && $0 != UInt8(ascii: ".")
         }
-        return "activities/\(escaped.joined())/\(route)"
+        return "activities/\(name)/\(route)"
     }
 }

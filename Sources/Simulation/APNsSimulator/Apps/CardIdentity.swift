@@ -1,4 +1,5 @@
 internal import CarillonSimulatedAPNs
+internal import Codes
 internal import LiveActivity
 
 /// Which activity a card shows, as the kit reads it from the attributes (Docs/Renewal.md).
@@ -37,12 +38,7 @@ extension CardIdentity {
         let suffix: Substring = parts.last ?? ""
         let fields: [Substring] = suffix.split(maxSplits: 4, omittingEmptySubsequences: false) { "=:".contains($0) }
         guard fields.count == 5, fields[0] == "carillon", let generation = Int64(fields[2]) else { return nil }
-        let pieces: [Substring] = fields[4].split(separator: "%", omittingEmptySubsequences: false)
-        var name: [UInt8] = Array(pieces[0].utf8)
-        for piece in pieces.dropFirst() {
-            guard let byte = UInt8(piece.prefix(2), radix: 16) else { return nil }
-            name += [byte] + piece.utf8.dropFirst(2)
-        }
+        guard let name = PercentCoding.decode(Array(fields[4].utf8)) else { return nil }
         activity = String(decoding: name, as: UTF8.self)
         instance = Int64(fields[1])
         self.generation = generation

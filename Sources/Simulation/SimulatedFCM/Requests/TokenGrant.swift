@@ -85,19 +85,6 @@ struct TokenGrant {
     private static func field(_ name: String, of form: [UInt8]) -> [UInt8] {
         let prefix: [UInt8] = Array((name + "=").utf8)
         let pair: ArraySlice<UInt8>? = form.split(separator: UInt8(ascii: "&")).first { $0.starts(with: prefix) }
-        var rest: ArraySlice<UInt8> = pair?.dropFirst(prefix.count) ?? []
-        var value: [UInt8] = []
-        while let byte: UInt8 = rest.popFirst() {
-            guard byte == UInt8(ascii: "%") else {
-                value.append(byte)
-                continue
-            }
-            guard let escaped = UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16) else {
-                return []
-            }
-            value.append(escaped)
-            rest = rest.dropFirst(2)
-        }
-        return value
+        return PercentCoding.decode(Array(pair?.dropFirst(prefix.count) ?? [])) ?? []
     }
 }

@@ -107,10 +107,7 @@ struct CardLabel {
 
     /// Returns `text` with this label appended as a URL fragment, so that a deep link keeps its path and query.
     private func appended(to text: String) -> String {
-        let name: String = activity.utf8.map { byte -> String in
-            if Self.plainBytes.contains(byte) { return String(UnicodeScalar(byte)) }
-            return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-        }.joined()
+        let name: String = PercentCoding.encode(Array(activity.utf8), keeping: Self.plainBytes.contains)
         let separator: String = text.unicodeScalars.contains("#") ? "&" : "#"
         // Kits up to 0.4 read only the last field, and take everything after its third colon for the name.
         let time: String = sentAt.map { "carillon_sent_at_ms=\($0)&" } ?? ""
