@@ -22,7 +22,7 @@ public enum JSONText {
                 continue
             }
             output.append(contentsOf: UnsafeBufferPointer(rebasing: bytes[start..<index]))
-            append(escaped: value, to: &output)
+            JSONEscape.append(value, to: &output)
             index += length
             start = index
         }
@@ -47,22 +47,5 @@ public enum JSONText {
             return (0x2000 | UInt16(bytes[index + 1] & 0x3F) << 6 | UInt16(bytes[index + 2] & 0x3F), 3)
         default: return nil
         }
-    }
-
-    private static func append(escaped value: UInt16, to output: inout [UInt8]) {
-        output.append(UInt8(ascii: "\\"))
-        switch value {
-        case 0x22, 0x5C: output.append(UInt8(value))
-        case 0x0A: output.append(UInt8(ascii: "n"))
-        case 0x09: output.append(UInt8(ascii: "t"))
-        case 0x0D: output.append(UInt8(ascii: "r"))
-        default:
-            output.append(UInt8(ascii: "u"))
-            for shift in [12, 8, 4, 0] { output.append(hexDigit(UInt8(value >> UInt16(shift) & 15))) }
-        }
-    }
-
-    private static func hexDigit(_ value: UInt8) -> UInt8 {
-        value < 10 ? UInt8(ascii: "0") + value : UInt8(ascii: "a") + value - 10
     }
 }

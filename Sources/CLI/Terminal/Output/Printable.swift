@@ -1,3 +1,5 @@
+internal import Codes
+
 /// Makes untrusted text safe to print on a terminal.
 public enum Printable {
     /// The text with every control character replaced by `?`, so that a name cannot move the cursor or forge a line.
@@ -14,7 +16,7 @@ public enum Printable {
             if scalar == "\n" || scalar == "\t" || !isControl(scalar) {
                 safe.unicodeScalars.append(scalar)
             } else {
-                safe += scalar == "\r" ? " " : "\\u" + String(0x10000 + scalar.value, radix: 16).dropFirst()
+                safe += scalar == "\r" ? " " : JSONEscape.numeric(UInt16(scalar.value))
             }
         }
         return safe

@@ -1,3 +1,5 @@
+import Codes
+
 /// Writes compact JSON in the order of the calls. The caller must keep keys unique and brackets balanced.
 public struct JSONWriter: Sendable {
     /// What was written so far.
@@ -134,23 +136,9 @@ public struct JSONWriter: Sendable {
         text.withUTF8 { utf8 in
             guard !utf8.allSatisfy(isPlain) else { return bytes.append(contentsOf: utf8) }
             for byte in utf8 {
-                if isPlain(byte) { bytes.append(byte) } else { escape(byte) }
+                if isPlain(byte) { bytes.append(byte) } else { JSONEscape.append(UInt16(byte), to: &bytes) }
             }
         }
         bytes.append(0x22)
-    }
-
-    private mutating func escape(_ byte: UInt8) {
-        switch byte {
-        case 0x22, 0x5C: bytes.append(contentsOf: [0x5C, byte])
-        case 0x0A: bytes.append(contentsOf: "\\n".utf8)
-        case 0x0D: bytes.append(contentsOf: "\\r".utf8)
-        case 0x09: bytes.append(contentsOf: "\\t".utf8)
-        default:
-            let digits: StaticString = "0123456789abcdef"
-            bytes.append(contentsOf: "\\u00".utf8)
-            bytes.append(digits.utf8Start[Int(byte >> 4)])
-            bytes.append(digits.utf8Start[Int(byte & 15)])
-        }
     }
 }

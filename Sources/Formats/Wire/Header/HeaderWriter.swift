@@ -1,3 +1,5 @@
+import Codes
+
 /// Writes a header: one JSON object on one line, with the command first.
 ///
 /// Field names are constants that need no escaping; values are escaped. Nothing is validated here: callers keep to the
@@ -135,12 +137,9 @@ struct HeaderWriter {
         bytes.append(UInt8(ascii: "\""))
     }
 
+    /// Headers spell every control character with digits, also a line feed.
     private mutating func escape(_ byte: UInt8) {
-        bytes.append(UInt8(ascii: "\\"))
-        guard byte < 0x20 else { return bytes.append(byte) }
-        literal("u00")
-        bytes.append(byte < 0x10 ? UInt8(ascii: "0") : UInt8(ascii: "1"))
-        let low = byte & 0x0f
-        bytes.append(low < 10 ? UInt8(ascii: "0") + low : UInt8(ascii: "a") + low - 10)
+        guard byte < 0x20 else { return JSONEscape.append(UInt16(byte), to: &bytes) }
+        bytes += JSONEscape.numeric(UInt16(byte)).utf8
     }
 }
