@@ -19,11 +19,9 @@ public struct SavedText: Sendable {
     /// The normalized text. Bytes that are not valid UTF-8 or UTF-16 are kept, for the parser to reject.
     public let bytes: [UInt8]
 
-    /// Decodes UTF-8 or UTF-16 of either byte order, with or without a byte order mark, and converts CRLF and CR.
+    /// Decodes UTF-8, or UTF-16 that has a byte order mark, and converts CRLF and CR.
     public init(_ saved: some Sequence<UInt8>) {
-        let saved: [UInt8] = Array(saved)
-        var text: ArraySlice<UInt8> = (Self.decodedUTF16(saved) ?? saved)[...]
-        while text.starts(with: [0xEF, 0xBB, 0xBF]) { text = text.dropFirst(3) }
+        let text: [UInt8] = TextDecoder.utf8(Array(saved))
         var bytes: [UInt8] = []
         bytes.reserveCapacity(text.count)
         var returns: Int = 0
@@ -80,19 +78,5 @@ public struct SavedText: Sendable {
         case 0xAD, 0x200B...0x200F, 0x2060, 0xFEFF: ("an invisible character", "")
         default: nil
         }
-    }
-
-    /// Converts UTF-16 to UTF-8. Nil unless the bytes are valid UTF-16 that starts with a byte order mark or with two
-    /// characters whose high bytes are zero, as in ASCII.
-    private static func decodedUTF16(_ bytes: [UInt8]) -> [UInt8]? {
-        guard bytes.count.isMultiple(of: 2) else { return nil }
-        let zeros: [Bool] = bytes.prefix(4).map { $0 == 0 }
-        let little: Bool = bytes.starts(with: [0xFF, 0xFE]) || zeros == [false, true, false, true]
-        guard little || bytes.starts(with: [0xFE, 0xFF]) || zeros == [true, false, true, false] else { return nil }
-        let units: [UInt16] = stride(from: 0, to: bytes.count, by: 2).map { index in
-            let unit = UInt16(bytes[index]) << 8 | UInt16(bytes[index + 1])
-            return little ? unit.byteSwapped : unit
-        }
-        return String(validating: units, as: UTF16.self).map { Array($0.utf8) }
     }
 }

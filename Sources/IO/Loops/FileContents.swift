@@ -13,7 +13,7 @@ package struct FileContents {
     private let group: UInt32
 
     /// Reads up to `bytesMax` bytes, or throws a fault with `code`. `regularOnly` rejects pipes and devices, which
-    /// could block the thread.
+    /// could block the thread. UTF-16 without a byte order mark is refused.
     package init(_ path: String, bytesMax: Int, regularOnly: Bool = false, code: Code) throws(Fault) {
         func systemFault() -> Fault { Fault(code, String(cString: strerror(crl_errno())), at: path) }
         let file = crl_open(path, O_RDONLY | O_CLOEXEC | (regularOnly ? O_NONBLOCK : 0), 0)
@@ -30,6 +30,7 @@ package struct FileContents {
             if count == 0 { break }
             bytes += buffer.prefix(count)
         }
+        try TextDecoder.requireMark(bytes, code: code, at: path)
         isTruncated = bytes.count > bytesMax
         self.bytes = Array(bytes.prefix(bytesMax))
         mode = status.st_mode

@@ -8,7 +8,20 @@ struct SavedTextTests {
         let text: String = "\(mark)a = “é🔔”\(ending)\(ending)b\(ending)"
         let little: [UInt8] = text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
         let big: [UInt8] = text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 255)] }
-        for bytes in [Array(text.utf8), little, big] { #expect(SavedText(bytes).string == "a = “é🔔”\n\nb\n") }
+        for bytes in [Array(text.utf8), [0xFF, 0xFE] + little, [0xFE, 0xFF] + big] {
+            #expect(SavedText(bytes).string == "a = “é🔔”\n\nb\n")
+        }
+        #expect([little, big].allSatisfy { TextDecoder.lacksMark($0) == mark.isEmpty })
+    }
+
+    @Test func aPieceMayEndInsideACharacter() {
+        let saved: [UInt8] = "\u{FEFF}é🔔".utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
+        var decoder = TextDecoder(start: saved)
+        let pieces = saved.map { decoder.convert([$0]) }
+        #expect(pieces.flatMap { $0 ?? [0] } == Array("\u{FEFF}é🔔".utf8))
+        #expect(decoder.isComplete)
+        let truncated = Array(saved.dropLast(2))
+        #expect(TextDecoder.utf8(truncated) == truncated)
     }
 
     @Test func lookalikesAreNamedAndReplaced() {

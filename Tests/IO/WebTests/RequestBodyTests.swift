@@ -37,9 +37,19 @@ import Testing
     @Test func windowsEncodingsBecomeUTF8() throws {
         let text = #"{"a":"Müller ⚽"}"#
         let little: [UInt8] = text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
-        for body in [Array("\u{FEFF}\(text)".utf8), [0xFF, 0xFE] + little, little] {
+        for body in [Array("\u{FEFF}\(text)".utf8), [0xFF, 0xFE] + little] {
             #expect(try decode(body) == Array(text.utf8))
         }
         #expect(try decode(Array("{\r\n}".utf8)) == Array("{\r\n}".utf8))
+    }
+
+    @Test(arguments: [[0x7B, 0, 0x7D, 0], [0, 0x7B, 0, 0x7D]] as [[UInt8]])
+    func utf16WithoutAMarkMustBeDeclared(body: [UInt8]) throws {
+        let request = HTTPRequest(method: "POST", target: "/", body: body)
+        for type in ["application/json; charset=utf-16", "application/json;charset=\"UTF-16\""] {
+            #expect(try RequestBody.decode(request, bytesMax: 100, contentType: type) == Array("{}".utf8))
+        }
+        let fault = #expect(throws: Fault.self) { try decode(body) }
+        #expect(fault?.detail.contains("charset=utf-16") == true)
     }
 }

@@ -3,8 +3,17 @@ public import Codes
 
 /// The files that commands read and write; `-` is standard input or output.
 public enum CommandFiles {
-    /// The bytes of a file, or of standard input, up to `bytesMax`.
-    public static func read(_ path: String, bytesMax: Int) -> Result<[UInt8], Fault> {
+    /// The bytes of a file, or of standard input, up to `bytesMax`. UTF-16 without a byte order mark is refused with
+    /// the code `notText`.
+    public static func read(_ path: String, bytesMax: Int, notText: Code = .inputUnreadable) -> Result<[UInt8], Fault> {
+        Result { () throws(Fault) in
+            let bytes: [UInt8] = try contents(of: path, bytesMax: bytesMax).get()
+            try TextDecoder.requireMark(bytes, code: notText, at: path == "-" ? "standard input" : path)
+            return bytes
+        }
+    }
+
+    private static func contents(of path: String, bytesMax: Int) -> Result<[UInt8], Fault> {
         if path == "-" { return Descriptor.readAll(0, bytesMax: bytesMax, name: "standard input") }
         let descriptor = crl_open(path, O_RDONLY | O_CLOEXEC, 0)
         guard descriptor >= 0 else { return .failure(Fault(.inputUnreadable, Descriptor.errorText(), at: path)) }

@@ -64,7 +64,7 @@ enum LintCommand {
                 try run.lintLines(at: path, file: name)
                 continue
             }
-            let saved = try CommandFiles.read(path, bytesMax: payloadBytesMax).get()
+            let saved = try CommandFiles.read(path, bytesMax: payloadBytesMax, notText: .bodyNotUTF8).get()
             if JSONScanner.validate(saved.span)?.explanation(in: saved.span).hasSuffix("found several") == true {
                 program.console.say("If each line of \(Printable.text(name)) is a payload, pass --ndjson.")
             }

@@ -92,7 +92,7 @@ enum PublishCommand {
         let expiry = invocation.milliseconds("expires-in").map { due + $0 }
         let (target, activity) = try Naming.targets(program, invocation)
         var event = Publish(
-            sequence: 0, target: target, id: id, payload: SavedJSON.utf8(payload),
+            sequence: 0, target: target, id: id, payload: payload,
             event: invocation.text("event").flatMap { name in EventKind.allCases.first { $0.name == name } },
             important: invocation.flag("important"), priority: invocation.text("priority").flatMap(UInt8.init),
             revision: revision, notBeforeMilliseconds: notBefore, expiresAtMilliseconds: expiry, activity: activity,

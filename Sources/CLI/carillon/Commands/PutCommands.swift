@@ -136,7 +136,7 @@ enum PutCommands {
         guard let value else { return nil }
         let path: String? = value == "-" ? value : value.hasPrefix("@") ? String(value.dropFirst()) : nil
         var text: [UInt8] = Array(value.utf8)
-        if let path { text = SavedJSON.utf8(SavedText(try CommandFiles.read(path, bytesMax: 65_536).get()).bytes) }
+        if let path { text = SavedText(try CommandFiles.read(path, bytesMax: 65_536).get()).bytes }
         let place: String = path == "-" ? "standard input" : path ?? option
         let first: UInt8? = text.first { $0 > UInt8(ascii: " ") }
         let isObject: Bool = first == UInt8(ascii: "{")

@@ -39,8 +39,9 @@ struct ContainerVariables {
     func secret(inFileOf variable: String) throws(Fault) -> String? {
         guard let path = values[variable] else { return nil }
         // The path is not shown, because the secret may have been written in its place.
-        guard let bytes = try? CommandFiles.read(path, bytesMax: 65_536).get() else {
-            throw Fault(variable: variable, "does not name a file that the node can read")
+        let bytes: [UInt8]
+        do throws(Fault) { bytes = try CommandFiles.read(path, bytesMax: 65_536).get() } catch {
+            throw Fault(variable: variable, "does not name a file that the node can read: \(error.detail)")
         }
         let lines: [Substring] = SavedText(bytes).string.split(whereSeparator: \.isNewline)
         let words: [String] = lines.map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }

@@ -26,7 +26,7 @@ package struct JSONLines: Hashable, Sendable {
         }
         bytes.reserveCapacity(size + 1)
         for frame in frames { bytes += frame }
-        if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { bytes.removeFirst(3) }
+        if bytes.starts(with: TextDecoder.mark) { bytes.removeFirst(TextDecoder.mark.count) }
         if bytes.last != 0x0A { bytes.append(0x0A) }
         ends = bytes.withUnsafeBufferPointer { bytes in
             var ends: [Int] = []

@@ -40,8 +40,7 @@ package struct PutBody {
 
     /// The body, or `{}` for any spelling of an empty one.
     package static func filled(_ body: [UInt8]) -> [UInt8] {
-        let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
-        let text: ArraySlice<UInt8> = body.dropFirst(body.starts(with: byteOrderMark) ? byteOrderMark.count : 0)
+        let text: ArraySlice<UInt8> = body.dropFirst(body.starts(with: TextDecoder.mark) ? TextDecoder.mark.count : 0)
         return JSONSpelling.isEmpty(text) ? Array("{}".utf8) : body
     }
 

@@ -196,7 +196,8 @@ public final class HTTPExchange {
 
     /// Decompresses the complete request body in place and, if `isText`, converts it to plain UTF-8.
     func decodeBody(isText: Bool = true) throws(Fault) {
-        request.body = try RequestBody.decode(request, bytesMax: bytesMax, isText: isText)
+        request.body = try RequestBody.decode(
+            request, bytesMax: bytesMax, isText: isText, contentType: field("content-type"))
     }
 
     /// Records that the request is refused because of a limit that all clients share.

@@ -11,9 +11,18 @@ enum RequestBody {
     private static let supported: Set<String> = ["gzip", "x-gzip", "deflate"]
 
     /// Returns the request's body, decompressed to at most `bytesMax` bytes and, if `isText`, converted to plain UTF-8.
-    static func decode(_ request: HTTPRequest, bytesMax: Int, isText: Bool = true) throws(Fault) -> [UInt8] {
+    static func decode(
+        _ request: HTTPRequest, bytesMax: Int, isText: Bool = true, contentType: @autoclosure () -> String? = nil
+    ) throws(Fault) -> [UInt8] {
         let bytes: [UInt8] = try decompress(request, bytesMax: bytesMax)
-        return isText ? SavedJSON.utf8(bytes) : bytes
+        // Nearly every body begins in ASCII, and is spared the look at its header.
+        guard isText, bytes.prefix(2).contains(where: { $0 == 0 || $0 >= 0x80 }) else { return bytes }
+        let isDeclared: Bool = (contentType() ?? "").lowercased().filter { $0 != "\"" }.contains("charset=utf-16")
+        guard isDeclared || !TextDecoder.lacksMark(bytes) else {
+            let remedy: String = "send UTF-8, or add charset=utf-16 to Content-Type"
+            throw Fault(.malformed, "The body is UTF-16 without a byte order mark; \(remedy)")
+        }
+        return TextDecoder.utf8(bytes, isDeclared: isDeclared)
     }
 
     /// Decompresses to at most `bytesMax`. A gzip body is recognized without `Content-Encoding` too.

@@ -5,6 +5,9 @@ internal import Codes
 enum TomlParser {
     /// The root table, or the first syntax error at `file:line:column`.
     static func parse(_ input: [UInt8], file: String, isExtra: Bool = false) -> Result<TomlNode, Fault> {
+        do throws(Fault) { try TextDecoder.requireMark(input, code: .configurationSyntax, at: file) } catch {
+            return .failure(error)
+        }
         let saved = SavedText(input)
         let bytes: [UInt8] = saved.bytes
         // toml++ accepts invalid UTF-8 that it cannot print later, so reject it here.
