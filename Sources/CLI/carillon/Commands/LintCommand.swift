@@ -150,6 +150,7 @@ struct LintRun {
         var isEmpty: Bool = true
         do throws(Fault) {
             while let line = try lines.next() {
+                if line.isBlank { continue }
                 isEmpty = false
                 lint(line.bytes, file: file, line: line.number, size: line.size)
             }

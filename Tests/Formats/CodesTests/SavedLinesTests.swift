@@ -1,4 +1,3 @@
-import CarillonTerminal
 import Codes
 import Testing
 
@@ -17,20 +16,22 @@ import Testing
 
     @Test(
         arguments: [
-            "", "a", "a\n\nb\n", "\r\na\r\r\nb\r\rc\r", " \t\n a \n\r", "\u{FEFF}\u{FEFF}a\n\u{FEFF}b", "\u{FEFF} \na",
-            "\n\u{FEFF}a",
+            "", "a", "a\n\nb\n", "\r\na\r\r\nb\r\rc\r", " \t\n a \n\r", "\u{FEFF}\u{FEFF}a\nb", "\u{FEFF} \na",
+            "a\r\r",
         ], [1, 2, 100])
     func theyAreThoseOfSavedText(text: String, piece: Int) throws {
-        let expected = SavedText(text.utf8).bytes.split(separator: 0x0A, omittingEmptySubsequences: false)
-            .enumerated().filter { $0.element.contains { $0 > 0x20 } }
+        var expected = SavedText(text.utf8).bytes.split(separator: 0x0A, omittingEmptySubsequences: false)
+        if expected.last == [] { expected.removeLast() }
         let found = try lines(text, piece: piece)
-        #expect(found.map(\.number) == expected.map { $0.offset + 1 })
-        #expect(found.map(\.bytes) == expected.map { Array($0.element) })
+        #expect(found.map(\.number) == expected.indices.map { $0 + 1 })
+        #expect(found.map(\.bytes) == expected.map { Array($0) })
     }
 
     @Test(arguments: [1, 100]) func aLongLineIsCutButNotSkipped(piece: Int) throws {
-        let found = try lines("abcdefgh\n      x\n       \ny", piece: piece, bytesMax: 4)
-        #expect(found.map { [$0.number, $0.bytes.count, $0.size] } == [[1, 4, 8], [2, 4, 7], [4, 1, 1]])
+        let found = try lines("abcdefgh\n      x\n  \n\u{FEFF}y", piece: piece, bytesMax: 4)
+        #expect(
+            found.map { [$0.number, $0.bytes.count, $0.size] } == [[1, 4, 8], [2, 4, 7], [3, 2, 2], [4, 1, 1]])
+        #expect(found.map(\.isBlank) == [false, false, true, false])
     }
 
     @Test func aLineIsReturnedBeforeTheRestIsRead() throws {
