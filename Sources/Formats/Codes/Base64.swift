@@ -1,4 +1,6 @@
 /// Base64 (RFC 4648): the standard alphabet with padding, and the URL-safe one without, as JWTs use it.
+///
+/// Foundation's decoder has no URL-safe option, accepts `AA=A` and `====`, and needs twice the instructions for a JWT.
 package enum Base64 {
     /// A base64 alphabet, defined by its digits for 62 and 63. All other digits are the same in both alphabets.
     package struct Alphabet: Sendable {
@@ -33,12 +35,13 @@ package enum Base64 {
 
     /// Encodes with the standard alphabet and padding.
     package static func encode(_ bytes: [UInt8]) -> String {
-        String(decoding: paddedDigits(bytes[...]), as: UTF8.self)
+        let end = [UInt8](repeating: padding, count: (3 - bytes.count % 3) % 3)
+        return String(decoding: digits(bytes, .standard) + end, as: UTF8.self)
     }
 
     /// Encodes with the URL-safe alphabet and no padding.
     package static func encodeURLSafe(_ bytes: [UInt8]) -> String {
-        String(decoding: digits(bytes[...], .urlSafe), as: UTF8.self)
+        String(decoding: digits(bytes, .urlSafe), as: UTF8.self)
     }
 
     /// Decodes padded text in the standard alphabet. Nil for any other text.
@@ -61,12 +64,19 @@ package enum Base64 {
         withoutPadding(text)?.allSatisfy { Alphabet.standard.value(of: $0) != nil } ?? false
     }
 
-    static func paddedDigits(_ bytes: ArraySlice<UInt8>) -> [UInt8] {
-        digits(bytes, .standard) + repeatElement(padding, count: (3 - bytes.count % 3) % 3)
+    /// Decodes a key as people copy it: in either alphabet, ignoring whitespace, quotes and padding.
+    static func decodeCopied(_ text: some Sequence<UInt8>) -> [UInt8]? {
+        let digits: [UInt8] = text.filter { value(of: $0) != nil || !" \t\r\n\"'=".utf8.contains($0) }
+        return unpack(digits[...], value: value(of:))
+    }
+
+    /// The value of a digit of either alphabet.
+    static func value(of digit: UInt8) -> UInt8? {
+        Alphabet.standard.value(of: digit) ?? Alphabet.urlSafe.value(of: digit)
     }
 
     /// Joins the six-bit values of the digits into bytes and drops leftover bits. Nil if a digit has no value.
-    static func unpack(_ text: ArraySlice<UInt8>, value: (UInt8) -> UInt8?) -> [UInt8]? {
+    private static func unpack(_ text: ArraySlice<UInt8>, value: (UInt8) -> UInt8?) -> [UInt8]? {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(text.count * 3 / 4)
         var bits: UInt32 = 0
@@ -82,7 +92,7 @@ package enum Base64 {
         return bytes
     }
 
-    private static func digits(_ bytes: ArraySlice<UInt8>, _ alphabet: Alphabet) -> [UInt8] {
+    private static func digits(_ bytes: [UInt8], _ alphabet: Alphabet) -> [UInt8] {
         var text: [UInt8] = []
         text.reserveCapacity((bytes.count + 2) / 3 * 4)
         var bits: UInt32 = 0

@@ -13,7 +13,7 @@ public enum PEMContent: String, Sendable {
         do throws(Problem) {
             if let pem = try read(input) { return pem }
             let text: [UInt8] = Self.unescaped(input)
-            if let decoded = KeyBase64.decode(text), let pem = try read(decoded) { return pem }
+            if let decoded = Base64.decodeCopied(text), let pem = try read(decoded) { return pem }
             throw Problem(cause: describe(String(decoding: text, as: UTF8.self)))
         } catch {
             throw Fault(code, error.cause, at: place)
@@ -41,7 +41,7 @@ public enum PEMContent: String, Sendable {
             guard parts.dropFirst(index + 2).first?.starts(with: "END".utf8) == true else {
                 throw Problem(cause: "the \(noun) is truncated: its END line is missing")
             }
-            guard let der = KeyBase64.decode(body) else {
+            guard let der = Base64.decodeCopied(body) else {
                 throw Problem(cause: "the \(noun) has characters other than base64 between BEGIN and END")
             }
             pem += try block(label, der)
@@ -53,7 +53,8 @@ public enum PEMContent: String, Sendable {
         guard DERSequence(der)?.isComplete == true else {
             throw Problem(cause: "the \(noun) is incomplete: a line or a character, such as +, was lost in copying")
         }
-        return Array("-----BEGIN \(label)-----\n".utf8) + KeyBase64.lines(der) + Array("-----END \(label)-----\n".utf8)
+        let lines: [String] = stride(from: 0, to: der.count, by: 48).map { Base64.encode(Array(der[$0...].prefix(48))) }
+        return Array("-----BEGIN \(label)-----\n\(lines.joined(separator: "\n"))\n-----END \(label)-----\n".utf8)
     }
 
     private func describe(_ text: String) -> String {
@@ -79,7 +80,7 @@ public enum PEMContent: String, Sendable {
         var rest = ArraySlice<UInt8>(SavedText(input).plain.utf8)
         var text: [UInt8] = []
         while let byte = rest.first {
-            if KeyBase64.value(of: byte) == nil, let escape = escapes.first(where: { rest.starts(with: $0.key.utf8) }) {
+            if Base64.value(of: byte) == nil, let escape = escapes.first(where: { rest.starts(with: $0.key.utf8) }) {
                 text += escape.value.utf8
                 rest.removeFirst(escape.key.utf8.count)
             } else {

@@ -18,7 +18,7 @@ public enum SecretKind: String, Sendable {
     /// The kind of secret that a setting or argument holds, as it is or in base64; nil if it holds none.
     public init?(in value: String) {
         guard value.utf8.count >= Self.lengthMin else { return nil }
-        let decoded: [UInt8] = KeyBase64.decode(PEMContent.unescaped(Array(value.utf8))) ?? []
+        let decoded: [UInt8] = Base64.decodeCopied(PEMContent.unescaped(Array(value.utf8))) ?? []
         guard let kind = Self.kind(SavedText(value.utf8).plain) ?? Self.kind(SavedText(decoded).plain) else {
             return nil
         }
@@ -44,7 +44,7 @@ public enum SecretKind: String, Sendable {
         let isPath: Bool = value.hasPrefix("/") && value.count { $0 == "/" } > 2 || value.contains { "-_".contains($0) }
         guard value.utf8.count >= 64, !isPath else { return false }
         let text: [UInt8] = PEMContent.unescaped(Array(value.utf8))
-        return KeyBase64.decode(text) != nil && isRandom(text[...])
+        return Base64.decodeCopied(text) != nil && isRandom(text[...])
     }
 
     /// Returns `text` with each HTTP or provider token replaced by `[redacted]`. For a private or CURVE key, everything
@@ -57,7 +57,7 @@ public enum SecretKind: String, Sendable {
             safe += rest[..<start]
             safe += "[redacted]".utf8
             let isToken: Bool = kind == .httpToken || kind == .providerToken
-            rest = isToken ? rest[start...].drop { KeyBase64.value(of: $0) != nil || $0 == UInt8(ascii: ".") } : []
+            rest = isToken ? rest[start...].drop { Base64.value(of: $0) != nil || $0 == UInt8(ascii: ".") } : []
         }
         return safe.isEmpty ? text : String(decoding: safe + rest, as: UTF8.self)
     }
@@ -75,7 +75,7 @@ public enum SecretKind: String, Sendable {
         for index in text.indices.dropLast(lengthMin - 1) {
             switch text[index] {
             case UInt8(ascii: "M"):
-                let sequence: DERSequence? = KeyBase64.decode(text[index..<index + 12]).flatMap { DERSequence($0) }
+                let sequence: DERSequence? = Base64.decodeCopied(text[index..<index + 12]).flatMap { DERSequence($0) }
                 if let sequence, sequence.isPrivateKey || sequence.isPKCS12 { return (.privateKey, index) }
             // The BEGIN line of PEM, in base64.
             case UInt8(ascii: "L") where text[index...].starts(with: "LS0tLS1CRUdJTi".utf8): return (.privateKey, index)
@@ -84,7 +84,7 @@ public enum SecretKind: String, Sendable {
                 let digits: ArraySlice<UInt8> = text[index + 4..<index + lengthMin]
                 if digits.allSatisfy("0123456789abcdef".utf8.contains) { return (.httpToken, index) }
             case UInt8(ascii: "e") where text[index...].starts(with: "eyJ".utf8):
-                let header: [UInt8]? = KeyBase64.decode(text[index...].prefix(96).prefix { $0 != UInt8(ascii: ".") })
+                let header: [UInt8]? = Base64.decodeCopied(text[index...].prefix(96).prefix { $0 != UInt8(ascii: ".") })
                 if String(decoding: header ?? [], as: UTF8.self).contains("ES256") { return (.providerToken, index) }
             default: break
             }
@@ -104,7 +104,7 @@ public enum SecretKind: String, Sendable {
     /// Whether `text` looks like random key material: it switches between upper case, lower case, digits and symbols at
     /// 45% or more of its bytes, and has letters beyond the hex digits in both cases.
     private static func isRandom(_ text: ArraySlice<UInt8>) -> Bool {
-        let classes: [UInt8] = text.map { byte in KeyBase64.value(of: byte).map { $0 < 62 ? $0 / 26 : 3 } ?? 3 }
+        let classes: [UInt8] = text.map { byte in Base64.value(of: byte).map { $0 < 62 ? $0 / 26 : 3 } ?? 3 }
         let changes: Int = zip(classes, classes.dropFirst()).count { $0 != $1 }
         return changes * 100 >= text.count * 45
             && text.contains { (UInt8(ascii: "G")...UInt8(ascii: "Z")).contains($0) }
