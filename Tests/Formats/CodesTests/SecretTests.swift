@@ -8,12 +8,18 @@ struct SecretTests {
     private static let body: String = der.base64EncodedString(options: [.lineLength64Characters, .endLineWithLineFeed])
     private static let pem: String = "-----BEGIN PRIVATE KEY-----\n\(body)\n-----END PRIVATE KEY-----\n"
     private static let forms: [String] =
-        ["\n", "\r\n", "", " ", "\\n", "\\\\n", "\\r\\n", "\n\n", "\n\u{A0} ", "<br>"].map {
-            pem.replacing("\n", with: $0)
-        } + [
-            "\u{FEFF}\(pem)", "“\(pem)”", pem.replacing("-----", with: "—–"), pem.replacing("/", with: "\\/"), body,
-            Data(pem.utf8).base64EncodedString(), Data(pem.utf8).base64EncodedString(options: .lineLength76Characters),
+        ["\n", "\r\n", "", " ", "\\n", "\\r\\n", "\n\n"].map { pem.replacing("\n", with: $0) } + [
+            "\u{FEFF}\(pem)", "“\(pem)”", body, Data(pem.utf8).base64EncodedString(),
+            Data(pem.utf8).base64EncodedString(options: .lineLength76Characters),
         ]
+    /// Forms that are refused, with the cause that is named.
+    private static let damaged: [String: String] = [
+        pem.replacing("\n", with: "\\\\n"): "an escape", pem.replacing("/", with: "\\/"): "an escape",
+        pem.replacing("\n", with: "<br>"): "HTML", pem.replacing("+", with: "&#43;"): "HTML",
+        pem.replacing("\n", with: "\n\u{A0} "): "non-breaking space",
+        pem.replacing("-----", with: "—–"): "typographic dash",
+        Data(pem.utf8.flatMap { [$0, 0] }).base64EncodedString(): "UTF-16",
+    ]
 
     private func read(_ bytes: some Sequence<UInt8>) throws -> String {
         let pem: [UInt8] = try PEMContent.privateKey.normalized(Array(bytes), code: .providerKeyNotPEM, at: "key")
@@ -30,6 +36,12 @@ struct SecretTests {
             let fault = Fault(.providerKeyMissing, form, at: "/etc/" + form)
             for text in [fault.detail, fault.place] { #expect(text.hasSuffix("[redacted]") && text.count < 50) }
         }
+    }
+
+    @Test(arguments: damaged) func aDamagedKeyIsRefusedAndStaysSecret(text: String, cause: String) {
+        let fault = #expect(throws: Fault.self) { try read(text.utf8) }
+        #expect(fault?.detail.contains(cause) == true)
+        #expect(SecretKind(in: text) == .privateKey)
     }
 
     @Test func damageIsNamed() {

@@ -13,7 +13,11 @@ public enum PEMContent: String, Sendable {
         do throws(Problem) {
             if let pem = try read(input) { return pem }
             let text: [UInt8] = Self.unescaped(input)
-            if let decoded = Base64.decodeCopied(text), let pem = try read(decoded) { return pem }
+            let decoded: [UInt8] = Base64.decodeCopied(text) ?? []
+            if let pem = try read(decoded) { return pem }
+            if TextDecoder.lacksMark(decoded) {
+                throw Problem(cause: "the base64 holds UTF-16; encode the file itself")
+            }
             throw Problem(cause: describe(String(decoding: text, as: UTF8.self)))
         } catch {
             throw Fault(code, error.cause, at: place)
@@ -27,7 +31,7 @@ public enum PEMContent: String, Sendable {
             if sequence.isPKCS12 { throw Problem(cause: "found a PKCS #12 archive (.p12, .pfx), not a PEM \(noun)") }
             return try block(rawValue, input)
         }
-        // Editors change the number of dashes, so any run of them separates the parts.
+        // PEM on one line has only its dashes between the parts, which is why OpenSSL cannot read it.
         let parts: [ArraySlice<UInt8>] = Self.unescaped(input).split(separator: UInt8(ascii: "-"))
         var pem: [UInt8] = []
         for (index, part) in parts.enumerated() where part.starts(with: "BEGIN".utf8) {
@@ -42,7 +46,8 @@ public enum PEMContent: String, Sendable {
                 throw Problem(cause: "the \(noun) is truncated: its END line is missing")
             }
             guard let der = Base64.decodeCopied(body) else {
-                throw Problem(cause: "the \(noun) has characters other than base64 between BEGIN and END")
+                let other: String = "the \(noun) has characters other than base64 between BEGIN and END"
+                throw Problem(cause: damage(in: String(decoding: body, as: UTF8.self)) ?? other)
             }
             pem += try block(label, der)
         }
@@ -59,35 +64,33 @@ public enum PEMContent: String, Sendable {
 
     private func describe(_ text: String) -> String {
         if text.allSatisfy(\.isWhitespace) { return "expected a PEM \(noun), but it is empty" }
+        if text.contains("BEGIN"), text.contains(rawValue), !text.contains("<html"), let cause = damage(in: text) {
+            return cause
+        }
         let others: KeyValuePairs<String, String> = [
             "PUBLIC KEY-": "a public key", "CERTIFICATE REQUEST-": "a certificate request",
             "END \(rawValue)": "one without its BEGIN line", "CERTIFICATE-": "a certificate",
             "PRIVATE KEY-": "a private key", "PKCS7-": "a PKCS #7 bundle", "<html": "a web page", ".p8": "a file name",
         ]
         let found: String? = others.first { text.contains($0.key) }?.value
-        return found.map { "expected a PEM \(noun), found \($0)" } ?? "no PEM \(noun) found"
+        return found.map { "expected a PEM \(noun), found \($0)" } ?? damage(in: text) ?? "no PEM \(noun) found"
     }
 
-    /// The escapes that JSON, shells and HTML use for line breaks and for the symbols of base64.
-    private static let escapes: KeyValuePairs<String, String> = [
-        "\\n": "\n", "\\r": "", "\\u002B": "+", "\\u002b": "+", "\\": "", "<br>": "\n", "<br/>": "\n", "<br />": "\n",
-        "&nbsp;": " ", "&#43;": "+",
-    ]
-
-    /// Returns the text with `escapes` decoded and `#` comment lines removed, so that a certificate that is commented
-    /// out stays untrusted.
-    static func unescaped(_ input: [UInt8]) -> [UInt8] {
-        var rest = ArraySlice<UInt8>(SavedText(input).plain.utf8)
-        var text: [UInt8] = []
-        while let byte = rest.first {
-            if Base64.value(of: byte) == nil, let escape = escapes.first(where: { rest.starts(with: $0.key.utf8) }) {
-                text += escape.value.utf8
-                rest.removeFirst(escape.key.utf8.count)
-            } else {
-                text.append(rest.removeFirst())
-            }
+    /// What a web page, a word processor or a second round of escaping has left in `text`.
+    private func damage(in text: String) -> String? {
+        if let lookalike = SavedText(text.utf8).lookalike() { return "the \(noun) \(lookalike.advice)" }
+        if ["<br", "&nbsp;", "&#"].contains(where: { text.contains($0) }) {
+            return "the \(noun) has HTML markup; give the file unchanged, or in base64"
         }
-        let lines = text.split(separator: 0x0A).filter { line in line.first { $0 > 0x20 } != UInt8(ascii: "#") }
-        return Array(lines.joined(separator: [0x0A]))
+        guard text.contains("\\") else { return nil }
+        return "the \(noun) has an escape other than \\n; give the file unchanged, or in base64"
+    }
+
+    /// Returns the text with line breaks for literal `\n`, and without `#` comment lines, so that a certificate that is
+    /// commented out stays untrusted.
+    static func unescaped(_ input: [UInt8]) -> [UInt8] {
+        let text: String = SavedText(input).string.replacing("\\r", with: "").replacing("\\n", with: "\n")
+        let lines: [ArraySlice<UInt8>] = Array(text.utf8).split(separator: 0x0A)
+        return Array(lines.filter { line in line.first { $0 > 0x20 } != UInt8(ascii: "#") }.joined(separator: [0x0A]))
     }
 }

@@ -18,10 +18,10 @@ public enum SecretKind: String, Sendable {
     /// The kind of secret that a setting or argument holds, as it is or in base64; nil if it holds none.
     public init?(in value: String) {
         guard value.utf8.count >= Self.lengthMin else { return nil }
-        let decoded: [UInt8] = Base64.decodeCopied(PEMContent.unescaped(Array(value.utf8))) ?? []
-        guard let kind = Self.kind(SavedText(value.utf8).plain) ?? Self.kind(SavedText(decoded).plain) else {
-            return nil
-        }
+        let decoded: [UInt8] = Base64.decodeCopied(Self.withoutEscapes(value)) ?? []
+        // Without its zero bytes, a key in UTF-16 is ASCII.
+        let inner = String(decoding: decoded.filter { $0 != 0 }, as: UTF8.self)
+        guard let kind = Self.kind(SavedText(value.utf8).plain) ?? Self.kind(inner) else { return nil }
         self = kind
     }
 
@@ -43,7 +43,7 @@ public enum SecretKind: String, Sendable {
     public static func resemblesKeyLines(_ value: String) -> Bool {
         let isPath: Bool = value.hasPrefix("/") && value.count { $0 == "/" } > 2 || value.contains { "-_".contains($0) }
         guard value.utf8.count >= 64, !isPath else { return false }
-        let text: [UInt8] = PEMContent.unescaped(Array(value.utf8))
+        let text: [UInt8] = withoutEscapes(value)
         return Base64.decodeCopied(text) != nil && isRandom(text[...])
     }
 
@@ -60,6 +60,11 @@ public enum SecretKind: String, Sendable {
             rest = isToken ? rest[start...].drop { Base64.value(of: $0) != nil || $0 == UInt8(ascii: ".") } : []
         }
         return safe.isEmpty ? text : String(decoding: safe + rest, as: UTF8.self)
+    }
+
+    /// A key that is too damaged to be read is still a secret.
+    private static func withoutEscapes(_ value: String) -> [UInt8] {
+        PEMContent.unescaped(Array(SavedText(value.utf8).plain.utf8)).filter { $0 != UInt8(ascii: "\\") }
     }
 
     private static func kind(_ text: String) -> SecretKind? {

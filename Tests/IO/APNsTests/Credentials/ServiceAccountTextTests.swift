@@ -10,15 +10,17 @@ import Testing
     private static let string: String = JSONValue.string(file).line
     private static let base64: String = Base64.encode(Array(file.utf8))
     private static let forms: [String] = [
-        file, file.replacing("\\n", with: "\n"), "'\(file)'", "\"\(file)\"", "`\(file)`",
-        file.replacing("\"\n}", with: "\",\n}"), file.replacing("\\n", with: " "), file.replacing("\n", with: "\\n"),
-        string, "'\(string)'", String(string.dropFirst().dropLast()), string.replacing("\\n", with: "\n"), base64,
-        "\"\(base64)\"\r\n", file.replacing("\"p\"", with: "“p”"),
+        file, file.replacing("\\n", with: "\n"), "'\(file)'", "\"\(file)\"", file.replacing("\\n", with: " "), base64,
+        "\"\(base64)\"\r\n",
     ]
     private static let mistakes: [String: String] = [
         file.replacing("\"p\",", with: "\"p\""): "invalid at line 3, column 3", "{": "cut off at line 1, column 2",
         file.replacing("\"", with: ""): "invalid at line 2, column 3", "keys/secret.json": "a file name",
         "\n KEY=" + file: "expected { at line 2, column 2", "-----BEGIN secret": "only a PEM key", "''": "empty",
+        "`\(file)`": "in quotes", "'\(string)'": "in quotes", string: "escaped like a string",
+        file.replacing("\n", with: "\\n"): "escaped like a string",
+        file.replacing("\"\n}", with: "\",\n}"): "trailing comma",
+        file.replacing("\"p\"", with: "“p”"): "typographic quote",
     ]
 
     @Test(arguments: forms) func aPastedFileIsTaken(text: String) throws {
