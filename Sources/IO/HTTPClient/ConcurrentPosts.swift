@@ -25,7 +25,7 @@ package struct PostTarget: Sendable {
             PercentCoding.encode($0) { PercentCoding.isUnreserved($0) || $0 == UInt8(ascii: ":") }
         }
         let login: String = escaped.map { $0 + "@" } ?? ""
-        proxy = host.contains(":") ? "http://\(login)[\(host)]:\(port)" : "http://\(login)\(host):\(port)"
+        proxy = "http://" + login + Endpoint(host: host, port: Int(port)).authority
     }
 }
 

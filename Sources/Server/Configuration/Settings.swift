@@ -1,3 +1,5 @@
+internal import Loops
+
 /// The validated settings from cluster.toml and the environment, with defaults for everything else.
 ///
 /// After a successful `load`, these invariants hold:

@@ -46,7 +46,7 @@ struct RecoveryRoll: Equatable {
         var found: [[String]?] = nodes.map { [$0.endpoint] }
         var open = 0
         for (index, node) in nodes.enumerated() {
-            guard let endpoint = TCPEndpoint(named: node.endpoint) else { continue }
+            guard let endpoint = Endpoint(named: node.endpoint) else { continue }
             found[index] = nil
             if resolver.ask(endpoint, number: UInt64(index)) { open += 1 }
         }
@@ -56,7 +56,7 @@ struct RecoveryRoll: Equatable {
             resolver.wakeup.clear()
             resolver.take(into: &responses)
             open -= responses.count
-            for response in responses { found[Int(response.number)] = try? response.result.get().map(\.text) }
+            for response in responses { found[Int(response.number)] = try? response.result.get().map(\.description) }
         }
         return found
     }

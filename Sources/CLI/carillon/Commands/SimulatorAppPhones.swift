@@ -86,7 +86,7 @@ extension PhoneApp {
                 let remote: Endpoint? = isBesideNode ? nil : node.advertised(listener)
                 endpoint = remote ?? endpoint.at("127.0.0.1")
             }
-            return "http://\(endpoint.host):\(endpoint.port)"
+            return "http://" + endpoint.authority
         }
         let listeners: [String] = nodes.compactMap { url(.phones, certificate: $0.phonesCertificateFile, of: $0) }
         let interfaces: [String] = nodes.compactMap { url(.http, certificate: $0.httpCertificateFile, of: $0) }

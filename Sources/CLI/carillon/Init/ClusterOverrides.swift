@@ -78,7 +78,7 @@ struct ClusterOverrides {
     private var simulator: [String: String] {
         guard sharesSimulator else { return [:] }
         let first: ContainerPeers.Peer = peers.voters[0]
-        let host: String = first.control.host.filter { $0 != "[" && $0 != "]" }
+        let host: String = first.control.host
         guard first.name != peers.own.name else {
             let hasIPv6: Bool = (try? LocalAddresses.of("::")) != nil
             return ["CARILLON_SIMULATOR_HOST": hasIPv6 ? "::" : "0.0.0.0"]

@@ -69,12 +69,10 @@ struct ContainerPeers {
     /// A host without `NAME=` gives the node its first label.
     private static func peer(_ entry: Substring) -> Peer? {
         let parts: [Substring] = entry.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-        guard let address = HostAndPort(parts[parts.count - 1].trimmingPrefix("tcp://")) else { return nil }
-        let name = String(parts.count == 2 ? parts[0] : address.host.prefix { $0 != "." })
-        let port: Int = address.port.map(Int.init) ?? controlPort
-        guard NodeSettings.isName(name), let control = Endpoint("tcp://*:\(port)")?.at(String(address.host)),
-            control.isDestination
-        else { return nil }
+        let address: Substring = parts[parts.count - 1].trimmingPrefix("tcp://")
+        guard let control = Endpoint(authority: address, defaultPort: controlPort) else { return nil }
+        let name = String(parts.count == 2 ? parts[0] : control.host.prefix { $0 != "." })
+        guard NodeSettings.isName(name), control.isDestination else { return nil }
         return Peer(name: name, control: control)
     }
 }

@@ -1,5 +1,6 @@
 import CarillonConfiguration
 import Codes
+import Loops
 
 /// Finds what an editor or a deploy tool has left on values that may still be accepted, and then keep their meaning.
 struct SetupMistakes {

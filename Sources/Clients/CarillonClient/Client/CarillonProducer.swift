@@ -42,7 +42,7 @@ public final class CarillonProducer: Sendable {
             let trial = try Socket(.dealer, context: context, options: try ClientLoop.options(settings, node))
             // libzmq judges an endpoint only by dialing it, so it gets only the unusual ones. The node would log a
             // broken handshake, and a name would be resolved on the thread that carries all connections.
-            if !TCPEndpoint.isWellFormed(node.endpoint) { try trial.connect(node.endpoint) }
+            if (try? Endpoint(peer: node.endpoint)) == nil { try trial.connect(node.endpoint) }
             trial.close()
         }
         let shared = ClientShared(settings, wakeup: wakeup, onResults: onResults)

@@ -54,7 +54,7 @@ final class ClientLoop {
         let poll: SocketPoll
         let woken: SocketPoll.Place
         /// The address that was dialed for a host name.
-        let address: TCPEndpoint?
+        let address: Endpoint?
     }
 
     init(context: MessagingContext, settings: ProducerSettings, shared: ClientShared) {
@@ -62,7 +62,7 @@ final class ClientLoop {
         self.settings = settings
         self.shared = shared
         resolver = NameResolver(settings.lookUp, wakeup: shared.mailbox.wakeup)
-        named = settings.nodes.map { TCPEndpoint(named: $0.endpoint).map(NamedNode.init) }
+        named = settings.nodes.map { Endpoint(named: $0.endpoint).map(NamedNode.init) }
         session = ClientSession(
             name: settings.name, nodes: settings.nodes.count,
             patience: ClientSession.Patience(
@@ -157,7 +157,7 @@ final class ClientLoop {
             let resolved = named[node]?.address
             let tellsRedials = settings.absentMilliseconds != nil || resolved != nil
             let monitor = try SocketMonitor(socket, context: context, tellsRedials: tellsRedials)
-            try socket.connect(resolved?.text ?? address.endpoint)
+            try socket.connect(resolved?.description ?? address.endpoint)
             let poll = SocketPoll()
             _ = poll.add(socket)
             _ = monitor.add(to: poll)

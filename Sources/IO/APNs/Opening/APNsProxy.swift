@@ -1,5 +1,6 @@
 internal import CarillonHTTP2
 package import Codes
+internal import Loops
 
 /// The HTTP CONNECT proxy through which an endpoint is reached.
 package struct APNsProxy: Sendable, Hashable, CustomStringConvertible {
@@ -41,5 +42,5 @@ extension APNsEndpoint {
 }
 
 private func joined(_ host: String, _ port: UInt16) -> String {
-    host.contains(":") && !host.hasPrefix("[") ? "[\(host)]:\(port)" : "\(host):\(port)"
+    Endpoint(host: host, port: Int(port)).authority
 }

@@ -8,7 +8,7 @@ package enum LocalAddresses {
     package static func of(_ host: String) throws(Fault) -> [String] {
         let all: [[UInt8]]
         do throws(SystemResolver.Failure) {
-            all = try SystemResolver.addresses(of: host.filter { $0 != "[" && $0 != "]" })
+            all = try SystemResolver.addresses(of: host)
         } catch {
             throw Fault(.resolveFailed, error.message, at: host)
         }

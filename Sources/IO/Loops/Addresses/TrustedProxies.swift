@@ -20,7 +20,7 @@ package struct TrustedProxies: Sendable {
         while client.map(contains) ?? true {
             while rest.last.map(Self.isSeparator) == true { rest = rest.dropLast() }
             let start: String.Index = rest.lastIndex(where: Self.isSeparator).map(rest.index(after:)) ?? rest.startIndex
-            guard let entry = HostAndPort(rest[start...]), let address = IPAddress(entry.host) else { break }
+            guard let entry = Endpoint(authority: rest[start...]), let address = IPAddress(entry.host) else { break }
             client = address
             rest = rest[..<start]
         }

@@ -1,3 +1,5 @@
+internal import Loops
+
 /// The outgoing connection to one peer on one `MeshPlane` (control or data): a write-only DEALER.
 ///
 /// libzmq reconnects by itself, but it gives up for good when the peer refuses our key, and it does not notice address
@@ -36,7 +38,7 @@ final class MeshLink {
 
     /// An address to dial, and the server key to expect there. The key is nil without encryption.
     struct Way: Equatable {
-        let address: TCPEndpoint
+        let address: Endpoint
         let key: PublicKey?
     }
 
@@ -51,7 +53,7 @@ final class MeshLink {
     let number: UInt64
     let plane: MeshPlane
     /// The endpoint that the peer advertises.
-    let endpoint: TCPEndpoint
+    let endpoint: Endpoint
     /// The peer's advertised `endpoint`, as the text from which it was parsed.
     let text: String
     /// The public keys with which the peer may be listening, the likeliest first. Empty without encryption.
@@ -69,7 +71,7 @@ final class MeshLink {
     /// The last look-up returned no address.
     private var hasNoAddress = false
     /// The peer's last known addresses. `candidates` holds the pairs of address and key that are still to be dialed.
-    private var addresses: [TCPEndpoint] = []
+    private var addresses: [Endpoint] = []
     private var candidates: ArraySlice<Way> = []
     /// Whether to dial after the next DNS look-up, even if the addresses have not changed.
     private var mustDial = false
@@ -79,7 +81,7 @@ final class MeshLink {
     private var heardRedialDelay = MeshLink.redialHeardMilliseconds
 
     init(
-        _ number: UInt64, _ plane: MeshPlane, _ endpoint: TCPEndpoint, text: String, keys: [PublicKey],
+        _ number: UInt64, _ plane: MeshPlane, _ endpoint: Endpoint, text: String, keys: [PublicKey],
         bytesMax: Int, now: Int64
     ) {
         self.number = number
@@ -127,7 +129,7 @@ final class MeshLink {
 
     /// Pairs each address with each of the peer's keys. Returns a step to dial the first pair, and keeps the rest in
     /// `candidates`.
-    private func dial(_ addresses: [TCPEndpoint]) -> Step {
+    private func dial(_ addresses: [Endpoint]) -> Step {
         let keys: [PublicKey] = keys.filter { $0 == workingKey } + keys.filter { $0 != workingKey }
         let ways = addresses.flatMap { address in
             keys.isEmpty ? [Way(address: address, key: nil)] : keys.map { Way(address: address, key: $0) }
@@ -211,12 +213,12 @@ final class MeshLink {
 
     /// Takes the addresses that a DNS look-up found, possibly none, and returns the next step. `source` is the address
     /// from which the peer last connected; it is tried along with those from DNS.
-    func resolved(_ found: [TCPEndpoint], source: String? = nil, now: Int64) -> Step {
+    func resolved(_ found: [Endpoint], source: String? = nil, now: Int64) -> Step {
         isResolving = false
         askedAt = now
         hasNoAddress = found.isEmpty
         var found = found
-        if let own = source.map({ TCPEndpoint(host: $0, port: endpoint.port) }), own.isNumeric {
+        if let own = source.map({ endpoint.at($0) }), own.isNumeric {
             if hasNoAddress, !addresses.contains(own) { found = [own] + addresses.prefix(Self.formerAddressesMax) }
             if !hasNoAddress, !found.contains(own) { found.append(own) }
         }

@@ -80,7 +80,7 @@ extension MeshPort {
         if let link = entry[plane], link.text == text, let step = link.replaceKeys(keys) {
             return carryOut(step, name, link, now)
         }
-        let endpoint = try TCPEndpoint(text)
+        let endpoint = try Endpoint(peer: text)
         drop(entry, plane)
         linksMade += 1
         let bytesMax = plane == .control ? settings.controlBytesMax : settings.dataBytesMax
@@ -152,7 +152,7 @@ extension MeshPort {
             options.security = .client(certificate: security.certificate, serverKey: key)
         }
         let socket = try Socket(.dealer, context: context, options: options)
-        try socket.connect(way.address.text)
+        try socket.connect(way.address.description)
         link.use(socket, dialedWith: way.key, now: now)
         self[link.plane].statistics.dialed += 1
     }

@@ -23,18 +23,19 @@ package struct SharedKeyProbe: Sendable {
 
     /// Whether a node is listening at `endpoint`, and refuses the key. Blocks for some seconds.
     package func isRefused(at endpoint: String) -> Bool {
-        guard let place = try? TCPEndpoint(endpoint),
-            let address = (try? SystemResolver.addresses(of: place.host, port: place.port))?.first(where: Self.greets),
+        guard let place = try? Endpoint(peer: endpoint),
+            let address = (try? SystemResolver.addresses(of: place.host, port: UInt16(place.port)))?.first(
+                where: Self.greets),
             let host = SystemResolver.numericHost(of: address)
         else { return false }
         let isRefused: Bool = Set([certificate.publicKey] + serverKeys()).allSatisfy { key in
-            (try? breaksOffHandshake(at: TCPEndpoint(host: host, port: place.port), serverKey: key)) == true
+            (try? breaksOffHandshake(at: place.at(host), serverKey: key)) == true
         }
         // The second greeting shows that the node has not stopped meanwhile.
         return isRefused && Self.greets(address)
     }
 
-    private func breaksOffHandshake(at endpoint: TCPEndpoint, serverKey: PublicKey) throws(Fault) -> Bool {
+    private func breaksOffHandshake(at endpoint: Endpoint, serverKey: PublicKey) throws(Fault) -> Bool {
         var options = SocketOptions()
         options.security = .client(certificate: certificate, serverKey: serverKey)
         let socket = try Socket(.dealer, context: context, options: options)
@@ -45,7 +46,7 @@ package struct SharedKeyProbe: Sendable {
         }
         let poll = SocketPoll()
         _ = monitor.add(to: poll)
-        try socket.connect(endpoint.text)
+        try socket.connect(endpoint.description)
         let deadline: Int64 = Clock.bootMilliseconds() + Self.timeoutMilliseconds
         while Clock.bootMilliseconds() < deadline {
             switch monitor.next() {

@@ -19,7 +19,7 @@ public final class NameResolver: Sendable {
         /// The number that was passed to `ask`.
         public let number: UInt64
         /// The addresses that `LookUp` returned, each with the port of the requested endpoint.
-        public let result: Result<[TCPEndpoint], Fault>
+        public let result: Result<[Endpoint], Fault>
     }
 
     /// The most look-ups that run at once, each on its own thread. Further hosts wait in a queue.
@@ -46,10 +46,10 @@ public final class NameResolver: Sendable {
     }
 
     /// Starts a look-up of `endpoint`. Returns false if too many are pending or no thread can be started.
-    public func ask(_ endpoint: TCPEndpoint, number: UInt64) -> Bool {
+    public func ask(_ endpoint: Endpoint, number: UInt64) -> Bool {
         guard pending.withLock({ $0 }) < Self.questionsMax else { return false }
         let isSubmitted = pool.submit(endpoint.host) { [answers] found in
-            let result = found.map { hosts in hosts.map { TCPEndpoint(host: $0, port: endpoint.port) } }
+            let result = found.map { hosts in hosts.map { endpoint.at($0) } }
             answers.post(Answer(number: number, result: result))
         }
         if isSubmitted { pending.withLock { $0 += 1 } }

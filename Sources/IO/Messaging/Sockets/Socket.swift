@@ -107,12 +107,12 @@ public final class Socket {
     public func bind(_ endpoint: String) throws(Fault) -> String {
         isSettled = false
         // libzmq takes every name for that of a network interface.
-        guard let named = TCPEndpoint(named: endpoint), !LocalAddresses.isInterface(named.host) else {
+        guard let named = Endpoint(named: endpoint), !LocalAddresses.isInterface(named.host) else {
             try listen(at: endpoint)
             return lastEndpoint
         }
         for address in try LocalAddresses.of(named.host) {
-            try listen(at: TCPEndpoint(host: address, port: named.port).text)
+            try listen(at: named.at(address).description)
         }
         return endpoint
     }

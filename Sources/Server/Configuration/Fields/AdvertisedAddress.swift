@@ -1,3 +1,5 @@
+internal import Loops
+
 /// An entry of `advertise_as`, such as `control=17711` or `producers=push.example.com:7702`.
 struct AdvertisedAddress {
     let listener: NodeSettings.Listener

@@ -59,11 +59,11 @@ struct TextForm: Sendable {
             && text.utf8.allSatisfy { isAlphanumeric($0) || $0 == UInt8(ascii: "_") || $0 >= 0x80 }
     }
 
-    static let host = TextForm(description: "a host name or address without a port") { isHost($0) }
+    static let host = TextForm(description: "a host name or address without a port") { Endpoint.isHost($0) }
 
     /// A host name or address, or the empty string.
     static let optionalHost = TextForm(description: "a host name or address without a port, or empty") {
-        $0.isEmpty || isHost($0)
+        $0.isEmpty || Endpoint.isHost($0)
     }
 
     /// An address to listen on, as `tcp://HOST:PORT`.
@@ -101,17 +101,6 @@ struct TextForm: Sendable {
                 letters.contains($0) || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0)
                     || $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "_")
             }
-    }
-
-    /// Whether `text` is a host name or an IP address, without a port.
-    static func isHost(_ text: String) -> Bool {
-        guard hasHostCharacters(text), let parts = HostAndPort(text[...]), parts.port == nil else { return false }
-        return !text.contains(where: ":[]".contains) || IPAddress(parts.host) != nil
-    }
-
-    /// Looser than `isHost`, because a listener may name an interface such as `eth0:1`.
-    static func hasHostCharacters(_ text: String) -> Bool {
-        (1...253).contains(text.utf8.count) && text.utf8.allSatisfy { isAlphanumeric($0) || ".-_:[]".utf8.contains($0) }
     }
 
     private static func isAlphanumeric(_ byte: UInt8) -> Bool {

@@ -9,9 +9,9 @@ struct ProxyBypass: Sendable, Hashable {
     init(_ entries: [String]) { self.entries = entries.map { $0.lowercased() } }
 
     func contains(host: String, port: Int) -> Bool {
-        let name: Substring = HostAndPort(host.lowercased()[...])?.host ?? ""
+        let name: String = Endpoint(host: host.lowercased(), port: port).host
         return entries.contains { entry in
-            guard let pattern = HostAndPort(entry[...]), pattern.port.map({ Int($0) == port }) ?? true else {
+            guard let pattern = Endpoint(authority: entry[...], defaultPort: port), pattern.port == port else {
                 return false
             }
             if pattern.host == "*" { return true }

@@ -24,19 +24,15 @@ package struct ProxyURL: Sendable, Hashable, CustomStringConvertible {
             credentials = Secret(Self.decoded(login) + (login.contains(":") ? "" : ":"), origin: "the proxy URL")
             rest = rest[sign...].dropFirst()
         }
-        guard let parts = HostAndPort(rest), IPAddress(parts.host) != nil || Self.isName(parts.host) else {
+        guard let parts = Endpoint(authority: rest, defaultPort: 80), Endpoint.isHost(parts.host) else {
             throw Fault(.badValue, "expected a URL like http://proxy.example.com:3128")
         }
-        host = String(parts.host)
-        port = parts.port ?? 80
+        host = parts.host
+        port = UInt16(parts.port)
     }
 
     /// The URL without credentials.
-    package var description: String { host.contains(":") ? "http://[\(host)]:\(port)" : "http://\(host):\(port)" }
-
-    private static func isName(_ host: Substring) -> Bool {
-        !host.isEmpty && host.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ".-_".contains($0)) }
-    }
+    package var description: String { "http://" + Endpoint(host: host, port: Int(port)).authority }
 
     /// Decodes the `%XX` escapes in `text`. A percent sign without two hex digits stays as it is.
     private static func decoded(_ text: Substring) -> String {

@@ -1,4 +1,5 @@
 internal import Codes
+internal import Loops
 
 /// Checks the nodes' endpoints, the voters and seeds, and the cluster's timing settings against each other.
 struct NodeChecks {

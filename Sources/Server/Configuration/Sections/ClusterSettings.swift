@@ -1,3 +1,5 @@
+public import Loops
+
 /// Which minor version of the mesh protocol a node speaks (Docs/Internals/Mesh.md 4).
 public enum MeshProtocol: String, Sendable, CaseIterable {
     /// The highest version that this release supports.

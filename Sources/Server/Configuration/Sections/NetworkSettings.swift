@@ -50,6 +50,6 @@ extension NetworkSettings: SettingsSection {
     }
 
     private static let bypassForm = TextForm(description: "domains, IP addresses or ranges, or \"*\"") {
-        $0 == "*" || IPRange($0) != nil || TextForm.isHost(String($0.trimmingPrefix("*.")))
+        $0 == "*" || IPRange($0) != nil || Endpoint.isHost(String($0.trimmingPrefix("*.")))
     }
 }

@@ -1,3 +1,5 @@
+public import Loops
+
 /// `[node.NAME]`: one process of the cluster.
 public struct NodeSettings: Sendable, Hashable {
     /// The sockets on which a node listens, by the names of their settings.

@@ -63,8 +63,10 @@ package struct WebhookSettings: Sendable, Hashable {
         else { return nil }
         let authority: Substring = url.dropFirst(scheme.count).prefix { !"/?#".contains($0) }
         let hostPart: Substring = authority.split(separator: "@", omittingEmptySubsequences: false).last ?? ""
-        guard let parts = HostAndPort(hostPart), TextForm.isHost(parts.host.filter { $0 != "_" }) else { return nil }
-        return (String(parts.host), Int(parts.port ?? (scheme == "https://" ? 443 : 80)))
+        guard let parts = Endpoint(authority: hostPart, defaultPort: scheme == "https://" ? 443 : 80) else {
+            return nil
+        }
+        return Endpoint.isHost(parts.host) ? (parts.host, parts.port) : nil
     }
 
     /// Reads and validates all `[webhook.NAME]` sections, and returns those that have a URL.

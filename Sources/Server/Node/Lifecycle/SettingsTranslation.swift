@@ -12,6 +12,7 @@ internal import CarillonReplication
 internal import CarillonStorage
 internal import CarillonTelemetry
 internal import Codes
+import Loops
 internal import Messaging
 internal import Wire
 

@@ -1,6 +1,7 @@
 internal import CarillonCluster
 internal import CarillonConfiguration
 internal import CarillonMembership
+internal import Loops
 internal import Messaging
 internal import Wire
 

@@ -34,7 +34,7 @@ extension WebSettings.Place {
         if let endpoint = Endpoint(text) {
             self.init(host: endpoint.host, port: UInt16(clamping: endpoint.port))
         } else if text.hasPrefix("tcp://"), text.hasSuffix(":*") {
-            self.init(host: String(text.dropFirst(6).dropLast(2)), port: 0)
+            self.init(host: Endpoint(host: text.dropFirst(6).dropLast(2), port: 0).host, port: 0)
         } else {
             return nil
         }

@@ -1,4 +1,5 @@
 import CarillonConfiguration
+import Loops
 import Testing
 
 @testable import carillon

@@ -1,16 +1,17 @@
 import Codes
+import Loops
 import Messaging
 import Testing
 
 @testable import CarillonClient
 
 @Suite struct NamedNodeTests {
-    private let addresses: [TCPEndpoint]
+    private let addresses: [Endpoint]
     private var node: NamedNode
 
     init() throws {
-        addresses = try ["one", "two"].map { try #require(TCPEndpoint(named: "tcp://\($0).test:1")) }
-        node = NamedNode(try #require(TCPEndpoint(named: "tcp://node.test:1")))
+        addresses = try ["one", "two"].map { try #require(Endpoint(named: "tcp://\($0).test:1")) }
+        node = NamedNode(try #require(Endpoint(named: "tcp://node.test:1")))
         node.resolved(.success(addresses))
     }
 

@@ -1,3 +1,4 @@
+import Loops
 import Testing
 
 @testable import Messaging
@@ -5,7 +6,7 @@ import Testing
 @Suite struct MeshLinkTests {
     /// Dialing anew ends the handshake that is under way, which takes 2.3 s where a round trip takes 0.5 s.
     @Test func aPeerThatIsHeardGetsLongerForEachHandshake() {
-        let endpoint = TCPEndpoint(host: "127.0.0.1", port: 1)
+        let endpoint = Endpoint(host: "127.0.0.1", port: 1)
         let link = MeshLink(1, .data, endpoint, text: "", keys: [], bytesMax: 1, now: 0)
         let seconds = (Int64(1)...11).filter { link.check(now: $0 * 1_000, isHeard: true) != .nothing }
         #expect(seconds == [1, 3, 7, 11])
@@ -18,13 +19,13 @@ import Testing
         #expect(keys.map { key in steps.count { $0 == .dial(.init(address: known[0], key: key)) } } == [15, 15])
     }
 
-    private let known = ["127.0.0.2", "127.0.0.3"].map { TCPEndpoint(host: $0, port: 1) }
+    private let known = ["127.0.0.2", "127.0.0.3"].map { Endpoint(host: $0, port: 1) }
 
-    private func dial(_ address: TCPEndpoint) -> MeshLink.Step { .dial(MeshLink.Way(address: address, key: nil)) }
+    private func dial(_ address: Endpoint) -> MeshLink.Step { .dial(MeshLink.Way(address: address, key: nil)) }
 
     /// Returns a link that has tried both known addresses in vain, and has asked for its name again at 3 s.
     private func askingLink() -> MeshLink {
-        let endpoint = TCPEndpoint(host: "two.test", port: 1)
+        let endpoint = Endpoint(host: "two.test", port: 1)
         let link = MeshLink(1, .data, endpoint, text: "", keys: [], bytesMax: 1, now: 0)
         #expect(link.start() == .ask)
         link.asked(now: 0)
@@ -36,7 +37,7 @@ import Testing
     }
 
     @Test func theAddressThatAPeerConnectsFromBeatsCachedDNS() {
-        let moved = TCPEndpoint(host: "127.0.0.9", port: 1)
+        let moved = Endpoint(host: "127.0.0.9", port: 1)
         for cached in [known, []] {
             #expect(askingLink().resolved(cached, source: moved.host, now: 3000) == dial(moved))
         }
@@ -55,7 +56,7 @@ import Testing
         #expect(link.check(now: 5999, isHeard: false) == .nothing)
         #expect(link.check(now: 6000, isHeard: false) == dial(known[0]))
         #expect(link.check(now: 7500, isHeard: false) == dial(known[1]))
-        let fresh = TCPEndpoint(host: "127.0.0.4", port: 1)
+        let fresh = Endpoint(host: "127.0.0.4", port: 1)
         #expect(link.resolved([fresh], now: 8000) == dial(fresh))
     }
 }

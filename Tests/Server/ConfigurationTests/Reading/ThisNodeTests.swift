@@ -1,4 +1,5 @@
 import Codes
+import Loops
 import Testing
 
 @testable import CarillonConfiguration
