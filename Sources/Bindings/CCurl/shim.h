@@ -1,9 +1,6 @@
 // libcurl 7 or 8 (curl license). Threads: a handle is used by one thread at a time.
 // Ownership: libcurl copies string options; other pointers must stay valid until the handle is reset.
 #pragma once
-#ifndef _GNU_SOURCE
-#define _GNU_SOURCE  // as in CLinux: the same glibc types must look the same in every C module
-#endif
 #include <curl/curl.h>
 
 // Swift cannot import variadic functions.

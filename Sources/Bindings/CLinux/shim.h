@@ -1,8 +1,7 @@
 // What Glibc's Swift module leaves out: epoll, eventfd, timerfd, signalfd, thread names, getrusage helpers.
+// No binding may define _GNU_SOURCE. FoundationEssentials imports Glibc without it, and the compiler refuses two
+// definitions of a type such as fd_set. So the few GNU extensions that Carillon calls are declared here.
 #pragma once
-#ifndef _GNU_SOURCE
-#define _GNU_SOURCE
-#endif
 #include <dirent.h>
 #include <dlfcn.h>
 #include <errno.h>
@@ -43,12 +42,21 @@
 #include <time.h>
 #include <unistd.h>
 
+extern char **environ;
+extern int accept4(int, struct sockaddr *, socklen_t *, int);
+extern int pthread_setname_np(pthread_t, const char *);
+extern int sched_getaffinity(pid_t, size_t, cpu_set_t *);
+extern int setns(int, int);
+#define CRL_CLONE_NEWNET 0x40000000
+#define CRL_EAI_NODATA (-5)
+
 static inline int crl_set_thread_name(const char *name) {
     return pthread_setname_np(pthread_self(), name);
 }
 static inline int crl_processor_count(void) {
     cpu_set_t set;
-    return sched_getaffinity(0, sizeof set, &set) == 0 ? CPU_COUNT(&set) : (int)sysconf(_SC_NPROCESSORS_ONLN);
+    if (sched_getaffinity(0, sizeof set, &set) != 0) return (int)sysconf(_SC_NPROCESSORS_ONLN);
+    return __sched_cpucount(sizeof set, &set);
 }
 // d_name is a fixed array, which Swift imports as a tuple.
 static inline const char *crl_entry_name(const struct dirent *entry) {

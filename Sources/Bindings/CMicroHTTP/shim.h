@@ -3,9 +3,6 @@
 // Threads: a server belongs to the thread that runs it; no thread of the library's own is started.
 // Errors: NULL or 0 without a reason.
 #pragma once
-#ifndef _GNU_SOURCE
-#define _GNU_SOURCE  // as in CLinux: the same glibc types must look the same in every C module
-#endif
 #include <fcntl.h>
 #include <gnutls/gnutls.h>
 #include <microhttpd.h>

@@ -2,9 +2,6 @@
 // Ownership: callbacks get the user_data pointers the session was given; see HTTP2/ for who keeps them alive.
 // Errors: negative return codes, nghttp2_strerror.
 #pragma once
-#ifndef _GNU_SOURCE
-#define _GNU_SOURCE  // as in CLinux: the same glibc types must look the same in every C module
-#endif
 #include <stddef.h>
 #include <nghttp2/nghttp2.h>
 

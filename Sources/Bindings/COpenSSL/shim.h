@@ -2,9 +2,6 @@
 // Threads: SSL_CTX may be shared after set-up; an SSL belongs to one loop thread.
 // Errors: per-thread error queue, ERR_get_error; clear it before each SSL_* call that will be judged.
 #pragma once
-#ifndef _GNU_SOURCE
-#define _GNU_SOURCE  // as in CLinux: the same glibc types must look the same in every C module
-#endif
 #include <fcntl.h>
 #include <linux/sockios.h>
 #include <sys/ioctl.h>

@@ -1,9 +1,6 @@
 // zlib 1.2 (Zlib license). Threads: one stream per call, never shared.
 // Ownership: a stream stays at one address from crl_inflate_begin to inflateEnd.
 #pragma once
-#ifndef _GNU_SOURCE
-#define _GNU_SOURCE  // as in CLinux: the same glibc types must look the same in every C module
-#endif
 #define ZLIB_CONST
 #include <zlib.h>
 

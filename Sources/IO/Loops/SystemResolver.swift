@@ -7,7 +7,7 @@ package enum SystemResolver {
         fileprivate let status: Int32
 
         /// Whether the host is known to have no address, as opposed to a lookup that could not finish.
-        package var isUnknownHost: Bool { status == EAI_NONAME || status == EAI_NODATA }
+        package var isUnknownHost: Bool { status == EAI_NONAME || status == CRL_EAI_NODATA }
         package var message: String { String(cString: gai_strerror(status)) }
     }
 

@@ -17,7 +17,7 @@ extension SplitMix64 {
     private func plainSocket(_ loop: Loopback) throws -> Int32 {
         let opened = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         let result = loop.listener.address.withSockaddr { address, length in
-            connect(opened, __CONST_SOCKADDR_ARG(__sockaddr__: address), length)
+            connect(opened, address, length)
         }
         try #require(result == 0)
         return opened

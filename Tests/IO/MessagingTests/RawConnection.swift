@@ -1,7 +1,5 @@
 import Glibc
 
-// Glibc, not CLinux: Foundation is in this target too, and the two cannot be read by one compiler process.
-
 /// A bare TCP connection to 127.0.0.1, for peers that do not speak ZeroMQ, or only some of it.
 final class RawConnection {
     private let descriptor: Int32

@@ -26,7 +26,7 @@ struct Check: Sendable, CustomTestStringConvertible {
     }
 
     static let all: [Check] = [
-        .lineLength, .bannedCalls, .foundation, .printing, .sleeping, .leftovers,
+        .lineLength, .bannedCalls, .foundation, .purity, .printing, .sleeping, .leftovers,
         .pureCores, .importRules, .documentation, .machinePlaces, .planningPapers, .names, .lastLine,
         .silentGuards, .vagueFunctions, .uniqueTypes,
     ]

@@ -1,6 +1,6 @@
 /// Which target may import which, as `Package.swift` declares it and Docs/Internals/Architecture.md draws it.
 struct ImportTable: Sendable {
-    /// Import nothing but each other.
+    /// Import nothing but each other and FoundationEssentials.
     static let pureTargets: Set<String> = [
         "Codes", "LiveActivity", "Wire", "API", "Cluster", "Delivery", "Gateway", "SimulatedAPNs", "Overview",
         "Pages", "Randomness", "CoreTypes", "Membership", "Consensus", "Replication", "Coordination", "ActivityTypes",
@@ -63,6 +63,7 @@ struct ImportTable: Sendable {
             return ["Foundation", "FoundationNetworking", "ActivityKit", "UIKit"].contains(module)
                 ? nil : "CarillonKit may import only Foundation, ActivityKit and UIKit, not \(module)"
         }
+        if module == "FoundationEssentials" { return nil }
         let isC =
             module.hasPrefix("C") && module.dropFirst().first?.isUppercase == true && layers[module] == nil
         if Self.pureTargets.contains(target) {
@@ -148,6 +149,7 @@ extension Check {
                 SourceFile("Sources/Server/Node/Sample.swift", "import HTTP2"),
                 SourceFile("Sources/CLI/carillon/Sample.swift", "import Node"),
                 SourceFile("Sources/Formats/Wire/Sample.swift", "// import Glibc"),
+                SourceFile("Sources/Formats/Wire/Sample.swift", "import FoundationEssentials"),
             ])
     }
 

@@ -37,19 +37,47 @@ extension Check {
 
     /// The iOS kit is exempt: it is not linked into the server.
     static let foundation = Check(
-        "no source file imports Foundation",
+        "of Foundation, source files import only FoundationEssentials",
         applies: { $0.isSource && $0.target != "CarillonKit" },
         find: { file in
-            file.code.enumerated().filter { imported($0.element).map { $0.hasPrefix("Foundation") } == true }.map {
-                Violation(file, line: $0.offset + 1, "Foundation doubles the binary; use CLinux")
-            }
+            file.code.indices.filter { index in
+                let module = imported(file.code[index]) ?? ""
+                return module.hasPrefix("Foundation") && module != "FoundationEssentials"
+            }.map { Violation(file, line: $0 + 1, "Foundation links 38 MB of ICU; import FoundationEssentials") }
         },
         bad: [
             SourceFile("Sources/Server/Node/Node.swift", "import Foundation\n"),
-            SourceFile("Sources/Server/Node/Node.swift", "internal import FoundationEssentials\n"),
+            SourceFile("Sources/Server/Node/Node.swift", "internal import FoundationNetworking\n"),
             SourceFile("Sources/Server/Node/Node.swift", "@preconcurrency public import struct Foundation.URL\n"),
         ],
-        good: [SourceFile("Sources/Server/Node/Node.swift", "// import Foundation\n")])
+        good: [
+            SourceFile("Sources/Server/Node/Node.swift", "// import Foundation\n"),
+            SourceFile("Sources/Server/Node/Node.swift", "internal import FoundationEssentials\n"),
+        ])
+
+    /// A file can reach these only if it imports FoundationEssentials itself.
+    static let purity = Check(
+        "pure modules use no clock, file or random UUID",
+        applies: { $0.isSource && ImportTable.pureTargets.contains($0.target ?? "") },
+        find: { file in
+            guard file.code.contains(where: { imported($0) == "FoundationEssentials" }) else { return [Violation]() }
+            let impure = [
+                "Date()", "Date.now", "timeIntervalSinceNow", "Calendar.current", "TimeZone.current", "Locale.current",
+                "UUID()", "FileManager", "ProcessInfo", "Data(contentsOf:", "String(contentsOf", ".write(to",
+            ]
+            return file.code.enumerated().flatMap { index, code in
+                impure.filter { occurs($0, in: code) }.map { Violation(file, line: index + 1, "\($0) is not pure") }
+            }
+        },
+        bad: [
+            SourceFile("Sources/Formats/Wire/Key.swift", "import FoundationEssentials\nlet now = Date()"),
+            SourceFile("Sources/Formats/Wire/Key.swift", "import FoundationEssentials\nlet id = UUID()"),
+            SourceFile("Sources/Formats/Wire/Key.swift", "import FoundationEssentials\ntry data.write(to: url)"),
+        ],
+        good: [
+            SourceFile("Sources/Formats/Wire/Key.swift", "import FoundationEssentials\nlet id = UUID(uuidString: a)"),
+            SourceFile("Sources/Server/Node/Node.swift", "import FoundationEssentials\nlet id = UUID()"),
+        ])
 
     static let printing = Check(
         "only the executable prints",

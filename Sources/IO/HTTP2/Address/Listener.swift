@@ -18,7 +18,7 @@ public final class Listener {
         let opened = socket(wanted.family, type, 0)
         guard opened >= 0 else { throw Fault(.listenFailed, systemError(), at: wanted.description) }
         setSocketOption(opened, SOL_SOCKET, SO_REUSEADDR)
-        guard wanted.withSockaddr({ bind(opened, __CONST_SOCKADDR_ARG(__sockaddr__: $0), $1) }) == 0,
+        guard wanted.withSockaddr({ bind(opened, $0, $1) }) == 0,
             listen(opened, 1024) == 0,
             let bound = SocketAddress.local(of: opened)
         else {
@@ -42,7 +42,7 @@ public final class Listener {
     public func accept() throws(Fault) -> Int32? {
         while true {
             let flags = Int32(SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
-            let accepted = accept4(descriptor, __SOCKADDR_ARG(), nil, flags)
+            let accepted = accept4(descriptor, nil, nil, flags)
             if accepted >= 0 {
                 setSocketOption(accepted, Int32(IPPROTO_TCP), TCP_NODELAY)
                 return accepted

@@ -43,7 +43,7 @@ public struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
         var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
         return withUnsafeMutablePointer(to: &storage) { storage in
             storage.withMemoryRebound(to: sockaddr.self, capacity: 1) { address in
-                getsockname(descriptor, __SOCKADDR_ARG(__sockaddr__: address), &length) == 0
+                getsockname(descriptor, address, &length) == 0
                     ? SocketAddress(address, length) : nil
             }
         }

@@ -388,7 +388,7 @@ private func connectSocket(_ address: SocketAddress, _ options: ClientOptions) t
     }
     // A killed process must not leave requests in the kernel, which could arrive after another node's newer ones.
     setLinger(opened, discards: true)
-    let result = address.withSockaddr { connect(opened, __CONST_SOCKADDR_ARG(__sockaddr__: $0), $1) }
+    let result = address.withSockaddr { connect(opened, $0, $1) }
     guard result == 0 || crl_errno() == EINPROGRESS else {
         let reason = systemError()
         close(opened)

@@ -313,7 +313,7 @@ private func cutSocket(_ descriptor: Int32) {
     var nowhere = sockaddr()
     nowhere.sa_family = sa_family_t(AF_UNSPEC)
     withUnsafePointer(to: &nowhere) {
-        _ = connect(descriptor, __CONST_SOCKADDR_ARG(__sockaddr__: $0), socklen_t(MemoryLayout<sockaddr>.size))
+        _ = connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr>.size))
     }
 }
 

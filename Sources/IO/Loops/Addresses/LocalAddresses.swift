@@ -48,7 +48,7 @@ package enum LocalAddresses {
             guard probe >= 0 else { return crl_errno() != EAFNOSUPPORT }
             defer { close(probe) }
             let pointer: UnsafePointer<sockaddr>? = raw.baseAddress?.assumingMemoryBound(to: sockaddr.self)
-            return bind(probe, __CONST_SOCKADDR_ARG(__sockaddr__: pointer), socklen_t(raw.count)) == 0
+            return bind(probe, pointer, socklen_t(raw.count)) == 0
                 || crl_errno() != EADDRNOTAVAIL
         }
     }

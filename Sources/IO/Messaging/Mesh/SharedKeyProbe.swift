@@ -66,7 +66,7 @@ package struct SharedKeyProbe: Sendable {
             guard connection >= 0 else { return false }
             defer { close(connection) }
             let pointer: UnsafePointer<sockaddr>? = raw.baseAddress?.assumingMemoryBound(to: sockaddr.self)
-            _ = connect(connection, __CONST_SOCKADDR_ARG(__sockaddr__: pointer), socklen_t(raw.count))
+            _ = connect(connection, pointer, socklen_t(raw.count))
             var watched = pollfd(fd: connection, events: Int16(POLLIN), revents: 0)
             var first: UInt8 = 0
             return poll(&watched, 1, Int32(timeoutMilliseconds)) == 1 && read(connection, &first, 1) == 1

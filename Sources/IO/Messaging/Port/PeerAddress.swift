@@ -10,7 +10,7 @@ struct PeerAddress: Equatable {
         var size = socklen_t(MemoryLayout<sockaddr_storage>.size)
         let result = withUnsafeMutablePointer(to: &address) { pointer in
             pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-                getpeername(descriptor, __SOCKADDR_ARG(__sockaddr__: $0), &size)
+                getpeername(descriptor, $0, &size)
             }
         }
         guard result == 0 else { return nil }

@@ -80,7 +80,7 @@ final class HTTPConnection {
         var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
         let result = withUnsafeMutablePointer(to: &storage) { pointer in
             pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { address in
-                getpeername(descriptor, __SOCKADDR_ARG(__sockaddr__: address), &size) == 0
+                getpeername(descriptor, address, &size) == 0
                     && getnameinfo(address, size, &text, socklen_t(text.count), nil, 0, NI_NUMERICHOST) == 0
             }
         }

@@ -5,7 +5,7 @@ extension CarillonNode {
     /// even to a collector, and only root can attach a debugger. Call this before keys are read.
     package static func hideMemory() {
         var none = rlimit(rlim_cur: 0, rlim_max: 0)
-        setrlimit(RLIMIT_CORE, &none)
+        setrlimit(Int32(RLIMIT_CORE.rawValue), &none)
         crl_hide_memory()
     }
 

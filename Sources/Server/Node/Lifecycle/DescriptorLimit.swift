@@ -8,10 +8,10 @@ enum DescriptorLimit {
     /// Raises the soft limit to the hard one.
     static func raise(_ log: Logger) {
         var limit = rlimit()
-        guard getrlimit(RLIMIT_NOFILE, &limit) == 0, limit.rlim_cur < limit.rlim_max else { return }
+        guard getrlimit(Int32(RLIMIT_NOFILE.rawValue), &limit) == 0, limit.rlim_cur < limit.rlim_max else { return }
         let before = limit.rlim_cur
         limit.rlim_cur = limit.rlim_max
-        guard setrlimit(RLIMIT_NOFILE, &limit) != 0 else { return }
+        guard setrlimit(Int32(RLIMIT_NOFILE.rawValue), &limit) != 0 else { return }
         log.warning("cannot raise the open file limit", ["limit": .count(before)])
     }
 

@@ -10,7 +10,7 @@ public struct DescriptorUsage: Sendable, Hashable {
     /// Returns the process's current usage. It opens no file, so it also works when no descriptor is left.
     public static func current() -> DescriptorUsage {
         var limits = rlimit()
-        let limit = getrlimit(RLIMIT_NOFILE, &limits) == 0 ? Int(clamping: limits.rlim_cur) : .max
+        let limit = getrlimit(Int32(RLIMIT_NOFILE.rawValue), &limits) == 0 ? Int(clamping: limits.rlim_cur) : .max
         // Linux 6.2 and later give the count as the size of this directory; earlier kernels give 0.
         var status = stat()
         let told = stat("/proc/self/fd", &status) == 0 ? Int(status.st_size) : 0

@@ -15,7 +15,7 @@ public struct ProcessUsage: Sendable, Hashable {
     /// Returns the process's current usage, from getrusage(2) and /proc/self/statm.
     public static func current() -> ProcessUsage {
         var usage = rusage()
-        getrusage(RUSAGE_SELF, &usage)
+        getrusage(RUSAGE_SELF.rawValue, &usage)
         let peak = Int64(usage.ru_maxrss) * 1024
         return ProcessUsage(
             cpuMicroseconds: microseconds(usage.ru_utime) + microseconds(usage.ru_stime),

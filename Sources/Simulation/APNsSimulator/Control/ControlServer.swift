@@ -44,7 +44,7 @@ struct ControlServer {
     /// The next new client; nil when none waits or there are too many.
     mutating func accept() -> (number: UInt64, descriptor: Int32)? {
         let accepted = accept4(
-            descriptor, __SOCKADDR_ARG(), nil, Int32(SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue))
+            descriptor, nil, nil, Int32(SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue))
         guard accepted >= 0 else { return nil }
         guard clients.count < Self.clientsMax else {
             CLinux.close(accepted)

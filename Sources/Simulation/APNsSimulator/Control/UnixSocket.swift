@@ -24,7 +24,7 @@ private func withUnixAddress<Result>(
 func connectUnixSocket(_ path: String) throws(Fault) -> Int32 {
     let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
     guard descriptor >= 0 else { throw unreachable(path) }
-    let connected = withUnixAddress(path) { connect(descriptor, __CONST_SOCKADDR_ARG(__sockaddr__: $0), $1) == 0 }
+    let connected = withUnixAddress(path) { connect(descriptor, $0, $1) == 0 }
     guard connected == true else {
         let fault = unreachable(path)
         close(descriptor)
@@ -49,7 +49,7 @@ func listenUnixSocket(_ path: String) throws(Fault) -> Int32 {
     let descriptor = socket(AF_UNIX, Int32(flags), 0)
     guard descriptor >= 0 else { throw socketFault(path) }
     // The permissions are set before `listen`: nobody else can connect in between.
-    let bound = withUnixAddress(path) { bind(descriptor, __CONST_SOCKADDR_ARG(__sockaddr__: $0), $1) == 0 }
+    let bound = withUnixAddress(path) { bind(descriptor, $0, $1) == 0 }
     guard bound == true, chmod(path, 0o600) == 0, listen(descriptor, 16) == 0 else {
         let fault = bound == nil ? Fault(.simulatorSocket, "path too long", at: path) : socketFault(path)
         close(descriptor)

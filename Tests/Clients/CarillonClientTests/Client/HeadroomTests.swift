@@ -9,7 +9,7 @@ import Testing
     @Test func aClientWithTooFewDescriptorsThrows() async {
         await #expect(processExitsWith: .success) {
             var limit = rlimit(rlim_cur: 128, rlim_max: 128)
-            try #require(setrlimit(RLIMIT_NOFILE, &limit) == 0)
+            try #require(setrlimit(Int32(RLIMIT_NOFILE.rawValue), &limit) == 0)
             var taken: [Wakeup] = []
             while let wakeup = Wakeup.ifPossible() { taken.append(wakeup) }
             var codes: [Code?] = []

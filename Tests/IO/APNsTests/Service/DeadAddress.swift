@@ -19,11 +19,11 @@ final class DeadAddress: Sendable {
         let size = socklen_t(MemoryLayout<sockaddr_in>.size)
         let isListening = withUnsafePointer(to: &address) { address in
             address.withMemoryRebound(to: sockaddr.self, capacity: 1) { address in
-                guard bind(sockets[0], __CONST_SOCKADDR_ARG(__sockaddr__: address), size) == 0,
+                guard bind(sockets[0], address, size) == 0,
                     listen(sockets[0], 0) == 0
                 else { return false }
                 for filler in sockets.dropFirst() {
-                    _ = connect(filler, __CONST_SOCKADDR_ARG(__sockaddr__: address), size)
+                    _ = connect(filler, address, size)
                 }
                 return true
             }

@@ -57,10 +57,10 @@ final class NetworkSpaces {
             close(home)
             close(there)
         }
-        guard home >= 0, there >= 0, setns(there, CLONE_NEWNET) == 0 else {
+        guard home >= 0, there >= 0, setns(there, CRL_CLONE_NEWNET) == 0 else {
             throw Fault(.inputUnreadable, String(cString: strerror(crl_errno())), at: path(Self.producer))
         }
-        defer { precondition(setns(home, CLONE_NEWNET) == 0, "the thread cannot come back") }
+        defer { precondition(setns(home, CRL_CLONE_NEWNET) == 0, "the thread cannot come back") }
         return try body()
     }
 

@@ -42,7 +42,7 @@ extension EndToEnd {
             thread.start {
                 // In earnest the attacker has a machine of his own: his threads, which inherit this, give way to all
                 // others.
-                setpriority(PRIO_PROCESS, 0, 19)
+                setpriority(Int32(PRIO_PROCESS.rawValue), 0, 19)
                 do {
                     let attacker = try Attacker(target, attack, node: node)
                     while Clock.bootMilliseconds() < end { attacker.step() }
