@@ -58,8 +58,7 @@ struct RemoteCluster: Sendable {
         if !token.isEmpty { headers.append("Authorization: Bearer \(token)") }
         headers += try RequestHeaderList.read(invocation, besides: headers)
         nodes = try Self.urls(invocation.all("url")).map { url in
-            let host: String = url.lowercased().split(separator: "/")[1] + ":"
-            let isLoopback: Bool = ["localhost:", "127.0.0.1:", "[::1]:"].contains { host.hasPrefix($0) }
+            let isLoopback: Bool = Endpoint(httpURL: url)?.isLoopback == true
             let address: String = url + FrameEnvelope.path
             let caFile: String? = invocation.text("ca-file")
             return (url, HTTPEndpoint(url: address, headers: headers, caFile: caFile, usesProxy: !isLoopback))
@@ -81,9 +80,9 @@ struct RemoteCluster: Sendable {
         }
         for index in urls.indices {
             while urls[index].hasSuffix("/") { urls[index].removeLast() }
-            let parts: [Substring] = urls[index].lowercased().split(separator: "/")
-            guard parts.count > 1, ["http:", "https:"].contains(parts[0]), !urls[index].contains(where: "@?#".contains)
-            else { throw fault }
+            guard Endpoint(httpURL: urls[index]) != nil, !urls[index].contains(where: "@?#".contains) else {
+                throw fault
+            }
         }
         guard !urls.isEmpty else { throw fault }
         return urls

@@ -28,10 +28,10 @@ package struct WebhookSettings: Sendable, Hashable {
 
     /// The proxy for this receiver; nil to connect directly, as always on loopback.
     package func proxy(_ network: NetworkSettings) -> ProxyURL? {
-        guard let (host, port) = address, !ProxyBypass(ProxyBypass.loopback).contains(host: host, port: port) else {
+        guard let address, !ProxyBypass(ProxyBypass.loopback).contains(host: address.host, port: address.port) else {
             return nil
         }
-        return network.proxy(host: host, port: port)
+        return network.proxy(host: address.host, port: address.port)
     }
 
     /// Returns the decoded signing secrets, and checks that `ca_file` is readable. `Settings.load` does neither,
@@ -57,16 +57,11 @@ package struct WebhookSettings: Sendable, Hashable {
     private var secretVariable: String { Variables.name(of: "webhook.\(name).secret") }
 
     /// The host and port of `url`; nil if it is not an HTTP or HTTPS URL.
-    private var address: (host: String, port: Int)? {
-        guard let scheme = ["https://", "http://"].first(where: { url.lowercased().hasPrefix($0) }),
-            url.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
-        else { return nil }
-        let authority: Substring = url.dropFirst(scheme.count).prefix { !"/?#".contains($0) }
-        let hostPart: Substring = authority.split(separator: "@", omittingEmptySubsequences: false).last ?? ""
-        guard let parts = Endpoint(authority: hostPart, defaultPort: scheme == "https://" ? 443 : 80) else {
+    private var address: Endpoint? {
+        guard url.utf8.allSatisfy({ (0x21...0x7E).contains($0) }), let address = Endpoint(httpURL: url) else {
             return nil
         }
-        return Endpoint.isHost(parts.host) ? (parts.host, parts.port) : nil
+        return Endpoint.isHost(address.host) ? address : nil
     }
 
     /// Reads and validates all `[webhook.NAME]` sections, and returns those that have a URL.
