@@ -47,6 +47,7 @@ extern int accept4(int, struct sockaddr *, socklen_t *, int);
 extern int pthread_setname_np(pthread_t, const char *);
 extern int sched_getaffinity(pid_t, size_t, cpu_set_t *);
 extern int setns(int, int);
+extern char *strptime(const char *, const char *, struct tm *);
 #define CRL_CLONE_NEWNET 0x40000000
 #define CRL_EAI_NODATA (-5)
 

@@ -52,7 +52,7 @@ enum LogLine {
 
     private static func append(json head: Head, to output: inout [UInt8]) {
         output.add(#"{"time":""#)
-        Timestamp.append(head.milliseconds, to: &output)
+        output += Timestamp.text(head.milliseconds).utf8
         output.add(#"","level":""#)
         output.add(head.level.name)
         output.add(#"","message":"#)
@@ -85,7 +85,7 @@ enum LogLine {
     // MARK: Text
 
     private static func append(text head: Head, to output: inout [UInt8]) {
-        Timestamp.append(head.milliseconds, to: &output)
+        output += Timestamp.text(head.milliseconds).utf8
         output.append(UInt8(ascii: " "))
         let level = head.level.name.uppercased()
         output.add(level)
