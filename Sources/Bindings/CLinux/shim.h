@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/stat.h>
+#include <locale.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -48,6 +49,7 @@ extern int pthread_setname_np(pthread_t, const char *);
 extern int sched_getaffinity(pid_t, size_t, cpu_set_t *);
 extern int setns(int, int);
 extern char *strptime(const char *, const char *, struct tm *);
+extern int wcwidth(wchar_t);
 #define CRL_CLONE_NEWNET 0x40000000
 #define CRL_EAI_NODATA (-5)
 
@@ -69,6 +71,17 @@ static inline int crl_terminal_size(int fd, uint16_t *rows, uint16_t *columns) {
     *rows = size.ws_row;
     *columns = size.ws_col;
     return 0;
+}
+// The columns of a code point, whatever the user's locale; -1 for a control character or an unknown one.
+static inline int crl_columns(locale_t utf8, uint32_t code_point) {
+    locale_t former = uselocale(utf8);
+    int columns = wcwidth((wchar_t)code_point);
+    uselocale(former);
+    return columns;
+}
+// LC_CTYPE_MASK is not imported. NULL if the locale is missing, and crl_columns then knows only ASCII.
+static inline locale_t crl_utf8_locale(void) {
+    return newlocale(LC_CTYPE_MASK, "C.UTF-8", NULL);
 }
 // errno is a macro over a call; Swift cannot import it without Glibc's overlay.
 static inline int crl_errno(void) {

@@ -1,6 +1,9 @@
+internal import CLinux
+
 /// Measures, pads and cuts text by its width in terminal columns. Escape sequences for color have no width.
 public enum TextWidth {
     private static let escape: Character = "\u{1B}"
+    private nonisolated(unsafe) static let locale: locale_t? = crl_utf8_locale()  // never changed or freed
 
     /// Columns of one line of text.
     public static func columns(_ text: String) -> Int {
@@ -52,19 +55,11 @@ public enum TextWidth {
 
     private static func columns(of character: Character) -> Int {
         guard let first = character.unicodeScalars.first else { return 0 }
-        let properties = first.properties
-        if properties.isEmojiPresentation || character.unicodeScalars.contains("\u{FE0F}") { return 2 }
-        switch properties.generalCategory {
-        case .nonspacingMark, .enclosingMark, .format, .control: return 0
-        default: break
-        }
-        switch first.value {
-        // East Asian wide and full-width blocks (UAX 11, the large ones).
-        case 0x1100...0x115F, 0x2E80...0x303E, 0x3041...0xA4CF, 0xAC00...0xD7A3, 0xF900...0xFAFF, 0xFE30...0xFE4F,
-            0xFF00...0xFF60, 0xFFE0...0xFFE6, 0x20000...0x3FFFD:
-            return 2
-        default: return 1
-        }
+        // Terminals draw a flag, and any character with the emoji selector, in two columns.
+        if first.properties.isEmojiPresentation || character.unicodeScalars.contains("\u{FE0F}") { return 2 }
+        let columns = Int(crl_columns(locale, first.value))
+        guard columns < 0 else { return columns }
+        return first.properties.generalCategory == .control ? 0 : 1
     }
 
     /// Breaks a line at spaces to fit `columns`. The continuations of an indented line are indented by four.
