@@ -44,6 +44,11 @@ struct SecretTests {
         #expect(SecretKind(in: text) == .privateKey)
     }
 
+    @Test(arguments: [([2, 1, 0, 2], "RSA"), ([2, 1, 1, 4], "EC")] as [([UInt8], String)])
+    func derThatIsNotPKCS8GetsItsOwnLabel(start: [UInt8], kind: String) throws {
+        #expect(try read([0x30, 8] + start + [1, 2, 3, 4]).hasPrefix("-----BEGIN \(kind) PRIVATE KEY-----\n"))
+    }
+
     @Test func damageIsNamed() {
         let causes: [String: String] = [
             "empty": "\n", "END line": String(Self.pem.dropLast(40)), "BEGIN line": String(Self.pem.dropFirst(40)),

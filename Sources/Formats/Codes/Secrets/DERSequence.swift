@@ -21,5 +21,11 @@ struct DERSequence {
         return starts.contains { content.starts(with: $0) }
     }
 
+    /// The PEM label of a private key that is not PKCS #8. GnuTLS goes by the label.
+    var traditionalLabel: String? {
+        if content.starts(with: [2, 1, 0, 2]) { return "RSA PRIVATE KEY" }
+        return content.starts(with: [2, 1, 1, 4]) ? "EC PRIVATE KEY" : nil
+    }
+
     var isPKCS12: Bool { content.starts(with: [2, 1, 3, 0x30]) }
 }

@@ -29,7 +29,8 @@ public enum PEMContent: String, Sendable {
     private func read(_ input: [UInt8]) throws(Problem) -> [UInt8]? {
         if let sequence = DERSequence(input) {
             if sequence.isPKCS12 { throw Problem(cause: "found a PKCS #12 archive (.p12, .pfx), not a PEM \(noun)") }
-            return try block(rawValue, input)
+            let label: String? = self == .privateKey ? sequence.traditionalLabel : nil
+            return try block(label ?? rawValue, input)
         }
         // PEM on one line has only its dashes between the parts, which is why OpenSSL cannot read it.
         let parts: [ArraySlice<UInt8>] = Self.unescaped(input).split(separator: UInt8(ascii: "-"))
