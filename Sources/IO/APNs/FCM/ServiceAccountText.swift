@@ -49,6 +49,7 @@ struct ServiceAccountText {
         if text.isEmpty { return "the content is empty" }
         if text.hasSuffix(".json") { return "expected the JSON, found a file name" }
         if text.hasPrefix("-") { return "expected the whole JSON file, found only a PEM key" }
+        if text.hasPrefix("```") { return "the JSON is in a Markdown code fence; remove it" }
         if let first = text.first, "\"'`“".contains(first) { return "the JSON is in quotes; remove them" }
         return "the content is not a JSON object: expected { at \(position(trimmed.startIndex))"
     }
