@@ -24,9 +24,9 @@ import Wire
         ("register-start", "register [cricket, start token ~8] publish 1 cricket admins ordered"),
         ("channel-list", "channel list [cricket/channel/] publish 500 cricket never"),
         ("channel-reconcile", "channel reconcile [cricket/channel/] administer 500 cricket never"),
-        ("node-status", "status [] look 2500 - never"),
-        ("node-status-trace", "status [] look 1000 - never"),
-        ("node-status-name", "status [] look 100 - never"),
+        ("node-status", "status [] inspect 2500 - never"),
+        ("node-status-trace", "status [] inspect 1000 - never"),
+        ("node-status-name", "status [] inspect 100 - never"),
         ("shard-recover-all", "shard recover [all stuck shards] administer 1 - always ordered"),
         ("reload", "reload [check] administer 1 - always"),
     ])
@@ -36,7 +36,7 @@ import Wire
     }
 
     @Test func aPlacementRequestIsAuditedIfItChangesSomething() {
-        #expect(summary(.placement(PlacementRequest(.status))) == "rebalance [] look 2500 - never")
+        #expect(summary(.placement(PlacementRequest(.status))) == "rebalance [] inspect 2500 - never")
         let drain = PlacementRequest(.drain, nodes: ["n1", "n2"], isDryRun: true)
         #expect(summary(.placement(drain)) == "node drain [n1 n2] administer 2500 - never")
         let reset = PlacementRequest(.resetWeight, nodes: ["n1"])
