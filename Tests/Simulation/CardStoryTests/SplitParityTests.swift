@@ -1,4 +1,7 @@
+import CarillonActivityTypes
+import CarillonCluster
 import CarillonCoreTypes
+import CarillonDelivery
 import LiveActivity
 import Testing
 import Wire
@@ -73,6 +76,37 @@ import Wire
         await crowd.post("devices/remove", #""end":true"#, as: ("eve", "x"))
         #expect(await crowd.takePushes(.end).isEmpty)
         #expect(await crowd.updated() == Crowd.updateTokens)
+    }
+
+    /// Release 0.4 put a token that passed to another user in that user's part, and left it in the former user's too.
+    /// The next registration mends that. From the level of 0.11 on, the owners also find it by themselves.
+    @Test(arguments: [FeatureLevel.release010, .release011])
+    func aTokenThat04HasLeftInTwoPartsIsFound(level: FeatureLevel) async throws {
+        let crowd = try await startedCrowd(isSplit: true, of: "ann")
+        defer { crowd.close() }
+        for owner in crowd.node.owners { owner.featureLevel = level }
+        await crowd.addTokens(of: "ann")
+        let key = try #require(Key(app: StoryNode.app, kind: .activity, name: "match"))
+        let split = try #require(crowd.node.owners.first?.split(of: key))
+        for phone in Crowd.phones {
+            let user = Array("bob\(phone)".utf8)
+            let device = Array("ph\(phone)".utf8)
+            let part = key.with(
+                partitionShard: split.part(of: AudienceSplit.home(user: user[...], device: device[...])))
+            let token = Destination(kind: .token, app: 0, address: Array(Crowd.updateToken(phone).utf8))
+            let input = RegisterInput(origin: 0, key: part, destination: token, user: user, device: device)
+            for member in crowd.node.members {
+                guard let owner = member.core?.owner, owner.owns(owner.shard(of: part)) else { continue }
+                member.inbox.results.append(.request(.forPart(.register(input))))
+            }
+        }
+        let updated = await crowd.updated()
+        #expect(Set(updated) == Set(Crowd.updateTokens))
+        #expect((updated.count > Crowd.updateTokens.count) == (level == .release010))
+        await crowd.addTokens(of: "bob")
+        #expect(await crowd.updated() == Crowd.updateTokens)
+        await crowd.postEach("activities/match/cards/end") { Crowd.name("bob", $0) }
+        #expect(await crowd.takePushes(.end) == Crowd.updateTokens)
     }
 
     @Test(arguments: [false, true]) func erasureLeavesNothingOfAFormerGuest(isSplit: Bool) async throws {
