@@ -150,6 +150,13 @@ import Wire
         #expect(node.submit(try event(3)) == ["1/3 ack"])
     }
 
+    @Test func anAcknowledgedEventReturnsItsCredit() throws {
+        let node = LoneNode { $0.credit = 1 }
+        #expect(node.submit(hello(), scores) == ["1/1 ready, credit 1"])
+        #expect(node.submit(together: [try event(2), try event(3)]) == ["1/3 overloaded", "1/2 ack"])
+        #expect(node.submit(try event(4)) == ["1/4 ack"])
+    }
+
     @Test func aListenerWithoutHelloIsNotHeldToTheCredit() throws {
         let node = LoneNode { $0.credit = 4 }
         _ = node.greet(scores)

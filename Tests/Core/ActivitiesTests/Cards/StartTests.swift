@@ -274,6 +274,18 @@ import Wire
         #expect(driver.core.status.deviceTokenCount == 1)
     }
 
+    /// The start may have arrived, and the phone would then alert twice.
+    @Test func aStartWhoseResponseIsLostSendsNoFallback() throws {
+        var driver = CoreDriver()
+        let phone = driver.registerStart("phone", "s1")
+        let ordinary = Destination(kind: .ordinaryToken, app: 0, address: [1])
+        driver.registerDevice(DeviceTokenInput(origin: 1, name: CoreDriver.name("phone"), destination: ordinary))
+        let start = try #require(driver.publishDurably(CoreDriver.start("s", fallback: true)).offers.first).item
+        let out = driver.report(start, phone, .unknown, mayHaveArrived: true) + driver.wait(milliseconds: 2_000)
+        #expect(out.offers.isEmpty)
+        #expect(driver.starts() == ["phone unknown"])
+    }
+
     /// APNs was wrong for some seconds while rides began.
     @Test func startTokensThatDieTogetherAreTriedWithTheNextStart() {
         var driver = CoreDriver()

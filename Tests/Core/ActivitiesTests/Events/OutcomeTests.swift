@@ -89,6 +89,26 @@ import Wire
         #expect((driver.register("late") + driver.wait(milliseconds: 2_000)).offers.isEmpty)
     }
 
+    /// An event can wait in its lane for longer than it is valid.
+    @Test func aLaneIsToldWhenAnEventExpires() {
+        var driver = CoreDriver()
+        driver.register("t")
+        let expiry = driver.now.wall + 60_000
+        let offers = driver.publishDurably(CoreDriver.event("a", expiresAt: expiry.milliseconds)).offers
+        #expect(offers.map(\.item.expiresAtMilliseconds) == [expiry])
+    }
+
+    /// No row says whether a plain update has left.
+    @Test func anUpdateThatAFormerOwnerMayHaveSentIsNotCalledSuperseded() throws {
+        var driver = CoreDriver()
+        driver.register("t")
+        driver.publishDurably(CoreDriver.event("a"))
+        driver.restart()
+        let (item, places) = try #require((driver.effects + driver.wait(milliseconds: 1_000)).offers.first)
+        driver.publishDurably(CoreDriver.event("b"))
+        #expect(driver.report(item, places[0], .superseded).outcomes == ["a unknown"])
+    }
+
     @Test func anEventThatIsOnItsWayToALateTokenIsNotCalledExpired() throws {
         var driver = CoreDriver()
         driver.register("early")

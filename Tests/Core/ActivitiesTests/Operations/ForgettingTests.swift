@@ -11,6 +11,16 @@ import Wire
 @Suite struct ForgettingTests {
     private static let hour: Int64 = 3_600_000
 
+    @Test func anActivityThatStillGetsEventsIsKept() {
+        var driver = CoreDriver()
+        driver.register("t1")
+        for id in ["a", "b", "c"] {
+            #expect(driver.deliver(driver.publishDurably(CoreDriver.event(id)), seconds: 1).count == 1)
+            driver.wait(milliseconds: 7 * Self.hour)
+        }
+        #expect(driver.core.status.keyCount == 1 && driver.core.status.tokenCount == 1)
+    }
+
     @Test func anActivityIsForgottenTwelveHoursAfterItsLastEventOrRegistration() {
         var driver = CoreDriver()
         driver.register("t1")
