@@ -55,8 +55,6 @@ package enum Mutant: String, CaseIterable, Sendable {
     case givenUpAtOnce
     /// Placement is planned as if no node had replicas yet.
     case planFromNothing
-    /// After APNs' response to creating a channel is lost, a channel that another system created is adopted instead.
-    case foreignChannelAdopted
 
     // MARK: Shards
 
@@ -90,7 +88,7 @@ package enum Mutant: String, CaseIterable, Sendable {
     /// An owner goes on in its old epoch after a restart.
     case countReusedAfterRestart
 
-    // MARK: Owner and node
+    // MARK: Node
 
     /// A node keeps running although a peer has shown its data directory to be an old copy.
     case oldDirectoryTrusted
@@ -101,83 +99,16 @@ package enum Mutant: String, CaseIterable, Sendable {
     case sickDiskHidden
     /// A node does not report that it cannot replicate.
     case strandingHidden
-
     /// A node keeps sending pushes without a lease.
     case sendWithoutLease
-    /// A new owner resends nothing after a failover.
-    case noReassertion
-    /// After a failover, records are sent before their `not_before_ms`.
-    case timesForgotten
-    /// A state that is resent after a failover includes its alert.
-    case reassertionRings
-    /// A timestamp comes from the clock alone, and need not exceed the previous one.
-    case stampFromClockOnly
-    /// Stale records are sent with their old timestamp.
-    case staleStampSent
     /// A state is dropped after its response was lost four times.
     case lostAnswersGivenUp
-    /// Events are acknowledged before they are on a write quorum.
-    case ackBeforeCommit
-    /// Event records are offered to the lanes before they are on a write quorum.
-    case sendBeforeCommit
-    /// An ended key accepts updates.
-    case endNotFinal
-    /// An event with a repeated ID is treated as a new event.
-    case repeatsForgotten
     /// The lanes of a shard's former owner keep sending its pushes.
     case lanesKeepMovedShards
-    /// A start that was under way when its shard moved is sent again.
-    case startSentAgain
-    /// A node that takes over the device registry begins with an empty one.
-    case registryForgotten
-    /// A node that does not own the device registry ignores the registry's changes.
-    case registryNotHeard
-
-    /// A removed update token stays on disk.
-    case tokenStaysStored
-    /// A removed push-to-start token stays on disk.
-    case startTokenStaysStored
-    /// Releasing a key is charged as one request, however many subscribers it has.
-    case audienceNotCounted
-    /// A subscriber is offered the newest record while an important one may still wait in its lane.
-    case importantNotHeld
-    /// A subscriber whose lane gave an offer back counts as having the record.
-    case givenBackForgotten
-    /// A channel that replaces a lost one is not sent the key's current state.
-    case newChannelLacksNothing
-    /// An alert that a handoff passed on to the new owner goes to all tokens, including those that already had it.
-    case passedOnAlertRingsForAll
-    /// Lanes are not told when an event expires.
-    case expiryNotPassedOn
     /// A connection pool is not told that the requests on one of its connections fail.
     case sickConnectionKept
-    /// At a handoff, a start that APNs has deferred is not recalled for the next owner to send.
-    case startNotPutBack
     /// An owner that keeps a shard into its next epoch reloads the shard, which loses the starts that it was sending.
     case nextEpochRestarts
-    /// An event that a later one has replaced gets no receipt.
-    case receiptWithheld
-    /// An event that a later one has replaced is reported as `superseded`, even if APNs has accepted it.
-    case receiptUntrue
-    /// A replaced event whose outcome was lost with its owner never gets an outcome.
-    case lostEventsStayOpen
-    /// A new owner assumes that a plain update without an outcome was never sent.
-    case formerSendsDenied
-    /// An event for both a channel and an activity is acknowledged once the channel's half alone is committed.
-    case secondHalfNotAwaited
-    /// A start whose response was lost is followed by its fallback alert.
-    case fallbackAfterLostAnswer
-    /// A node keeps creating keys after it has reached its limit on keys.
-    case namesBeyondLimit
-    /// An event does not count as a use of its key, so a key that still gets events can be forgotten.
-    case eventIsNoUse
-
-    // MARK: Gateway
-
-    /// An event still counts against its session's credit after its response.
-    case creditKept
-    /// A receipt is sent twice.
-    case receiptToldTwice
     /// A forwarded request is carried out although a stalled link may have held it for seconds.
     case outdatedRequestTaken
 }

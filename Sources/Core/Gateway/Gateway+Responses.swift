@@ -1,5 +1,4 @@
 package import CarillonActivityTypes
-import CarillonCoreTypes
 package import CarillonPrimitives
 package import Codes
 import LiveActivity
@@ -66,7 +65,7 @@ extension Gateway {
                 {
                     response = .message(.nack(NewChannels.deletedMeanwhile(sequence: request.sequence)))
                 }
-                if settings.mutant != .creditKept { session.credit.notePublishResponse() }
+                session.credit.notePublishResponse()
                 effects.append(.served(takenAtNanoseconds: request.takenAtNanoseconds))
             } else {
                 session.credit.noteRequestResponse()
@@ -135,7 +134,6 @@ extension Gateway {
             sendToPeer(call, .message(.receipt(report)), isResponse: false)
         } else if let session = sessions[RequestTable.session(of: origin)] ?? sessions.newest(user: receipt.producer) {
             effects.append(.receipt(.message(.receipt(report)), to: session.connection))
-            if settings.mutant == .receiptToldTwice { effects.append(effects[effects.count - 1]) }
             if report.isMoved { follow(report, for: session) }
         } else {
             counters.receiptsLost += 1

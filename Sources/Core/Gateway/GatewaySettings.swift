@@ -1,5 +1,4 @@
 package import CarillonActivityTypes
-package import CarillonCoreTypes
 package import Codes
 package import LiveActivity
 package import Wire
@@ -40,8 +39,6 @@ package struct GatewaySettings: Sendable {
     package var gatherMilliseconds: Int64 = 0
     /// `Ready.frameBytesMax`.
     package var loweredFrameBytes: Int?
-    /// A deliberate bug to switch on, to test that the simulation detects it; nil in production.
-    package var mutant: Mutant?
 
     /// Makes settings whose other properties have their defaults.
     package init(

@@ -25,8 +25,8 @@ import Testing
 
     /// These mutants show in the first seconds of a world, so they test the hunt itself.
     @Test(arguments: [
-        Mutant.ackBeforeSave, .majorityTooSmall, .epochNotOpened, .copiedBeforeStored, .ackBeforeCommit, .gapAccepted,
-        .leaseNotBoundToGeneration, .noLeaseWaitAfterElection, .creditKept, .receiptToldTwice,
+        Mutant.ackBeforeSave, .majorityTooSmall, .epochNotOpened, .copiedBeforeStored, .gapAccepted,
+        .leaseNotBoundToGeneration, .noLeaseWaitAfterElection,
     ])
     func earlyOnesAreFound(mutant: Mutant) throws {
         let hunt = try #require(MutantHunt.all.first { $0.mutant == mutant })

@@ -1,5 +1,4 @@
 import CarillonActivityTypes
-import CarillonCoreTypes
 package import CarillonPrimitives
 import Codes
 import LiveActivity
@@ -225,7 +224,7 @@ extension ChannelCatalog {
         let unknown = ids.filter { (1...ChannelEntry.channelIDBytesMax).contains($0.count) && !known.contains($0) }
         guard let candidate = unknown.first else { return createAnother(key, entry) }
         // A lost response explains one channel. If there are several, any may serve another name, as after a restore.
-        guard unknown.count == 1 || settings.mutant == .foreignChannelAdopted else {
+        guard unknown.count == 1 else {
             effects.append(.notice(.channelsUnknown(app: entry.app, count: unknown.count)))
             noteUnansweredCreates(app: entry.app)
             return createAnother(key, entry)

@@ -1,5 +1,4 @@
 package import CarillonActivityTypes
-import CarillonCoreTypes
 package import CarillonPrimitives
 import Codes
 package import LiveActivity
@@ -404,9 +403,7 @@ package final class ChannelCatalog {
     /// The keys of an app, in name order.
     func keys(of app: UInt16) -> [Key] { names[app]?.keys(after: [], limit: .max) ?? [] }
 
-    func isExclusive(_ app: UInt16) -> Bool {
-        settings.exclusiveApps.contains(app) || settings.mutant == .foreignChannelAdopted
-    }
+    func isExclusive(_ app: UInt16) -> Bool { settings.exclusiveApps.contains(app) }
 
     func ask(_ step: Step, _ operation: ChannelOperation, _ app: UInt16) {
         let intent = nextIntent()

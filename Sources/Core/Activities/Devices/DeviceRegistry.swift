@@ -90,7 +90,6 @@ package final class DeviceRegistry {
     func removeDeviceToken(_ destination: Destination) {
         guard let row = table.remove(destination) else { return }
         startTrials[destination.app]?.trust(destination)
-        guard context.mutant != .startTokenStaysStored else { return unconfirmed.insert(row) }
         store(row.tombstone)
     }
 
@@ -411,7 +410,7 @@ package final class DeviceRegistry {
     /// table. Unusable rows are reported as notices. With `findsLost`, returns the tokens that were removed or now
     /// belong to another user; otherwise returns none.
     package func observe(_ rows: [RowContent], isWhole: Bool, findsLost: Bool) -> [Destination] {
-        guard !context.shards.owns(Shard.registry), context.mutant != .registryNotHeard else { return [] }
+        guard !context.shards.owns(Shard.registry) else { return [] }
         if isWhole { removeAll() }
         let deleted: [Registration] =
             findsLost ? rows.filter { !$0.hasValue }.compactMap { registration(ofRow: $0.key) } : []
@@ -485,7 +484,7 @@ package final class DeviceRegistry {
 
     package func prepare(for adoption: Adoption) {
         adoptedEpoch = adoption.epoch
-        if !adoption.isIncremental || context.mutant == .registryForgotten { removeAll() }
+        if !adoption.isIncremental { removeAll() }
     }
 
     /// Call this after loading rows. If they replaced the whole table, it discards the changes that

@@ -1,5 +1,4 @@
 package import CarillonActivityTypes
-import CarillonCoreTypes
 import CarillonDelivery
 package import CarillonKeys
 import CarillonRows
@@ -31,10 +30,5 @@ extension OwnerContext {
     package func feedback(on outcome: EventOutcome, of event: StoredEvent, _ keyState: KeyState) -> OwnerEffect? {
         guard outcome.isFailure || outcome == .expired, settings.emitsFeedback else { return nil }
         return .notice(.feedback(.eventFailed(keyState.receipt(for: event, outcome))))
-    }
-
-    /// Returns `rule`, unless the simulation has injected the fault of taking timestamps from the clock alone.
-    func effective(_ rule: KeyTimestamps.Rule) -> KeyTimestamps.Rule {
-        mutant == .stampFromClockOnly ? .reusing(now.wallSeconds) : rule
     }
 }

@@ -105,7 +105,6 @@ package final class ShardLoader {
             return staged.splits.add(stored, in: shard, apps: context.appIndex) ? nil : .unreadable(kind, value)
         case .deviceToken, .deviceProfile, .signOut, .erasure:
             guard shard == Shard.registry else { return Fault.unreadable(kind, value) }
-            if context.mutant == .registryForgotten { return nil }
             return registry.observe(stored)
         case .channel, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState:
             return Fault(.rowUnknown, "kind \(kind)")

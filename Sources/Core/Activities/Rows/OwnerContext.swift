@@ -45,8 +45,6 @@ package final class OwnerContext {
     package var now = Moment(wall: .zero, boot: .zero)
     /// When this node last finished reading requests. That is after `now` if the turn is slow or its thread stalled.
     package var inputReadAt: BootTime = .distantPast
-    /// A copy of `settings.mutant`, for cheap access on the path of every event.
-    package let mutant: Mutant?
     package internal(set) var appIndex: [String: UInt16]
     /// The callers' current rights (nil allows everything), and when they took effect.
     package private(set) var rights: (any CallerRights)?
@@ -69,7 +67,6 @@ package final class OwnerContext {
         outbox = OwnerOutbox(settings: settings)
         buffer = WriteBuffer(settings: settings, outbox: outbox, shards: shards)
         self.settings = settings
-        mutant = settings.mutant
         appIndex = Dictionary(
             zip(settings.apps, (0..<settings.apps.count).map { UInt16(truncatingIfNeeded: $0) }),
             uniquingKeysWith: { first, _ in first })

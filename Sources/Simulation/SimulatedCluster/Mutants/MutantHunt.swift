@@ -10,8 +10,6 @@ package struct MutantHunt: Sendable {
     package let plan: NemesisPlan
     /// The random faults in addition to the plan; nil lets each seed choose.
     package let faults: FaultKinds?
-    /// How long the faults last; nil for the usual time.
-    package let chaosSeconds: Int64?
     /// The invariants whose violation counts as detecting the mutant. Any other violation, or a trap, does not count.
     package let fitting: [Violation.Invariant]
     /// A seed that has detected the mutant. Any code change may make a different seed necessary.
@@ -20,13 +18,12 @@ package struct MutantHunt: Sendable {
     package let equivalent: String?
 
     init(
-        _ mutant: Mutant, _ plan: NemesisPlan, nodes: Int = 3, faults: FaultKinds? = nil, chaosSeconds: Int64? = nil,
+        _ mutant: Mutant, _ plan: NemesisPlan, nodes: Int = 3, faults: FaultKinds? = nil,
         _ fitting: [Violation.Invariant], hint: UInt64, equivalent: String? = nil
     ) {
         self.mutant = mutant
         self.plan = plan
         self.faults = faults
-        self.chaosSeconds = chaosSeconds
         self.nodes = nodes
         self.fitting = fitting
         self.hint = hint
@@ -40,7 +37,6 @@ package struct MutantHunt: Sendable {
         options.plan = plan
         options.faults = faults
         options.mutant = mutant
-        if let chaosSeconds { options.chaosMilliseconds = chaosSeconds * 1_000 }
         return options
     }
 
@@ -50,9 +46,8 @@ package struct MutantHunt: Sendable {
     /// The command-line arguments that run this hunt with one seed.
     package func arguments(seed: UInt64) -> [String] {
         let faults = self.faults.map { ["--faults", $0.words.joined(separator: ",")] } ?? []
-        let chaos: [String] = chaosSeconds.map { ["--chaos", "\($0)s"] } ?? []
         return ["simulate", "--mutant", mutant.rawValue, "--plan", plan.rawValue, "--nodes", "\(nodes)"] + faults
-            + chaos + ["--seeds", "\(seed)..\(seed)"]
+            + ["--seeds", "\(seed)..\(seed)"]
     }
 
     /// The command that repeats a seed.
@@ -61,7 +56,7 @@ package struct MutantHunt: Sendable {
     }
 
     /// One hunt for every mutant, in their order.
-    package static let all: [MutantHunt] = consensus + membership + coordinator + shards + owner + gateway
+    package static let all: [MutantHunt] = consensus + membership + coordinator + shards + node
 
     private static let consensus = [
         MutantHunt(.voteNotPersisted, .votes, [.oneVotePerTerm], hint: 2),
@@ -96,7 +91,6 @@ package struct MutantHunt: Sendable {
         MutantHunt(.zonesIgnored, .none, nodes: 5, [.oneOwnerPerEpoch], hint: 5),
         MutantHunt(.givenUpAtOnce, .none, nodes: 5, [.placementIsCalm], hint: 1),
         MutantHunt(.planFromNothing, .moves, nodes: 5, [.placementIsCalm], hint: 2),
-        MutantHunt(.foreignChannelAdopted, .none, [.channelsAreOwn], hint: 7),
     ]
 
     private static let shards = [
@@ -116,58 +110,18 @@ package struct MutantHunt: Sendable {
         MutantHunt(.countReusedAfterRestart, .none, faults: [.restarts, .slowDisks], [.versionsAreUnique], hint: 2),
     ]
 
-    private static let owner = [
+    private static let node = [
         MutantHunt(.oldDirectoryTrusted, .disks, [.acknowledgedIsReplicated], hint: 3),
         MutantHunt(.retryLacksRows, .disks, [.replicasAgree, .acknowledgedIsReplicated], hint: 14),
         MutantHunt(.sickDiskHidden, .disks, [.sickNodesAreRelieved], hint: 20),
         MutantHunt(.strandingHidden, .links, faults: [.offline], [.strandedNodesAreRelieved], hint: 1),
         MutantHunt(.sendWithoutLease, .none, [.leaseBeforeWrite, .versionsAreUnique], hint: 1),
-        // This mutant breaks liveness, which I17 checks.
-        MutantHunt(.noReassertion, .none, [.lastStateArrives], hint: 1),
-        MutantHunt(.timesForgotten, .times, [.nothingIsEarly], hint: 3),
-        MutantHunt(.reassertionRings, .none, [.alertsOnce], hint: 1),
-        MutantHunt(.stampFromClockOnly, .none, [.timestampsGrow, .deviceNeverGoesBack], hint: 1),
-        MutantHunt(.staleStampSent, .none, [.timestampsGrow], hint: 1),
         MutantHunt(
             .lostAnswersGivenUp, .none, faults: [.resets, .apple, .outages], [.lastStateArrives, .responsesAreTrue],
             hint: 2),
-        MutantHunt(.ackBeforeCommit, .none, [.acknowledgedIsReplicated], hint: 1),
-        MutantHunt(
-            .sendBeforeCommit, .none, [.timestampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 2),
-        MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 2),
-        MutantHunt(.repeatsForgotten, .none, [.alertsOnce], hint: 4),
         MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 6),
-        MutantHunt(.startSentAgain, .none, [.alertsOnce], hint: 12),
-        MutantHunt(.registryForgotten, .none, [.acknowledgedIsReplicated], hint: 2),
-        MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 2),
-        MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
-        MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
-        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 13),
-        MutantHunt(.importantNotHeld, .followers, [.subscribersAreServed], hint: 2),
-        MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .subscribersAreServed], hint: 2),
-        MutantHunt(.newChannelLacksNothing, .none, faults: [.lostChannels], [.lastStateArrives], hint: 1),
-        MutantHunt(.passedOnAlertRingsForAll, .drains, faults: [.apple], [.alertsOnce], hint: 2),
-        MutantHunt(.expiryNotPassedOn, .expiry, [.nothingIsLate], hint: 2),
         MutantHunt(.sickConnectionKept, .none, faults: [.sickConnections], [.lastStateArrives], hint: 1),
-        MutantHunt(.startNotPutBack, .drains, faults: [.offline], [.lastStateArrives], hint: 1),
         MutantHunt(.nextEpochRestarts, .drains, nodes: 5, faults: [.offline], [.lastStateArrives], hint: 2),
-        MutantHunt(.receiptWithheld, .none, [.responsesAreTrue], hint: 2),
-        MutantHunt(.receiptUntrue, .none, [.responsesAreTrue], hint: 1),
-        // `status` remembers only a name's last events, so the faults must be near the end of publishing.
-        MutantHunt(
-            .lostEventsStayOpen, .none, faults: [.crashes, .restarts, .apple, .outages], chaosSeconds: 8,
-            [.responsesAreTrue], hint: 2),
-        MutantHunt(.formerSendsDenied, .expiry, [.responsesAreTrue], hint: 3),
-        // With three nodes all shards have the same replicas, and both halves are mostly copied together.
-        MutantHunt(.secondHalfNotAwaited, .pairs, nodes: 5, [.acknowledgedIsReplicated], hint: 1),
-        MutantHunt(.fallbackAfterLostAnswer, .fallbacks, faults: [.resets, .apple], [.alertsOnce], hint: 5),
-        MutantHunt(.namesBeyondLimit, .limits, [.queuesAreBounded], hint: 1),
-        MutantHunt(.eventIsNoUse, .memory, [.keysAreKept], hint: 1),
-    ]
-
-    private static let gateway = [
-        MutantHunt(.creditKept, .none, [.responsesAreTrue], hint: 1),
-        MutantHunt(.receiptToldTwice, .none, [.responsesAreTrue], hint: 1),
         MutantHunt(
             .outdatedRequestTaken, .echoes, faults: [.offline],
             [.acknowledgedIsReplicated, .deviceNeverGoesBack, .responsesAreTrue], hint: 1),

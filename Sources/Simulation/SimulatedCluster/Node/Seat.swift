@@ -79,7 +79,6 @@ struct Seat: Sendable {
 
     private var settings: NodeCoreSettings {
         var core = OwnerSettings(apps: apps)
-        core.mutant = mutant
         if let splitThreshold {
             core.partitions.threshold = splitThreshold
             core.partitions.countMin = 4
@@ -196,7 +195,6 @@ struct Seat: Sendable {
         settings.credit = Self.credit
         settings.repeatsPriority5 = scenario.features?.contains(.repeatPriority5) == true
         if plan == .limits { settings.otherLimits = Self.tightLimits }
-        settings.mutant = mutant
         return Gateway(settings)
     }
 }

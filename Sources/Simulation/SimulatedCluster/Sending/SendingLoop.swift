@@ -40,7 +40,6 @@ final class SendingLoop: SimulatedSenderIO {
     init(seed: UInt64, now: Moment, mutant: Mutant?, budgets: AdmissionSettings = AdmissionSettings()) {
         clocks = now
         var lanes = LaneSettings(lanesMax: 4_096)
-        if mutant == .staleStampSent { lanes.timestampAgeMaxMilliseconds = .max / 2 }
         lanes.provesTokens = true
         var pool = PoolSettings()
         pool.connectionsMax = 2

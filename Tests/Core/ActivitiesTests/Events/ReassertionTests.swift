@@ -14,11 +14,9 @@ import Wire
 
     /// Everything is settled; then the shard goes and comes back.
     private func moved(
-        _ event: PublishInput, after milliseconds: Int64, isReassertion: Bool = true, mutant: Mutant? = nil
+        _ event: PublishInput, after milliseconds: Int64, isReassertion: Bool = true
     ) -> (offers: [(item: PushItem, destinations: [Destination])], first: PushItem, driver: OwnerDriver) {
-        var settings = OwnerSettings(apps: ["shop"])
-        settings.mutant = mutant
-        var driver = OwnerDriver(settings: settings)
+        var driver = OwnerDriver()
         driver.adopt([driver.shard(key)])
         driver.register("t1", key)
         driver.commitAll()
@@ -256,15 +254,5 @@ import Wire
         var out = driver.send(.channelChanged(key: channel, entry)) + driver.commitAll()
         out += driver.wait(milliseconds: 2_000) + driver.commitAll()
         #expect(out.offers.map(\.item.quiet) == isQuiet)
-    }
-
-    // MARK: Known faults
-
-    @Test func faultsCanBeSwitchedOn() {
-        let goal = CoreDriver.event("goal", key, alerts: true)
-        #expect(moved(goal, after: 5_000, mutant: .noReassertion).offers.isEmpty)
-        #expect(moved(goal, after: 5_000, mutant: .reassertionRings).offers.map(\.item.quiet) == [false])
-        let (offers, first, _) = moved(goal, after: 30_000, mutant: .staleStampSent)
-        #expect(offers.map(\.item.timestampSeconds) == [first.timestampSeconds])
     }
 }

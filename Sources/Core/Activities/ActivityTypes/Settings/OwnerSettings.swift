@@ -1,4 +1,4 @@
-package import CarillonCoreTypes
+import CarillonCoreTypes
 package import Wire
 
 /// The settings of an `OwnerCore` and of the `ChannelCatalog`.
@@ -122,8 +122,6 @@ package struct OwnerSettings: Hashable, Sendable {
     package var traces = false
     /// Whether the owner emits `Notice.feedback` for webhooks.
     package var emitsFeedback: Bool = false
-    /// A deliberate bug that the simulation has switched on; nil everywhere else.
-    package var mutant: Mutant?
 
     package init(apps: [String]) { self.apps = apps }
 

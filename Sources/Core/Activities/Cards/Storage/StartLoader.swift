@@ -111,10 +111,7 @@ struct StartLoader {
         var lastSent: WallTime = .zero
         for ordinal in plan.ledger.indices {
             if plan.ledger.status(at: ordinal).phase == .sending {
-                let unsent: StartAnswer = .givenBack(former: plan.ledger.card(at: ordinal), reason: nil)
-                let isSentAgain: Bool = context.mutant == .startSentAgain
-                editor.apply(
-                    isSentAgain ? .answered(unsent, .first, subscribes: false) : .answerLost, at: ordinal, in: plan)
+                editor.apply(.answerLost, at: ordinal, in: plan)
                 summary.startsUnknown += 1
             }
             records.awaitToken(at: ordinal, in: plan)

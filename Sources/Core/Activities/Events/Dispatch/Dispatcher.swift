@@ -1,5 +1,4 @@
 import CarillonActivityTypes
-import CarillonCoreTypes
 import CarillonDelivery
 package import CarillonKeys
 import CarillonPrimitives
@@ -142,10 +141,10 @@ package final class Dispatcher {
     /// event, the newest event of the same instance gets one too, so that its timestamp stays higher.
     private func refreshTimestamp(_ event: StoredEvent, of keyState: KeyState) {
         guard event.isTooOld || TimestampRules.isStale(event.record.timestampSeconds, clockSeconds: now.wallSeconds),
-            context.mutant != .staleStampSent, let newest = keyState.newest
+            let newest = keyState.newest
         else { return }
-        guard !keyState.isApart(event) else { return renewTimestamp(event, of: keyState, by: context.effective(.next)) }
-        renewTimestamp(event, of: keyState, by: context.effective(KeyTimestamps.Rule(unused: newest.unusedTimestamp)))
+        guard !keyState.isApart(event) else { return renewTimestamp(event, of: keyState, by: .next) }
+        renewTimestamp(event, of: keyState, by: KeyTimestamps.Rule(unused: newest.unusedTimestamp))
         if event !== newest { renewTimestamp(newest, of: keyState, by: .reusing(event.record.timestampSeconds + 1)) }
     }
 

@@ -1,5 +1,4 @@
 import CarillonActivityTypes
-import CarillonCoreTypes
 import CarillonDelivery
 import CarillonDevices
 import CarillonKeys
@@ -127,7 +126,6 @@ final class OfferBuilder {
         item.isHuge =
             subscribers.count > Self.smallAudienceMax
             && subscribers.count + keyState.otherTokenCount(of: event.record.instance) >= Self.hugeAudienceMin
-        if context.mutant == .expiryNotPassedOn { item.expiresAtMilliseconds = nil }
         var marks: ByProvider<UInt64> = traceRelease(event, of: keyState)
         let isFleeting: Bool = isRelease && groups.hasCards && reminders.noteRelease(of: event, keyState)
         for (treatment, destinations) in groups.all {
@@ -171,7 +169,6 @@ final class OfferBuilder {
             if treatment.counts { event.enterLanes(1) } else { event.noteSentToOthers() }
             subscriber.notePriority(isLow: !isRepeat && (isLow || treatment.isDemoted), isRepeat: isRepeat)
             subscriber.noteOffer(of: event, number: keyState.offerCount, sharing: &flight)
-            if context.mutant == .importantNotHeld { subscriber.giveWay() }
         }
         if loweredCount > 0 { scheduler.countLowered(loweredCount, of: keyState) }
         if groups.hasLowPriority(for: event) { repeats.noteOffer(of: event, keyState, to: subscribers) }

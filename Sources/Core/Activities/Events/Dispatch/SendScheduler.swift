@@ -1,5 +1,4 @@
 package import CarillonActivityTypes
-import CarillonCoreTypes
 package import CarillonDelivery
 package import CarillonKeys
 package import CarillonPrimitives
@@ -67,7 +66,6 @@ package final class SendScheduler {
         if holds.hasHold(on: keyState) {
             turn.notBefore = now.wall + Self.withheldPauseMilliseconds
         }
-        if context.mutant == .audienceNotCounted { turn.cost = 1 }
         if !keyState.isChannel, !keyState.subscribers.channels.isEmpty {
             turn.charge = keyState.channelCharge(of: turn)
         }

@@ -91,7 +91,6 @@ package final class ReportHandler {
             report.outcome = .superseded
             report.mayHaveArrived = true
         }
-        if context.mutant == .givenBackForgotten, report.isGivenBack { subscriber?.skip(upTo: report.offer.event) }
         let event = keyState.applyReport(report, from: subscriber, now: now)
         if let subscriber { noteResponse(report, of: subscriber, keyState) }
         rejections.noteDeath(report, keyState)

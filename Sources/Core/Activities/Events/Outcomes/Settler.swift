@@ -161,9 +161,8 @@ package final class Settler {
     package func announce(_ outcome: EventOutcome, of event: StoredEvent, _ keyState: KeyState) {
         guard keyState.share == nil else { return splits.record(outcome, of: event, keyState) }
         logFeed.record(outcome, event.tally, of: event, keyState)
-        if event.wantsReceipts, context.mutant != .receiptWithheld || outcome != .superseded {
-            let told = context.mutant == .receiptUntrue && event !== keyState.newest ? .superseded : outcome
-            let receipt = OwnerEffect.receipt(keyState.receipt(for: event, told))
+        if event.wantsReceipts {
+            let receipt = OwnerEffect.receipt(keyState.receipt(for: event, outcome))
             // Hold back a receipt that says "not delivered" until the outcome is committed, because the next owner
             // could otherwise send the event after all. Also wait if the event itself is uncommitted: it may yet be
             // refused, and its retry then gets an outcome of its own.

@@ -30,7 +30,7 @@ package final class EventRecorder {
         settler.settleWhatIsOver(keyState)
         let protected = keyState.protected.flatMap(ifUrgent)
         let newest = keyState.newest.flatMap(ifUrgent)
-        let rule: KeyTimestamps.Rule = context.effective(conflation.makeWay(keyState, for: event))
+        let rule: KeyTimestamps.Rule = conflation.makeWay(keyState, for: event)
         // An urgent record lives on only in the protected slot.
         let dropsProtected: Bool = protected != nil && protected !== keyState.protected
         let dropsNewest: Bool = newest != nil && newest !== keyState.protected

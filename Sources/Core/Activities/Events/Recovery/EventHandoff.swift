@@ -184,9 +184,6 @@ package final class EventHandoff {
                 subscriber.allowAlerts()
                 keyState.markPending(subscriber, now: now)
             }
-            if context.mutant == .passedOnAlertRingsForAll, !unalerted.isEmpty {
-                for subscriber in keyState.audience(of: alert) { subscriber.allowAlerts() }
-            }
             // The newest alert also goes to the tokens that have yet to get the older one.
             guard !unalerted.isEmpty || resumed != nil else { continue }
             keyState.queueOffer(after: context.buffer.batchNumber)

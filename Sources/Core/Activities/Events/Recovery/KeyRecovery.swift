@@ -76,8 +76,7 @@ package final class KeyRecovery {
         guard let newest = keyState.newest else { return }
         summary.records += 1
         recover(keyState, from: context.loss(isPartial: adoption.isPartial))
-        if context.mutant == .noReassertion { giveUpLoaded(keyState) }
-        if context.mutant != .timesForgotten { keyState.resumeSchedule(now: now) }
+        keyState.resumeSchedule(now: now)
         let older = keyState.loadedProtectedAlert
         let isPassedOn = older.map { !handoff.tokensNotAlerted(by: $0, of: keyState, unalerted).isEmpty } ?? false
         let repeated: [Subscriber] = isPassedOn ? [] : older.map { keyState.subscribersToRepeat($0, now: now) } ?? []
@@ -86,17 +85,14 @@ package final class KeyRecovery {
         if let protected = keyState.protected, protected.record.instance != keyState.instance {
             keyState.resumeInstance(keyHandle: keys.makeKeyHandle(for: keyState))
         }
-        if keyState.resumeEvents(mutant: context.mutant) { keys.writer.touchSettlement(keyState) }
-        let reasserts = adoption.isReassertion && context.mutant != .noReassertion && mayBeOvertaken(keyState)
+        if keyState.resumeEvents() { keys.writer.touchSettlement(keyState) }
+        let reasserts = adoption.isReassertion && mayBeOvertaken(keyState)
         let sendsAgain = reasserts || mayHaveMissedChannel(keyState)
         if sendsAgain, let state = keyState.current { scheduler.countResend(of: state.record, keyState) }
         let behindCount: Int = keyState.resumeSubscribers(sendsAgain: sendsAgain, now: now)
         summary.tokensBehind += behindCount
         if adoption.isReassertion, behindCount == 0, onlyResends(newest, of: keyState) {
             scheduler.queueResend(of: newest, keyState)
-        }
-        if context.mutant == .reassertionRings {
-            for subscriber in keyState.subscribers.all { subscriber.allowAlerts() }
         }
         let alerts = handoff.resumeAlerts(of: keyState, unalerted)
         if let older, !repeated.isEmpty { keyState.repeatLoaded(older, to: repeated, now: now) }

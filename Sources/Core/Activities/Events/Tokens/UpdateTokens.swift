@@ -256,9 +256,7 @@ package final class UpdateTokens {
     /// Forgets a token and its rows. Returns its key, which the caller must review; nil if the token is unknown.
     @discardableResult package func remove(_ destination: Destination) -> KeyState? {
         guard let entry = active.remove(destination) else { return nil }
-        if context.mutant != .tokenStaysStored {
-            context.buffer.write(entry.keyState, .token, tokenKey(destination), nil)
-        }
+        context.buffer.write(entry.keyState, .token, tokenKey(destination), nil)
         if entry.isBehind { context.buffer.write(entry.keyState, .behind, tokenKey(destination), nil) }
         entry.keyState.remove(entry, now: now)
         // The tokens of forgotten keys and earlier instances leave by the million, and get no successor.

@@ -1,5 +1,4 @@
 package import CarillonActivityTypes
-package import CarillonCoreTypes
 package import CarillonDelivery
 package import CarillonPrimitives
 import LiveActivity
@@ -128,7 +127,7 @@ extension KeyState {
 
     /// Adds the loaded records without an outcome to `unsettled`. Other events in `recent` that have no outcome become
     /// `unknown`, since they may have been sent. Returns whether any became `unknown`.
-    package func resumeEvents(mutant: Mutant? = nil) -> Bool {
+    package func resumeEvents() -> Bool {
         for case let event? in [protected, newest] where !event.isPushToStart {
             if isLoadedSettled(event) {
                 event.isSettled = true
@@ -138,15 +137,14 @@ extension KeyState {
                 // If the intent row covers the record, a former owner may have sent it.
                 event.mayHaveArrived = hasIntent(for: event)
                 let isStillToCome = event.dueAtMilliseconds > .distantPast
-                event.mayHaveLeftUnnoted =
-                    event === newest && !event.needsIntent && !isStillToCome && mutant != .formerSendsDenied
+                event.mayHaveLeftUnnoted = event === newest && !event.needsIntent && !isStillToCome
                 unsettled.append(event)
             }
         }
         let lost = recent.entries.filter { entry in
             !entry.outcome.isFinal && !unsettled.contains { $0.sequence == entry.sequence }
         }
-        for entry in lost where mutant != .lostEventsStayOpen { recent.settle(entry.sequence, .unknown) }
+        for entry in lost { recent.settle(entry.sequence, .unknown) }
         return !lost.isEmpty
     }
 

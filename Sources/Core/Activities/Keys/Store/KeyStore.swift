@@ -39,10 +39,7 @@ package final class KeyStore {
     /// Creates the state of a new key. Returns nil if the node has no room or does not own the key's shard.
     package func makeKeyState(_ key: Key, app: UInt16, by producer: [UInt8] = []) -> KeyState? {
         let shard = context.shards.shard(of: key)
-        guard hasRoom(for: 1, app: app, by: producer) || context.mutant == .namesBeyondLimit, context.shards.owns(shard)
-        else {
-            return nil
-        }
+        guard hasRoom(for: 1, app: app, by: producer), context.shards.owns(shard) else { return nil }
         return makeKeyState(key, app: app, shard)
     }
 

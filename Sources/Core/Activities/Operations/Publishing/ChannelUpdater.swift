@@ -1,6 +1,5 @@
 package import CarillonActivityTypes
 package import CarillonCards
-import CarillonCoreTypes
 import CarillonDelivery
 package import CarillonEvents
 import CarillonKeys
@@ -39,9 +38,6 @@ package struct ChannelUpdater {
         keyState.charge(to: events.keys.channels.account(of: key, app: app))
         let destinations = events.keys.channels.destinations(of: key, app: app)
         keyState.setChannels(destinations, isRevised: isRevised, suspected: suspected, now: now)
-        if context.mutant == .newChannelLacksNothing {
-            for channel in keyState.pendingSubscribers { channel.skip(upTo: keyState.lastSequence) }
-        }
         // A channel that has left the catalog has no subscribers, so its state must not count as late.
         if entry == nil { keyState.clearUnsent() }
         events.settler.review(keyState)

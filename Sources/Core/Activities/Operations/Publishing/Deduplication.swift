@@ -1,6 +1,5 @@
 import CarillonActivityTypes
 import CarillonCards
-import CarillonCoreTypes
 import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
@@ -35,7 +34,6 @@ final class Deduplication {
     func repeated(_ event: PublishInput, _ keyState: KeyState, callHash: UInt16? = nil) -> Result<
         Acknowledgment, Fault
     >? {
-        guard context.mutant != .repeatsForgotten else { return nil }
         let start = event.event == .start ? cards.earlierStart(withIDOf: event, keyState) : nil
         let mayBeginRun: Bool = event.event == .start && (start == nil || keyState.hasEnded || event.replaces)
         if mayBeginRun, hasOutlivedID(event, keyState) { return nil }

@@ -1,6 +1,5 @@
 import CarillonActivityTypes
 import CarillonCards
-import CarillonCoreTypes
 import CarillonEvents
 import CarillonKeys
 import CarillonPrimitives
@@ -138,7 +137,6 @@ final class PublishCheck {
             return .failure(Fault(.badField, "`instance` must be 1 or higher", at: "instance"))
         }
         guard let keyState else { return .success(event.instance ?? 1) }
-        if context.mutant == .endNotFinal, keyState.hasEnded { return .success(keyState.instance) }
         let joins: Bool = !event.replaces && cards.joinsInstance(event, keyState)
         switch joins ? .startedAlready : keyState.chooseInstance(for: event, now: now) {
         case .refused(let fault): return .failure(fault)

@@ -10,7 +10,7 @@ package import Wire
 /// - The writes between two calls of `closeBatch` form one `write` effect, and batch numbers only increase.
 /// - An effect passed to `afterWrites` or `after` is emitted only once the rows that it depends on are committed, so no
 ///   ack or push gets ahead of its data. The exceptions are the effects of a relinquished shard (`drop`,
-///   `takeHeldEffects`) and the simulation's mutants.
+///   `takeHeldEffects`).
 /// - A commit releases the effects of its shard in the order in which they were held.
 package final class WriteBuffer {
     /// The number of the batch that the current turn writes.
@@ -22,13 +22,11 @@ package final class WriteBuffer {
     package private(set) var storeIsFailing = false
 
     private let stuckEffectsMax: Int
-    private let mutant: Mutant?
     private let outbox: OwnerOutbox
     private let shards: OwnedShards
 
     init(settings: OwnerSettings, outbox: OwnerOutbox, shards: OwnedShards) {
         stuckEffectsMax = settings.stuckEffectsMax
-        mutant = settings.mutant
         self.outbox = outbox
         self.shards = shards
     }
@@ -106,7 +104,7 @@ package final class WriteBuffer {
 
     /// Emits an effect once all of the shard's writes so far are committed.
     package func afterWrites(_ shard: UInt16, _ effect: OwnerEffect) {
-        if shards.isCommitted(shard) || isLetOutEarly(effect) {
+        if shards.isCommitted(shard) {
             outbox.emit(effect)
         } else {
             commitQueue.hold(effect, shard, until: shards[shard].written)
@@ -117,7 +115,6 @@ package final class WriteBuffer {
     package func afterWrites(_ first: UInt16, and second: UInt16, _ effect: OwnerEffect) {
         if shards.isCommitted(second) || first == second { return afterWrites(first, effect) }
         if shards.isCommitted(first) { return afterWrites(second, effect) }
-        guard !isLetOutEarly(effect) else { return outbox.emit(effect) }
         let batch = shards[second].written
         let adoption = shards[second].adoption
         commitQueue.hold(
@@ -129,20 +126,11 @@ package final class WriteBuffer {
     package func after(_ shard: UInt16, _ batch: UInt64, _ effect: OwnerEffect) {
         // There is no need to wait beyond the last batch that has rows of this shard.
         let batch = min(batch, shards[shard].written)
-        if batch <= shards[shard].committed || isLetOutEarly(effect) {
+        if batch <= shards[shard].committed {
             outbox.emit(effect)
         } else {
             outbox.counters.pinned += 1
             commitQueue.hold(effect, shard, until: batch)
-        }
-    }
-
-    private func isLetOutEarly(_ effect: OwnerEffect) -> Bool {
-        guard let mutant else { return false }
-        switch effect {
-        case .reply: return mutant == .ackBeforeCommit
-        case .offer: return mutant == .sendBeforeCommit
-        default: return false
         }
     }
 
