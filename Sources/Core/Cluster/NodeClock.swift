@@ -1,3 +1,4 @@
+import CarillonCoreTypes
 import CarillonDelivery
 package import CarillonPrimitives
 
@@ -27,17 +28,16 @@ struct NodeClock: Sendable {
     private(set) var isProven = false
     /// The jump of the wall clock that the coordinator has not accepted yet; nil if there is none.
     private(set) var step: ClockStep?
-    private let isCareless: Bool
+    private let mutant: Mutant?
 
-    /// `isCareless` injects the fault `clockStepIgnored`: the wall clock is always trusted.
-    init(isCareless: Bool) { self.isCareless = isCareless }
+    init(mutant: Mutant? = nil) { self.mutant = mutant }
 
     /// Takes a reading of the machine's clocks, and returns how the wall clock has moved against the boot clock. Call
     /// it before `now` is used for anything else.
     mutating func read(_ now: Moment) -> Change {
         let before = shown
         shown = now.clockMilliseconds
-        guard let right, !isCareless else {
+        guard let right, !mutant.injectsBug(.clockStepIgnored) else {
             self.right = shown
             return .none
         }

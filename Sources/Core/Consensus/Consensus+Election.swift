@@ -109,13 +109,13 @@ extension Consensus {
 
     /// Whether the candidate's log is at least as up to date as this node's.
     private func isUpToDate(_ request: VoteRequest) -> Bool {
-        if settings.mutant == .ignoreLogFreshness { return true }
+        if settings.mutant.injectsBug(.ignoreLogFreshness) { return true }
         // A majority holds each committed entry, so this keeps a node that lacks one from winning (paper, 5.4.1).
         return (request.lastTerm, request.lastIndex) >= (log.lastTerm, log.lastIndex)
     }
 
     private func canVote(for candidate: NodeID) -> Bool {
-        if settings.mutant == .doubleVote { return true }
+        if settings.mutant.injectsBug(.doubleVote) { return true }
         // Two majorities share a voter, so one vote for each term means at most one leader (paper, 5.2).
         return hardState.vote == candidate || (hardState.vote == nil && leader == nil)
     }

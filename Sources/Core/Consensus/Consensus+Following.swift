@@ -107,17 +107,17 @@ extension Consensus {
     /// once they are durable. A heartbeat is acknowledged at once, but only up to the durable index.
     private func acknowledge(_ append: AppendEntries, _ verified: UInt64, _ from: NodeID) {
         // Entries beyond `verified` may be a former leader's, so they are neither acknowledged nor committed.
-        let matchIndex = settings.mutant == .staleTailAcknowledged ? max(verified, log.lastIndex) : verified
+        let matchIndex = settings.mutant.injectsBug(.staleTailAcknowledged) ? max(verified, log.lastIndex) : verified
         commit(to: min(append.leaderCommit, matchIndex))
         flush()
-        let isHeartbeat = append.entries.isEmpty && settings.mutant != .ackBeforeSave
+        let isHeartbeat = append.entries.isEmpty && !settings.mutant.injectsBug(.ackBeforeSave)
         let response = ConsensusMessage.appended(
             term: hardState.term, matched: isHeartbeat ? min(matchIndex, durable) : matchIndex, isRejected: false,
             hint: 0,
             round: append.round)
         if isHeartbeat {
             sendInTerm(response, to: from)
-        } else if settings.mutant == .ackBeforeSave {
+        } else if settings.mutant.injectsBug(.ackBeforeSave) {
             effects.append(.send(response, to: from, isAfterSave: false))
         } else {
             // The leader commits on this response, so the entries must survive a crash.

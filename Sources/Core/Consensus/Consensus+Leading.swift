@@ -26,7 +26,7 @@ extension Consensus {
         findPeers()
         termStart = log.lastIndex + 1
         // Entries of earlier terms are committed only through one of this term (Raft paper, 5.4.2), so append a no-op.
-        if settings.mutant != .commitEarlierTermWithoutNoOp { appendEntry(.nothing, []) }
+        if !settings.mutant.injectsBug(.commitEarlierTermWithoutNoOp) { appendEntry(.nothing, []) }
         flush()
         heartbeat(now)
         replicate(now)
@@ -219,7 +219,9 @@ extension Consensus {
         let index = matchIndex[majority - 1]
         guard index > commitIndex else { return }
         // A later leader can still overwrite an entry of an earlier term that a majority holds (paper, figure 8).
-        guard log.term(at: index) == hardState.term || settings.mutant == .commitEarlierTermWithoutNoOp else { return }
+        guard log.term(at: index) == hardState.term || settings.mutant.injectsBug(.commitEarlierTermWithoutNoOp) else {
+            return
+        }
         commit(to: index)
         for member in others { sendCommitIndex(member, now: now) }
         // A leader dropped from the voters stays until that change is committed, then announces the commit and resigns.

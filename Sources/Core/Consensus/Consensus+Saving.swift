@@ -27,7 +27,7 @@ extension Consensus {
 
     func saveHardState() {
         var kept = hardState
-        if settings.mutant == .voteNotPersisted { kept.vote = nil }
+        if settings.mutant.injectsBug(.voteNotPersisted) { kept.vote = nil }
         writes.append(ConsensusRows.write(kept))
         hardStateMark = lastMark + 1
     }
@@ -73,7 +73,7 @@ extension Consensus {
         precondition(index > commitIndex, "committed entry \(index) would be truncated")
         counters.truncated += log.lastIndex - index + 1
         // Otherwise a restart would find the old entries behind their replacements.
-        if settings.mutant != .truncateNotSaved {
+        if !settings.mutant.injectsBug(.truncateNotSaved) {
             for gone in index...log.lastIndex { writes.append(ConsensusRows.delete(entry: gone)) }
         }
         log.truncate(from: index)

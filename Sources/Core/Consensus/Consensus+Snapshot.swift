@@ -160,15 +160,15 @@ extension Consensus {
         let last = log.lastIndex
         // A matching tail may have been acknowledged, so it must stay. Any other continues a different history.
         let keepsTail = log.term(at: snapshot.index) == snapshot.term
-        let isMutant = settings.mutant == .snapshotKeepsConflictingTail
+        let mutantKeepsTail = settings.mutant.injectsBug(.snapshotKeepsConflictingTail)
         self.snapshot = snapshot
         writes.append(ConsensusRows.write(snapshot))
-        let end = keepsTail || isMutant ? min(snapshot.index, last) : last
+        let end = keepsTail || mutantKeepsTail ? min(snapshot.index, last) : last
         if first <= end { for gone in first...end { writes.append(ConsensusRows.delete(entry: gone)) } }
         if keepsTail {
             log.dropFirst(upTo: snapshot.index)
         } else {
-            let tail = isMutant ? log.slice(from: snapshot.index + 1, countMax: .max, bytesMax: .max) : []
+            let tail = mutantKeepsTail ? log.slice(from: snapshot.index + 1, countMax: .max, bytesMax: .max) : []
             counters.truncated += last > snapshot.index ? last - snapshot.index : 0
             log = ConsensusLog(baseIndex: snapshot.index, baseTerm: snapshot.term, entries: tail)
         }

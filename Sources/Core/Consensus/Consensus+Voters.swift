@@ -9,7 +9,7 @@ extension Consensus {
     /// than one voter would change, or when the new voter is not a learner that has caught up.
     package func changeVoters(_ set: VoterSet, now: BootTime) -> Bool {
         guard role == .leader, leadershipTransfer == nil, isWellFormed(set), set != configuration else { return false }
-        guard settings.mutant == .singleStepRuleDropped || isSingleStep(to: set) else { return false }
+        guard isSingleStep(to: set) || settings.mutant.injectsBug(.singleStepRuleDropped) else { return false }
         let before = roleState
         appendEntry(.voters, set.encoded())
         findPeers()

@@ -264,7 +264,7 @@ package final class Consensus {
 
     /// Whether this node leads and everything that was committed before its term has been applied here.
     package var isEstablished: Bool {
-        role == .leader && (commitIndex >= termStart || settings.mutant == .commitEarlierTermWithoutNoOp)
+        role == .leader && (commitIndex >= termStart || settings.mutant.injectsBug(.commitEarlierTermWithoutNoOp))
     }
 
     /// Whether `node` has caught up enough to become a voter. Always false unless this node leads.
@@ -293,7 +293,7 @@ package final class Consensus {
     /// The number of voters that make a majority.
     var majority: Int {
         let count = configuration.voters.count
-        return settings.mutant == .majorityTooSmall ? max(1, count / 2) : count / 2 + 1
+        return settings.mutant.injectsBug(.majorityTooSmall) ? max(1, count / 2) : count / 2 + 1
     }
 
     func randomElectionTimeout() -> Int64 {

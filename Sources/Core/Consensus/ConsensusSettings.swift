@@ -27,7 +27,7 @@ package struct ConsensusSettings: Hashable, Sendable {
     package var keptBytesMax = 1 << 20
     /// How far behind the end of the log a learner may be to become a voter, in entries.
     package var inSyncEntries: UInt64 = 64
-    /// A fault to be found by the simulation; nil in every real node.
+    /// A deliberate bug for the simulation to find; nil in a real node.
     package var mutant: Mutant?
 
     /// Creates the default settings.

@@ -21,17 +21,19 @@ extension Coordinator {
         }
         guard !known.isRemoved else { return refuse(request, member.id, .removed) }
         guard isLatestRun(of: member, known) else { return }
-        if case .off(let offset) = clock, settings.mutant != .clockRuleDropped {
+        if case .off(let offset) = clock, !settings.mutant.injectsBug(.clockRuleDropped) {
             asks[member.id] = Ask(member: member, received: now, isRefused: true)
             noticeClock(of: member, offset: offset, now: now)
             return refuse(request, member.id, .clockOff)
         }
         asks[member.id] = Ask(member: member, received: now)
-        guard member.incarnation.generation == known.generation || settings.mutant == .leaseNotBoundToGeneration else {
+        guard
+            member.incarnation.generation == known.generation || settings.mutant.injectsBug(.leaseNotBoundToGeneration)
+        else {
             nextReconcile = now
             return refuse(request, member.id, .notEnrolled)
         }
-        guard clock != .unknown || settings.mutant == .clockRuleDropped else {
+        guard clock != .unknown || settings.mutant.injectsBug(.clockRuleDropped) else {
             return refuse(request, member.id, .tooEarly)
         }
         guard !withheld.contains(member.id), !delaysFirstLease(of: member, state, now: now) else {
@@ -48,7 +50,7 @@ extension Coordinator {
             .send(
                 .lease(
                     request: request, term: term, milliseconds: UInt32(clamping: settings.leaseMilliseconds),
-                    index: settings.mutant == .leaseBeforeState ? 0 : lastIndex, shares: granted),
+                    index: settings.mutant.injectsBug(.leaseBeforeState) ? 0 : lastIndex, shares: granted),
                 to: member.id))
     }
 
@@ -61,7 +63,7 @@ extension Coordinator {
     /// Whether `member` is the latest known run of its node. If so, also drops any lease of an earlier run, since the
     /// new run proves that one to be over.
     private func isLatestRun(of member: Member, _ known: EnrolledMember) -> Bool {
-        guard settings.mutant != .leaseNotBoundToGeneration else { return true }
+        if settings.mutant.injectsBug(.leaseNotBoundToGeneration) { return true }
         let generation = member.incarnation.generation
         let latest = max(known.generation, asks[member.id]?.member.incarnation.generation ?? 0)
         guard generation >= latest else { return false }

@@ -21,7 +21,7 @@ extension Coordinator {
             }
             guard !known.isRemoved else { continue }
             let generation = ask.member.incarnation.generation
-            if generation > known.generation, settings.mutant != .leaseNotBoundToGeneration,
+            if generation > known.generation, !settings.mutant.injectsBug(.leaseNotBoundToGeneration),
                 pending.start(.generation(node), now: now)
             {
                 commands.append(.generation(node, generation))

@@ -153,7 +153,7 @@ extension Coordinator {
 
     private func mayPlace(_ next: ShardEntry, after entry: ShardEntry, of shard: UInt16, _ situation: Situation) -> Bool
     {
-        guard let owner = entry.owner, owner != next.owner, settings.mutant == nil else { return true }
+        guard let owner = entry.owner, owner != next.owner, !settings.mutant.injectsAnyBug else { return true }
         return facts.rows[Int(shard)].isReleased || next.isAfterLoss || lastLeaseEnd(of: owner) <= situation.now
     }
 
@@ -187,7 +187,7 @@ extension Coordinator {
 
     func replicaLayout(for candidates: [PlacementPlan.Candidate], _ situation: Situation) -> ReplicaLayout {
         let wanted: Int = replicaCount(situation)
-        guard settings.mutant != .zonesIgnored else { return ReplicaLayout(replicas: wanted) }
+        if settings.mutant.injectsBug(.zonesIgnored) { return ReplicaLayout(replicas: wanted) }
         let usable: [String] = candidates.map(\.zone)
         // The first placement must not wait for a zone that is down.
         let members: [String] =

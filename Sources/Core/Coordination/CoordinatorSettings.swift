@@ -52,7 +52,7 @@ package struct CoordinatorSettings: Hashable, Sendable {
     package var voters: [String] = []
     /// The number of replicas of each shard, if there are enough members.
     package var replicas = 3
-    /// A fault that the simulation must find; nil outside of it.
+    /// A deliberate bug for the simulation to find; nil in a real node.
     package var mutant: Mutant?
 
     package init(leaseMilliseconds: Int64 = 2000, rebalanceAfterMilliseconds: Int64 = 60_000, mutant: Mutant? = nil) {

@@ -121,7 +121,7 @@ struct MemberWatch: Sendable {
     /// Whether the member has been dead for so long that its replicas should be rebuilt elsewhere.
     func isGivenUp(_ node: NodeID, now: BootTime) -> Bool {
         guard let row = rows[node], !row.isAlive, let since = row.since else { return false }
-        if row.isWrittenOff || settings.mutant == .givenUpAtOnce { return true }
+        if row.isWrittenOff || settings.mutant.injectsBug(.givenUpAtOnce) { return true }
         return now - since >= doubled(settings.rebalanceAfterMilliseconds, row.flaps.count)
     }
 

@@ -24,7 +24,7 @@ struct PendingProposals: Sendable {
         repeating: (epoch: UInt64(0), until: BootTime.distantPast), count: Placement.entryCount)
 
     init(settings: CoordinatorSettings = CoordinatorSettings()) {
-        timeout = settings.mutant == .edgeTriggered ? Int64.max / 2 : settings.proposalMilliseconds
+        timeout = settings.mutant.injectsBug(.edgeTriggered) ? Int64.max / 2 : settings.proposalMilliseconds
     }
 
     /// Returns true and marks `subject` as pending, unless it was proposed within `proposalMilliseconds`.

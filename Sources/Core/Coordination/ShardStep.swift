@@ -169,7 +169,7 @@ struct ShardJudge {
     }
 
     private func former(_ entry: ShardEntry) -> [NodeID] {
-        settings.mutant == .formerNotKept ? [] : entry.replicas
+        settings.mutant.injectsBug(.formerNotKept) ? [] : entry.replicas
     }
 
     // MARK: Other replicas
@@ -185,7 +185,7 @@ struct ShardJudge {
         return wanted.allSatisfy { node in
             entry.replicas.contains(node)
                 || entry.learners.contains(node)
-                    && (facts.synced.contains(node) || settings.mutant == .swapInUnsyncedLearner)
+                    && (facts.synced.contains(node) || settings.mutant.injectsBug(.swapInUnsyncedLearner))
         }
     }
 

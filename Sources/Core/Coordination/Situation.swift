@@ -76,7 +76,7 @@ struct Situation {
 extension Coordinator {
     /// Builds the snapshot from the cluster state, the membership table and the leases.
     func situation(_ state: ClusterState, view: [MemberRow], now: BootTime) -> Situation {
-        let isPastWait = settings.mutant == .noLeaseWaitAfterElection || now >= formerLeasesEnd
+        let isPastWait = now >= formerLeasesEnd || settings.mutant.injectsBug(.noLeaseWaitAfterElection)
         let seen = Dictionary(view.map { ($0.member.id, $0.state) }) { first, _ in first }
         var abilities: [NodeID: Situation.Ability] = [:]
         for (node, member) in state.members {
@@ -115,7 +115,7 @@ extension Coordinator {
         }
         if facts.copiesRegistry(node, since: now - settings.waitingMilliseconds) { ability.insert(.copiesRegistry) }
         if outliers.contains(node) { ability.insert(.outlier) }
-        if settings.mutant == .reassignWithoutLeaseEnd, !responses || seen == .suspect {
+        if settings.mutant.injectsBug(.reassignWithoutLeaseEnd), !responses || seen == .suspect {
             ability.insert(.lapsed)
             ability.remove(.mayAct)
         }
@@ -144,6 +144,6 @@ extension Coordinator {
     private func run(of node: NodeID) -> UInt64? { asks[node]?.member.incarnation.generation }
 
     private func isOfRun(_ generation: UInt64?, _ member: EnrolledMember) -> Bool {
-        generation == member.generation || settings.mutant == .leaseNotBoundToGeneration
+        generation == member.generation || settings.mutant.injectsBug(.leaseNotBoundToGeneration)
     }
 }

@@ -1,6 +1,6 @@
 /// Deliberate bugs that can be switched on at run time, one at a time, to show that the simulation finds them. Each
 /// case describes the wrong behavior. Only the simulation sets one.
-package enum Mutant: String, CaseIterable, Sendable {
+@usableFromInline package enum Mutant: String, CaseIterable, Sendable {
     // MARK: Consensus
 
     /// A vote is not written to disk.
@@ -111,4 +111,13 @@ package enum Mutant: String, CaseIterable, Sendable {
     case nextEpochRestarts
     /// A forwarded request is carried out although a stalled link may have held it for seconds.
     case outdatedRequestTaken
+}
+
+/// The one way in which the core asks about a mutant. A real node has none, so read each of these as `false`.
+extension Mutant? {
+    /// Whether the simulation has switched on the deliberate bug `bug`.
+    @inlinable package func injectsBug(_ bug: Mutant) -> Bool { self == bug }
+
+    /// Whether any deliberate bug is on. It disables an assertion that would trap before an invariant finds the bug.
+    @inlinable package var injectsAnyBug: Bool { self != nil }
 }

@@ -35,7 +35,7 @@ package struct GossipSettings: Hashable, Sendable {
     package var membersMax: Int
     /// The most indirect probes that this node runs for other members at a time.
     package var relaysMax: Int
-    /// A fault that the simulation must find; nil outside of it.
+    /// A deliberate bug for the simulation to find; nil in a real node.
     package var mutant: Mutant?
 
     /// Creates settings, clamping each value to its valid range.

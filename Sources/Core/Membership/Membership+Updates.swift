@@ -24,7 +24,7 @@ extension Membership {
         forgetDuplicate(member)
         let before = table[index].state
         let isNewRun = member.incarnation.generation > described.generation
-        if settings.mutant == .newRunIgnored, isNewRun, before.rank < MemberState.dead.rank { return }
+        if settings.mutant.injectsBug(.newRunIgnored), isNewRun, before.rank < MemberState.dead.rank { return }
         table[index].member = member
         table[index].record(cluster: cluster)
         if isNewRun { table[index].forgetRun() }

@@ -25,19 +25,19 @@ extension HeldShard {
     /// a crash the epoch could then be used twice, so there must be no other member, not even a learner, that could
     /// have received its first versions.
     func mayOpenAtOnce(mutant: Mutant?) -> Bool {
-        table.isValid && (mutant == .noQuorumRead || members.isEmpty)
+        table.isValid && (members.isEmpty || mutant.injectsBug(.noQuorumRead))
     }
 
     /// Whether a read quorum of the replicas, and of any former replicas, has reported valid tables. One of those
     /// tables then has every committed change. After an accepted loss, all survivors must have reported instead.
     func hasReadEnough(me: NodeID, mutant: Mutant?) -> Bool {
-        guard mutant != .noQuorumRead else { return true }
+        if mutant.injectsBug(.noQuorumRead) { return true }
         guard !entry.isAfterLoss else { return hasReadSurvivors }
         let mine = table.isValid ? 1 : 0
         let read = members.filter { $0.hasPromised && $0.isValid }
         let ofReplicas = mine + read.reduce(0) { $0 + ($1.isReplica ? 1 : 0) }
         guard ofReplicas >= ShardEntry.readsNeeded(of: entry.replicas.count) else { return false }
-        guard !entry.former.isEmpty, mutant != .formerNotRead else { return true }
+        guard !entry.former.isEmpty, !mutant.injectsBug(.formerNotRead) else { return true }
         let ofFormer = (entry.former.contains(me) ? mine : 0) + read.reduce(0) { $0 + ($1.isFormer ? 1 : 0) }
         return ofFormer >= entry.formerReadsNeeded
     }
@@ -53,7 +53,7 @@ extension HeldShard {
     /// if there is none, or if none is ahead of this node's valid table.
     func memberAhead(mutant: Mutant?) -> ShardMember? {
         var best: ShardMember?
-        if mutant == .lowestWatermarkWins { return memberBehind() }
+        if mutant.injectsBug(.lowestWatermarkWins) { return memberBehind() }
         var highest = table.isValid ? table.watermark : .zero
         var isNeeded = !table.isValid
         for member in members where member.isSource {

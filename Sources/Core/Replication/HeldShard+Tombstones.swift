@@ -12,7 +12,7 @@ extension HeldShard {
     /// `tombstonesKept` of them, and then advances to what every replica and learner has stored.
     func purgeWithWrite(mutant: Mutant?) -> ShardVersion {
         let purge = table.purge
-        guard table.tombstoneCount >= Self.tombstonesKept, mutant != .tombstonesDroppedEarly
+        guard table.tombstoneCount >= Self.tombstonesKept, !mutant.injectsBug(.tombstonesDroppedEarly)
         else { return purge }
         let passed = members.durableOnAll(own: ownDurable)
         guard passed > 0 else { return purge }

@@ -26,10 +26,11 @@ extension ShardSet {
     private func check(_ shard: HeldShard) {
         // Every read quorum of a failover overlaps this quorum, so the next owner finds each committed change.
         var needed = shard.replicasNeeded
-        if settings.mutant == .copiesOnOwnerOnly { needed = 1 }
-        if settings.mutant == .twoCopiesAreEnough { needed = min(needed, 2) }
+        if settings.mutant.injectsBug(.copiesOnOwnerOnly) { needed = 1 }
+        if settings.mutant.injectsBug(.twoCopiesAreEnough) { needed = min(needed, 2) }
         shard.advanceCommitted(replicasNeeded: needed)
-        assert(shard.isConsistentOwner || settings.mutant != nil, "an open shard breaks an invariant of HeldShard")
+        assert(
+            shard.isConsistentOwner || settings.mutant.injectsAnyBug, "an open shard breaks an invariant of HeldShard")
         // Inherited rows are safe to serve only once a change of this epoch is committed, as with Raft's no-op.
         guard shard.committed > 0 else { return }
         let batch = shard.uncommitted.remove(upTo: shard.committed)

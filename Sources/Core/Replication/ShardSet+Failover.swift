@@ -75,7 +75,7 @@ extension ShardSet {
             // The response to an outdated request names the placement's current epoch, so promise that one. The same
             // node may own both epochs, and would count the response as a promise of the later one.
             let epoch = max(request.epoch, shard.epoch)
-            if epoch > shard.promised, epoch == request.epoch || settings.mutant != .epochNamedUnpromised {
+            if epoch > shard.promised, epoch == request.epoch || !settings.mutant.injectsBug(.epochNamedUnpromised) {
                 fence(shard)
                 dropArrival(request.shard)
                 shard.promised = epoch
@@ -177,7 +177,7 @@ extension ShardSet {
         shard.source = peer
         shard.sourceSince = now
         retryAt = min(retryAt, now + fetchMilliseconds)
-        let isWhole = !shard.table.isValid || settings.mutant == .lowestWatermarkWins
+        let isWhole = !shard.table.isValid || settings.mutant.injectsBug(.lowestWatermarkWins)
         peer.wanted.append(
             RowsRequest(
                 shard: shard.number, epoch: shard.epoch,
@@ -198,7 +198,7 @@ extension ShardSet {
         for member in shard.members where member.state == .answered {
             bringInSync(shard, member)
         }
-        if settings.mutant == .epochNotOpened {
+        if settings.mutant.injectsBug(.epochNotOpened) {
             shard.ownDurable = 1
             shard.committed = 1
         }

@@ -79,7 +79,7 @@ extension ShardSet {
             led.insert(shard, at: led.lastIndex { $0.number < shard.number }.map { $0 + 1 } ?? 0)
         }
         let used = max(shard.promised, shard.table.watermark.epoch)
-        if settings.mutant == .countReusedAfterRestart, shard.table.watermark.epoch == epoch {
+        if settings.mutant.injectsBug(.countReusedAfterRestart), shard.table.watermark.epoch == epoch {
             return reuseEpoch(shard)
         }
         // The disk may have lost a promise or versions of this very epoch, so the epoch is not safe to use.

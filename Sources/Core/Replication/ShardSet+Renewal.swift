@@ -13,7 +13,7 @@ extension ShardSet {
     /// because the acks that are waiting already tell producers how many replicas have their events.
     func mayRenew(_ shard: HeldShard, into entry: ShardEntry) -> Bool {
         shard.isServed && entry.owner == me && entry.epoch == shard.epoch + 1 && !entry.isAfterLoss
-            && entry.replicasNeeded >= shard.entry.replicasNeeded && settings.mutant != .nextEpochRestarts
+            && entry.replicasNeeded >= shard.entry.replicasNeeded && !settings.mutant.injectsBug(.nextEpochRestarts)
     }
 
     /// Resets the owner's state for the new epoch, without telling `OwnerCore` to stop serving.

@@ -87,13 +87,13 @@ extension ShardSet {
         let epoch = section.version.epoch
         let promised = shard.promised
         // An epoch is Raft's term. The new owner has read this replica, and would miss a former owner's late change.
-        guard settings.mutant == .noEpochFence ? epoch <= promised : epoch == promised,
+        guard settings.mutant.injectsBug(.noEpochFence) ? epoch <= promised : epoch == promised,
             shard.mayBeLed(by: peer, in: epoch)
         else { return false }
         let watermark = shard.table.watermark
         // Raft's log matching: a watermark must stand for all changes up to it, because failovers compare only that.
         let follows =
-            settings.mutant == .gapAccepted ? section.version > watermark : section.previous == watermark
+            settings.mutant.injectsBug(.gapAccepted) ? section.version > watermark : section.previous == watermark
         return follows && !shard.isLeading && shard.table.isValid
             && section.version > section.previous
     }
@@ -109,7 +109,7 @@ extension ShardSet {
             }
             let message = ReplicationMessage.copied(stream: peer.received, refused: refused)
             // The owner counts this replica towards a commit, so the changes must survive a crash.
-            let isEarly = settings.mutant == .copiedBeforeStored
+            let isEarly = settings.mutant.injectsBug(.copiedBeforeStored)
             effects.append(isEarly ? .send(message, to: node) : .sendAfterStored(message, to: node))
         }
         if let stream = peer.lostStream {

@@ -19,7 +19,7 @@ extension ShardSet {
     }
 
     private func extends(_ table: ShardTable, _ version: ShardVersion) -> Bool {
-        table.extends(version) || (settings.mutant == .divergentTailKept && version != .zero)
+        table.extends(version) || (settings.mutant.injectsBug(.divergentTailKept) && version != .zero)
     }
 
     /// Queues transfers for a new owner that asks for the rows it lacks.

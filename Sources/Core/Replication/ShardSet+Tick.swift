@@ -175,7 +175,7 @@ extension ShardSet {
     /// Drops tombstones that every replica and learner has stored, and those that have expired. A change without rows
     /// tells the other members to do the same.
     private func sweepTombstones(batch: UInt64, now: BootTime) {
-        guard settings.mutant != .tombstonesDroppedEarly else { return }
+        if settings.mutant.injectsBug(.tombstonesDroppedEarly) { return }
         serial += 1
         var writes: [StoreWrite] = []
         while sweepPlace < shards.count, writes.count < Self.sweptAtOnce {

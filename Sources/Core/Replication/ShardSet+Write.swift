@@ -94,7 +94,7 @@ extension ShardSet {
 
     func put(_ shard: HeldShard, _ row: ShardRow, version: ShardVersion, rows: inout [StoreWrite]) {
         guard let kind = StoredKind(inShardTable: row.content.kind) else { return }
-        if !row.content.hasValue, settings.mutant == .tombstonesDroppedEarly {
+        if !row.content.hasValue, settings.mutant.injectsBug(.tombstonesDroppedEarly) {
             shard.table.remove(named: row.content)
             rows.append(StoredShard.removal(of: row.content, shard: shard.number))
         } else {

@@ -173,7 +173,7 @@ package final class ShardSet {
 
     /// The write that stores a shard's state row: `HeldShard.promised`, and its table's versions and validity.
     func stateRow(_ shard: HeldShard) -> StoreWrite {
-        let promised = settings.mutant == .promiseNotPersisted ? 0 : shard.promised
+        let promised = settings.mutant.injectsBug(.promiseNotPersisted) ? 0 : shard.promised
         let key = StoredShard.key(shard: shard.number)
         return StoreWrite(
             kind: .shardState, key: key,

@@ -42,7 +42,7 @@ package struct ShardSettings: Sendable {
     package var stagedBytesMax = 268_435_456
     /// Most uncommitted changes of a shard that are tracked separately; above this the newest two are merged.
     package var uncommittedMax = 4096
-    /// A fault injected by the simulation.
+    /// A deliberate bug for the simulation to find; nil in a real node.
     package var mutant: Mutant?
 
     /// Creates the default settings.

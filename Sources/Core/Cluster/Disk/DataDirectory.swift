@@ -153,7 +153,7 @@ final class DataDirectory {
         let mayDecide = check.collect(directoryStatus, from: node, living: living, now: now.boot)
         guard mayDecide || check.isOutdated(by: known, directoryStatus) else { return .carryOn }
         let isOld = check.receive(known, directoryStatus, from: node)
-        if isOld, settings.mutant == .oldDirectoryTrusted { check = DirectoryCheck() }
+        if isOld, settings.mutant.injectsBug(.oldDirectoryTrusted) { check = DirectoryCheck() }
         if check.isDone {
             backup.spareWhatIsNewer(than: (living + [node]).compactMap { membership.row($0)?.member })
             keepDirectory(now: now.boot)

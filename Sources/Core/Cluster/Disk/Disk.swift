@@ -56,13 +56,12 @@ struct Disk: Sendable {
     private(set) var isHanging = false
     private let retryMilliseconds: Int64
     private let hangMilliseconds: Int64
-    /// Enables the simulation's mutant `retryLacksRows`.
-    private let isCareless: Bool
+    private let mutant: Mutant?
 
-    init(retryMilliseconds: Int64, hangMilliseconds: Int64, isCareless: Bool = false) {
+    init(retryMilliseconds: Int64, hangMilliseconds: Int64, mutant: Mutant? = nil) {
         self.retryMilliseconds = retryMilliseconds
         self.hangMilliseconds = hangMilliseconds
-        self.isCareless = isCareless
+        self.mutant = mutant
     }
 
     /// Whether a write hangs, or rows delayed by a failure or a hang are not durable yet.
@@ -85,7 +84,7 @@ struct Disk: Sendable {
 
     /// Whether the waiting rows may be resubmitted: no write hangs, and after a failure no batch is still in flight.
     /// Such a batch may fail too, and the retry must include its rows.
-    private var mayRetry: Bool { !isHanging && (!hasLost || underWay.isEmpty || isCareless) }
+    private var mayRetry: Bool { !isHanging && (!hasLost || underWay.isEmpty || mutant.injectsBug(.retryLacksRows)) }
 
     /// Raises `openBatch` to at least `batch`. Batch numbers may be skipped but are never reused.
     mutating func open(batch: UInt64) { openBatch = max(openBatch, batch) }
@@ -121,7 +120,8 @@ struct Disk: Sendable {
         open = []
         defer { openBatch += 1 }
         guard retryAt == nil, !isHanging else { return waiting.add(writes) }
-        effects.append(.store(batch: openBatch, writes: writes, isRetry: openHoldsWaiting && (hasLost || isCareless)))
+        let isRetry: Bool = openHoldsWaiting && (hasLost || mutant.injectsBug(.retryLacksRows))
+        effects.append(.store(batch: openBatch, writes: writes, isRetry: isRetry))
         if openHoldsWaiting {
             retryBatch = openBatch
             hasLost = false

@@ -83,7 +83,7 @@ final class DegradationMonitor {
             let since = now.boot - outbox.disk.waited
             noteProblem(.hanging, batch: outbox.disk.durableBatch + 1, since: since, now: now)
         }
-        guard diskWatch.advance(now: now.boot), settings.mutant != .sickDiskHidden else { return }
+        guard diskWatch.advance(now: now.boot), !settings.mutant.injectsBug(.sickDiskHidden) else { return }
         let state = diskWatch.state
         lease.hurry()
         membership.describe({ $0.disk = state }, now: now)

@@ -38,7 +38,7 @@ final class LeaseKeeper {
         self.backup = backup
         client = LeaseClient(settings: settings.lease, random: random)
         client.shares.ceilings = settings.ceilings
-        clock = NodeClock(isCareless: settings.mutant == .clockStepIgnored)
+        clock = NodeClock(mutant: settings.mutant)
         _ = clock.read(now)
     }
 
@@ -138,7 +138,7 @@ final class LeaseKeeper {
     }
 
     private var sendingLease: SendingLease {
-        let until = settings.mutant == .sendWithoutLease ? BootTime.distantFuture : leaseUntil
+        let until = settings.mutant.injectsBug(.sendWithoutLease) ? BootTime.distantFuture : leaseUntil
         var lease = SendingLease(untilBootMilliseconds: until, clockMilliseconds: clock.right)
         lease.shares = client.shares.current
         lease.pausedApps = pausedApps

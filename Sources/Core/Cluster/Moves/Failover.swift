@@ -58,7 +58,7 @@ final class Failover {
     /// `countReusedAfterRestart` skips the wait, or it could never write. Loading may write rows, so it also
     /// waits for the floor.
     private var mayAdopt: Bool {
-        !log.isBelowFloor && (lease.clock.isProven || settings.shards.mutant == .countReusedAfterRestart)
+        !log.isBelowFloor && (lease.clock.isProven || settings.shards.mutant.injectsBug(.countReusedAfterRestart))
     }
 
     /// Records that the placement has given this node a shard. `former` is its previous owner, if that was another

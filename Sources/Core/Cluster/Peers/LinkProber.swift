@@ -54,7 +54,7 @@ final class LinkProber {
     func linkProblem(with node: NodeID) -> LinkProblem? { linkWatch.problem(with: node) }
 
     func age(ofMessage header: MeshHeader, now: Moment) -> Int64 {
-        settings.mutant == .outdatedRequestTaken ? 0 : messageAges.age(header, now: now.boot)
+        settings.mutant.injectsBug(.outdatedRequestTaken) ? 0 : messageAges.age(header, now: now.boot)
     }
 
     /// The time before which all acknowledged changes of the device registry have arrived here. It is `.distantFuture`
@@ -93,7 +93,7 @@ final class LinkProber {
                 .linkAsked(number: question.number, padding: padding), to: question.node, isAfterStored: false)
         }
         guard linkWatch.judge(lacksReplicas: lacksReplicas(), now: now.boot),
-            settings.mutant != .strandingHidden
+            !settings.mutant.injectsBug(.strandingHidden)
         else { return }
         let isStranded = linkWatch.isStranded
         lease.hurry()

@@ -12,7 +12,7 @@ final class Outbox {
     init(_ settings: NodeCoreSettings) {
         disk = Disk(
             retryMilliseconds: settings.core.storeRetryMilliseconds, hangMilliseconds: settings.hangMilliseconds,
-            isCareless: settings.mutant == .retryLacksRows)
+            mutant: settings.mutant)
     }
 
     func emit(_ effect: consuming NodeEffect) { effects.append(effect) }

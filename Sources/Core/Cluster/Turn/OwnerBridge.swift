@@ -67,7 +67,7 @@ final class OwnerBridge {
             case .reply(let origin, let reply): outbox.emit(.reply(origin: origin, reply))
             case .receipt(let receipt): outbox.emit(.receipt(receipt))
             case .offer(let item, let destinations): outbox.emit(.offer(item, destinations))
-            case .withdraw where settings.mutant == .lanesKeepMovedShards: break
+            case .withdraw where settings.mutant.injectsBug(.lanesKeepMovedShards): break
             case .withdraw(let keyHandles): outbox.emit(.withdraw(keyHandles: keyHandles))
             case .notice(let notice): outbox.emit(.notice(notice))
             case .stage(let id, let stage): outbox.emit(.stage(id, stage))

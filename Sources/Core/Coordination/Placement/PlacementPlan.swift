@@ -34,7 +34,7 @@ package struct PlacementPlan: Hashable, Sendable {
 
     /// Computes the plan. The order of `candidates` does not matter; `seed` is the cluster's shard seed.
     /// A shard gets fewer than `count` replicas if the candidates have no room for more, with at most `perZoneMax` in
-    /// each zone. `mutant` is a fault that the simulation must find.
+    /// each zone.
     package init(
         current: Placement, candidates: [Candidate], replicas count: Int, perZoneMax: Int? = nil,
         seed: (UInt64, UInt64), mutant: Mutant? = nil
@@ -45,8 +45,8 @@ package struct PlacementPlan: Hashable, Sendable {
             return
         }
         var planner = Planner(
-            current: mutant == .planFromNothing ? Placement() : current,
-            candidates: mutant == .zonesIgnored ? holders.map(\.anywhere) : holders, replicas: count,
+            current: mutant.injectsBug(.planFromNothing) ? Placement() : current,
+            candidates: mutant.injectsBug(.zonesIgnored) ? holders.map(\.anywhere) : holders, replicas: count,
             perZoneMax: perZoneMax, seed: seed)
         planner.refill()
         // Shards that lack a replica bear no further failure, so they do not move merely for the balance.

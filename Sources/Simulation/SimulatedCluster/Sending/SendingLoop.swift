@@ -45,7 +45,7 @@ final class SendingLoop: SimulatedSenderIO {
         pool.connectionsMax = 2
         shrinksAudiences = mutant == nil && seed.isMultiple(of: 4)
         if shrinksAudiences { pool.bulkWindowMin = 1 }
-        if mutant == .sickConnectionKept {
+        if mutant.injectsBug(.sickConnectionKept) {
             pool.failuresMax = 1 << 40
             pool.failingMilliseconds = 1 << 40
             pool.lateAfterMilliseconds = 1 << 40
@@ -55,8 +55,8 @@ final class SendingLoop: SimulatedSenderIO {
         self.seed = seed
         sender.charge(to: budget, loop: 0)
         for app in Seat.apps.indices { sender.addApp(UInt16(app), pool: pool, broadcastsApart: false, now: now) }
-        ignoresLease = mutant == .sendWithoutLease
-        losses = mutant == .lostAnswersGivenUp ? [:] : nil
+        ignoresLease = mutant.injectsBug(.sendWithoutLease)
+        losses = mutant.injectsBug(.lostAnswersGivenUp) ? [:] : nil
     }
 
     /// Whether a lane waits for the end of its back-off, or has only just done so.

@@ -141,7 +141,7 @@ extension World {
         let now = node.now(time)
         // The sending loop learns of a revoked lease a few milliseconds after the core announces it.
         guard !node.lease.isHeld(at: now), time > node.leaseSaidAt + 5,
-            options.mutant != .sendWithoutLease
+            !options.mutant.injectsBug(.sendWithoutLease)
         else { return checkGrant(node) }
         let over = now.boot - node.lease.untilBootMilliseconds
         fail(.leaseBeforeWrite, node, "writes to APNs without a lease, \(over) ms after its end")

@@ -81,7 +81,7 @@ import Testing
     }
 
     @Test func timeGoesOnAsBeforeUntilTheClockIsJudged() {
-        var clock = NodeClock(isCareless: false)
+        var clock = NodeClock()
         let start = Moment(wallMilliseconds: 1_000_000, bootMilliseconds: 1_000)
         #expect(clock.read(start) == .none && clock.prove() == nil && clock.isProven)
         // Readings that are a few milliseconds apart, then a correction as time services make it.
