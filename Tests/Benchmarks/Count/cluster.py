@@ -14,7 +14,7 @@ from pathlib import Path
 
 from callgrind import CALLGRIND, Cost, functions_apart, read_threads
 from commands import ENV, run, wait_for
-from configuration import configuration
+from configuration import PHONE_SECRET, configuration
 from mock_apns import APNS_PORT
 from payloads import compact
 
@@ -25,6 +25,7 @@ class Cluster:
         self.stack, self.mock, self.binary, self.name, self.keep = stack, mock, binary, name, keep
         (self.dir / "slow").write_bytes(bytes(8))
         (self.dir / "cluster.toml").write_text(configuration(size))
+        (self.dir / "phone.secret").write_text(PHONE_SECRET)
         for file in "server.pem", "provider.p8":
             shutil.copy(home / file, self.dir)
         for role, who in [("admin", "ops"), ("producer", "z")] + [("node", f"n{n}") for n in range(1, size + 1)]:

@@ -2,6 +2,8 @@
 
 from mock_apns import APNS_PORT
 
+PHONE_PORT = APNS_PORT + 9
+PHONE_SECRET = "0123456789abcdef" * 4
 CONFIG = f"""config_version = 1
 [app.a]
 bundle_id = "com.example.a"
@@ -9,6 +11,7 @@ environment = "simulator"
 team_id = "SIMTEAM001"
 key_id = "SIMKEY0001"
 key_file = "provider.p8"
+phone_keys = ["HS256=phone.secret"]
 [environment.simulator]
 send_host = "127.0.0.1"
 send_port = {APNS_PORT}
@@ -45,6 +48,8 @@ def configuration(size):
     text = CONFIG + PATIENT * (size > 1)
     for n in range(1, size + 1):
         text += f'[node.n{n}]\ndata_dir = "data/n{n}"\n'
+        if n == 1:
+            text += f'phones = "tcp://127.0.0.1:{PHONE_PORT}"\n'
         for offset, listener in enumerate(("producers", "control", "data", "http")):
             text += f'{listener} = "tcp://127.0.0.1:{APNS_PORT + 10 * n + offset}"\n'
     return text

@@ -1,14 +1,19 @@
 """The counted operations and their targets. After a change to a workload, earlier counts no longer compare."""
 
+import base64
 import contextlib
 import hashlib
+import hmac
+import http.client
 import shutil
 import sys
+import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from callgrind import CALLGRIND, Cost, read_profile
 from commands import run, wait_for
+from configuration import PHONE_PORT, PHONE_SECRET
 from mock_apns import APNS_PORT
 from payloads import compact, token, update
 from producer import Producer
@@ -77,6 +82,50 @@ def put(cluster, changes, activities=200):
     return cluster.count(lambda: repeat(2), lambda: repeat(3, 4), 2 * activities)
 
 
+def registrations(cluster, batches=8, size=500):
+    def register(names):
+        for name in names:
+            cluster.register(f"activities/{name}/tokens", lambda n, name=name: {"token": token(name, n)}, range(size))
+        # The other nodes are asked about new tokens in rounds, which take 15 s on the slowed clock.
+        time.sleep(35)
+    matches = [f"match-{n}" for n in range(batches)]
+    return cluster.count(lambda: register(["warm-1", "warm-2", "warm-3"]), lambda: register(matches), batches * size)
+
+
+def phone_jwt(user):
+    def encode(data):
+        return base64.urlsafe_b64encode(data).rstrip(b"=")
+    claims = {"app": "a", "sub": user, "device": "d", "exp": int(time.time()) + 3600, "activities": [f"order/{user}"]}
+    message = encode(compact({"alg": "HS256"})) + b"." + encode(compact(claims))
+    return (message + b"." + encode(hmac.digest(PHONE_SECRET.encode(), message, "sha256"))).decode()
+
+
+def phones(cluster, count=300):
+    connection = http.client.HTTPConnection("127.0.0.1", PHONE_PORT, timeout=120)
+    cluster.stack.callback(connection.close)
+    def register(numbers):
+        for n in numbers:
+            headers = {"Authorization": "Bearer " + phone_jwt(f"u{n}"), "Content-Type": "application/json"}
+            body = compact({"token": token("order", n)})
+            connection.request("POST", f"/v1/apps/a/activities/order%2Fu{n}/tokens", body, headers)
+            response = connection.getresponse()
+            text = response.read().decode()
+            if response.status >= 300:
+                sys.exit(text)
+    return cluster.count(lambda: register(range(count, count + 50)), lambda: register(range(count)), count)
+
+
+def csv_import(cluster):
+    counts = []
+    for rows in 1000, 4000:  # the difference leaves out startup
+        lines = [f"u{n},d{n},{token('start', n)},18.2,2026-01-08T12:{n % 60:02}:00Z\n" for n in range(rows)]
+        (cluster.dir / "devices.csv").write_text("user,device,start_token,os_version,updated_at\n" + "".join(lines))
+        run(cluster.dir, *CALLGRIND, "--callgrind-out-file=import.out", cluster.binary, "import", "devices.csv",
+            "--app", "a", "--dry-run")
+        counts.append(read_profile(cluster.dir / "import.out")[2])
+    return Cost("a dry run", 3000, {"import": counts[1] - counts[0]})
+
+
 def h2load(home, keep):
     uris = [f"https://127.0.0.1:{APNS_PORT}/3/device/{token('t', n)}\n" for n in range(1000)]
     (home / "uris").write_text("".join(uris))
@@ -114,6 +163,9 @@ WORKLOADS = {
                   lambda cluster: small(cluster, 10, 100)),
     "U": Workload("one unchanged put over HTTP, one at a time", lambda cluster: put(cluster, changes=False)),
     "P": Workload("one changed put over HTTP, one at a time", lambda cluster: put(cluster, changes=True)),
+    "J": Workload("one update token from a phone with a JWT of its own, one at a time", phones),
+    "I": Workload("one row of a CSV file, in the command that imports it", csv_import),
+    "R3": Workload("one update token in batches of 500 over HTTP, on three nodes", registrations, nodes=3),
     "C3": Workload("C on three nodes, all of them summed",
                    small, {"instructions": 240_000, "atomics": 1_150}, nodes=3),
 }
