@@ -35,6 +35,7 @@ SCENARIOS = {
         upgrades.rollback_when_down,
         upgrades.template_twice,
         upgrades.from_previous_chart,
+        upgrades.from_older_chart,
         alerts.alerts,
     )
 }

@@ -1,6 +1,8 @@
 """Upgrades and rollbacks that go wrong, and the upgrade from the previous chart."""
 
 import os
+import re
+import shutil
 from pathlib import Path
 from typing import Any
 
@@ -182,13 +184,22 @@ def from_previous_chart() -> None:
     release.upgrade(image={"tag": "test"})
     check("upgraded-again")
 
-    step("a chart from before 0.10 is refused while its nodes run")
-    pods = release.uids()
-    run("kubectl", "label", "--overwrite", "statefulset", release.name, "helm.sh/chart=carillon-0.9.0")
+
+def from_older_chart() -> None:
+    older = Path(shutil.copytree(CHART, "older"))
+    description = older / "Chart.yaml"
+    description.write_text(re.sub(r"(?m)^version: .*", "version: 0.9.0", description.read_text()))
+    create_volumes(3)
+    release = Release("carillon-older", {})
+    release.upgrade(older)
+    records, pods = release.fill(), release.uids()
+    step("the roll is refused")
     with refused("upgrade to 0.10 first", "--replicas=0"):
         release.upgrade()
     assert release.uids() == pods
+    step("stop all nodes, and upgrade")
     run("kubectl", "scale", "statefulset", release.name, "--replicas=0")
     wait_for("the nodes to stop", lambda: not release.pods())
     release.upgrade()
-    check("stopped-and-upgraded")
+    release.wait_until_healthy(3)
+    assert release.records() == records
