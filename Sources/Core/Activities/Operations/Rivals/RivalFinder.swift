@@ -145,9 +145,13 @@ package final class RivalFinder {
         response.askedAt = message.askedAt
         response.respondedAt = now.wall
         let apps: [UInt16?] = message.apps.map { context.appIndex[$0] }
+        // Hardly any token is kept, so one buffer serves all.
+        var address: [UInt8] = []
         for (position, question) in message.questions.enumerated() {
             guard let app = apps[Int(question.app)] else { continue }
-            let token = Destination(kind: .token, app: app, address: question.address)
+            address.removeAll(keepingCapacity: true)
+            address += message.addresses[question.address]
+            let token = Destination(kind: .token, app: app, address: address)
             // In the same shard it is the same registration, and one of the two nodes is its former owner.
             guard let claim = tokens.claim(to: token), claim.shard != question.shard else { continue }
             if claim.shard < question.shard {

@@ -62,12 +62,17 @@ final class RivalLink {
         message.number = number
         message.askedAt = now.wall
         var used: [UInt16] = []
+        var addresses: [UInt8] = []
+        addresses.reserveCapacity(asked.reduce(0) { $0 + $1.token.addressRange.count })
         message.questions = asked.map { question in
             let position: Int = used.firstIndex(of: question.token.app) ?? used.count
             if position == used.count { used.append(question.token.app) }
+            let start: Int = addresses.count
+            question.token.withAddress { addresses.append(contentsOf: $0) }
             return RivalMessage.Question(
-                app: UInt16(position), address: question.token.address, shard: question.shard, ruling: question.ruling)
+                app: UInt16(position), address: start..<addresses.count, shard: question.shard, ruling: question.ruling)
         }
+        message.addresses = addresses
         message.apps = used.map { apps[Int($0)] }
         return message
     }

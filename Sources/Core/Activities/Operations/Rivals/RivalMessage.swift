@@ -32,7 +32,8 @@ struct RivalMessage {
     struct Question {
         /// A position in `apps`, because the indexes of apps differ between nodes.
         var app: UInt16 = 0
-        var address: [UInt8] = []
+        /// Where the token lies in `addresses`.
+        var address: Range<Int> = 0..<0
         /// The shard in which the asking node has the token.
         var shard: UInt16 = 0
         var ruling: Ruling?
@@ -62,6 +63,8 @@ struct RivalMessage {
     var respondedAt: WallTime?
     var apps: [String] = []
     var questions: [Question] = []
+    /// Contains the tokens of all questions, because an array for each would cost a third of the whole exchange.
+    var addresses: [UInt8] = []
     var findings: [Finding] = []
 
     init() {}
@@ -72,11 +75,12 @@ struct RivalMessage {
             message.questions.allSatisfy({ Int($0.app) < message.apps.count }), message.sender.shard < Shard.count
         else { return nil }
         self = message
+        addresses = bytes
     }
 
     var bytes: [UInt8] {
         var copy: RivalMessage = self
-        let capacity: Int = questions.reduce(256) { $0 + $1.address.count + 8 }
+        let capacity: Int = 256 + addresses.count + 8 * questions.count
         return Coder.encode(capacity: capacity) { copy.code(&$0) }
     }
 
@@ -90,21 +94,31 @@ struct RivalMessage {
         coder.time(&askedAt)
         coder.optional(&respondedAt, blank: .zero) { $1.time(&$0) }
         coder.list(&apps, limit: Self.questionsMax, smallest: 2, blank: "") { $1.text(&$0, limit: Key.appBytesMax) }
-        coder.list(&questions, limit: Self.questionsMax, smallest: 7, blank: Question()) { question, coder in
-            coder.field(&question.app)
-            coder.bytes(&question.address, limit: TokenRow.addressBytesMax)
-            coder.field(&question.shard)
-            coder.optional(&question.ruling, blank: Ruling()) { ruling, coder in
-                coder.choice(&ruling.outcome)
-                coder.time(&ruling.since)
-                coder.time(&ruling.registeredAt)
-                coder.field(&ruling.isSameActivity)
-                coder.field(&ruling.isOtherUser)
+        let buffer: [UInt8] = addresses
+        buffer.withUnsafeBytes { addresses in
+            coder.list(&questions, limit: Self.questionsMax, smallest: 7, blank: Question()) {
+                $0.code(&$1, addresses: addresses)
             }
         }
         coder.list(&findings, limit: Self.questionsMax, smallest: 3, blank: Finding()) { finding, coder in
             coder.field(&finding.question)
             coder.optional(&finding.claim, blank: TokenClaim()) { $0.code(&$1) }
+        }
+    }
+}
+
+extension RivalMessage.Question {
+    /// Afterwards `address` is a range of the coder's bytes.
+    fileprivate mutating func code(_ coder: inout Coder, addresses: UnsafeRawBufferPointer) {
+        coder.field(&app)
+        address = coder.place(of: UnsafeRawBufferPointer(rebasing: addresses[address]), limit: TokenRow.addressBytesMax)
+        coder.field(&shard)
+        coder.optional(&ruling, blank: RivalMessage.Ruling()) { ruling, coder in
+            coder.choice(&ruling.outcome)
+            coder.time(&ruling.since)
+            coder.time(&ruling.registeredAt)
+            coder.field(&ruling.isSameActivity)
+            coder.field(&ruling.isOtherUser)
         }
     }
 }
