@@ -9,7 +9,7 @@ package struct CoordinatorSettings: Hashable, Sendable {
     package var electionMarginMilliseconds: Int64 = 200
     /// How far a member's clock may be from the median before it is refused a lease.
     package var clockOffMaxMilliseconds: Int64 = 2000
-    /// The lowest feature level at which the node serves. The simulation lowers it for nodes of the previous release.
+    /// The lowest feature level at which the node serves. The simulation lowers it for nodes of older releases.
     package var floor: FeatureLevel = .floor
     /// The interval between reconciliations of members, voters and shards.
     package var reconcileMilliseconds: Int64 = 100

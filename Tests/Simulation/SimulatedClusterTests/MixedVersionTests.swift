@@ -16,6 +16,15 @@ import Wire
         #expect(world.report.mixedFrames > 100 && world.report.starts > 0)
     }
 
+    /// Below the floor, the coordinator's state ignores a pause. No simulated node may acknowledge one there.
+    @Test func aNewClusterOfThePreviousReleaseTakesNoPauseBeforeItsLevel() {
+        var options = SimulationOptions()
+        options.nodes = 3
+        var world = World(seed: 20, options: options)
+        world.advance(to: 20_000)
+        #expect(world.violation?.text == nil)
+    }
+
     /// The nodes begin below the floor, and are stopped and upgraded together.
     @Test func aClusterBelowTheFloorIsUpgradedAsAWhole() {
         var options = SimulationOptions()

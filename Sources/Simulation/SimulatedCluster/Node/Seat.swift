@@ -91,8 +91,8 @@ struct Seat: Sendable {
         settings.membership.mutant = mutant
         settings.consensus.mutant = mutant
         settings.coordinator.mutant = mutant
-        // An older release serves below this one's floor.
-        if meshMinor < MeshHeader.minor { settings.coordinator.floor = .oldest }
+        // A release from before the previous one serves below the floor. The previous one refuses most requests there.
+        if meshMinor < MeshHeader.previousMinor { settings.coordinator.floor = .oldest }
         settings.coordinator.placedOnly = shards
         settings.coordinator.replicas = replicas
         settings.coordinator.rebalanceAfterMilliseconds = Self.rebalanceMilliseconds(plan)
