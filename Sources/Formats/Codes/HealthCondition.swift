@@ -1,11 +1,11 @@
 /// A problem that `carillon status` reports. Its code is one of `Code.troubles`.
-public struct HealthCondition: Hashable, Sendable {
+package struct HealthCondition: Hashable, Sendable {
     /// The kind of problem, and what to do about it.
-    public let code: Code
+    package let code: Code
     /// The affected node, app or key. Conditions with the same code and the same `about` count as one.
-    public let about: String
+    package let about: String
     /// What is wrong, with names and numbers, as a sentence without its final period.
-    public let text: String
+    package let text: String
     /// The step that applies to this very case, with real names; nil if only the code's general advice is known.
     package var remedy: String?
 
@@ -13,7 +13,7 @@ public struct HealthCondition: Hashable, Sendable {
     package var advice: String { remedy ?? code.action }
 
     /// Creates a condition.
-    public init(_ code: Code, about: String, _ text: String) {
+    package init(_ code: Code, about: String, _ text: String) {
         self.code = code
         self.about = about
         self.text = text

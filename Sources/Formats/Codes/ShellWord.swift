@@ -2,9 +2,9 @@
 ///
 /// A quoted word has no backtick and no invisible character. It therefore passes unchanged through a message that marks
 /// its command with backticks, a terminal, a page and the clipboard.
-public enum ShellWord {
+package enum ShellWord {
     /// Quotes `text` as one word of a POSIX shell. The text may be hostile, because names and IDs come from producers.
-    public static func quoted(_ text: String) -> String {
+    package static func quoted(_ text: String) -> String {
         // zsh expands a leading `=`, and fish a leading `%`.
         if let first = text.utf8.first, !"=%".utf8.contains(first), text.utf8.allSatisfy(isPlain) { return text }
         if text.unicodeScalars.contains(where: isLostInPrint) { return spelledOut(text) }
@@ -19,7 +19,7 @@ public enum ShellWord {
     }
 
     /// Quotes the last argument of a command, and puts `--` before it if it would be taken for an option.
-    public static func argument(_ text: String) -> String {
+    package static func argument(_ text: String) -> String {
         (text.utf8.first == UInt8(ascii: "-") ? "-- " : "") + quoted(text)
     }
 

@@ -1,8 +1,8 @@
-public import CarillonDelivery
+package import CarillonDelivery
 import CarillonPrimitives
 internal import CarillonTelemetry
-public import Codes
-public import LiveActivity
+package import Codes
+package import LiveActivity
 internal import Loops
 
 /// The sending side of a node: takes offers, sends them to APNs or FCM in order for each destination, and reports their
@@ -10,7 +10,7 @@ internal import Loops
 ///
 /// Start it once, offer batches, stop it once. Threads: `apns-0`… send, `apns-manage` manages channels,
 /// those called `apns-resolver` resolve names; everything public may be called from any thread.
-public final class ProviderService: Sendable {
+package final class ProviderService: Sendable {
     private enum Phase {
         case fresh
         case running
@@ -37,7 +37,7 @@ public final class ProviderService: Sendable {
     ///
     /// `onNotice` gets what an operator should know, once per change of state, on any thread. Fails with the first
     /// thing that cannot work: `apns-settings-invalid`, a `provider-key-…` code, or `tls-settings`.
-    public convenience init(
+    package convenience init(
         settings: APNsSettings, onNotice: @escaping @Sendable (ProviderNotice) -> Void = { _ in }
     ) throws(Fault) {
         let fallback = Resolver.Fallback(warn: { onNotice(ProviderNotice(.warning, $0)) })
@@ -63,7 +63,7 @@ public final class ProviderService: Sendable {
 
     /// Starts the threads; later calls do nothing. `onReports` gets the outcomes of offers in batches. It runs on the
     /// sending threads, so it must not block.
-    public func start(onReports: @escaping @Sendable ([LaneReport]) -> Void) {
+    package func start(onReports: @escaping @Sendable ([LaneReport]) -> Void) {
         let first = phase.withLock { phase in
             defer { if phase == .fresh { phase = .running } }
             return phase == .fresh
@@ -78,7 +78,7 @@ public final class ProviderService: Sendable {
 
     /// Passes offers to the sending loops. Returns those that were refused because a loop's mailbox is full or the
     /// service is stopping, to be offered again later. Offers for one destination go to the same loop, in order.
-    public func offer(_ batch: [LaneOffer]) -> [LaneOffer] {
+    package func offer(_ batch: [LaneOffer]) -> [LaneOffer] {
         guard batch.indices.contains(where: { batch[$0].destination.provider == .fcm }) else {
             return loops.offer(batch)
         }
@@ -90,7 +90,7 @@ public final class ProviderService: Sendable {
     package var longestQueue: Int { allLoops.reduce(0) { max($0, $1.offers.count) } }
 
     /// Apps and their provider keys that were reloaded and validated, ready for `use`.
-    public struct Keys: Sendable {
+    package struct Keys: Sendable {
         fileprivate let contexts: [AppContext]
         /// The reloaded FCM service accounts; nil keeps the current ones.
         package var fcm: FCMService.Keys?
@@ -99,7 +99,7 @@ public final class ProviderService: Sendable {
     /// Reloads the provider keys without using them yet. `apps` lists the current apps in their order, followed by any
     /// new ones. Fails with the first key that cannot work. The apps at the positions in `keeping` keep their current
     /// keys, whatever their files hold now.
-    public func readKeys(_ apps: [APNsApp], otherEnvironments: [Int: APNsApp] = [:], keeping: Set<Int> = [])
+    package func readKeys(_ apps: [APNsApp], otherEnvironments: [Int: APNsApp] = [:], keeping: Set<Int> = [])
         throws(Fault) -> Keys
     {
         var settings = settings
@@ -110,7 +110,7 @@ public final class ProviderService: Sendable {
 
     /// Switches to the apps and keys that `readKeys` returned. Connections on which an app has sent with another
     /// signing key or bundle ID are replaced. Call it after `start`.
-    public func use(_ keys: Keys) {
+    package func use(_ keys: Keys) {
         if let accounts = keys.fcm { fcm.use(accounts) }
         known.withLock { (all: inout [AppContext]) in
             for (context, read) in zip(all, keys.contexts) {
@@ -136,7 +136,7 @@ public final class ProviderService: Sendable {
 
     /// Sets the lease. Sending stops as soon as it ends: queued items stay queued, and connections with unsent requests
     /// are closed so that those cannot arrive late.
-    public func lease(_ lease: SendingLease) {
+    package func lease(_ lease: SendingLease) {
         budget.withBudget { $0.use(lease, now: .now()) }
         fcm.budget.withBudget { $0.use(lease, now: .now()) }
         fence.set(lease)
@@ -145,7 +145,7 @@ public final class ProviderService: Sendable {
 
     /// Drops all earlier offers of these keys (`PushItem.keyHandle`) without reports; requests in flight may still
     /// arrive. Returns false if a loop's mailbox refused the command, in which case call it again.
-    public func withdraw(keyHandles: [UInt64]) -> Bool {
+    package func withdraw(keyHandles: [UInt64]) -> Bool {
         guard !keyHandles.isEmpty else { return true }
         var isTaken = true
         for loop in allLoops {
@@ -157,7 +157,7 @@ public final class ProviderService: Sendable {
     /// Creates, reads, deletes or lists an app's APNs channels, within the sum of the connect and request timeouts.
     ///
     /// If it throws `apns-answer-lost`, a create may have made a channel all the same.
-    public func manage(_ operation: ChannelOperation, app: UInt16) async throws(Fault) -> ChannelAnswer {
+    package func manage(_ operation: ChannelOperation, app: UInt16) async throws(Fault) -> ChannelAnswer {
         guard phase.withLock({ $0 }) == .running else { throw Fault(.apnsStopped) }
         let watch = Int(app) < contexts.count ? contexts[Int(app)].management : nil
         do throws(Fault) {
@@ -171,24 +171,24 @@ public final class ProviderService: Sendable {
     }
 
     /// The number of requests in flight on all loops. The value may be a tenth of a second old.
-    public var inFlight: Int { allLoops.reduce(0) { $0 + $1.metrics.withLock(\.inFlight) } }
+    package var inFlight: Int { allLoops.reduce(0) { $0 + $1.metrics.withLock(\.inFlight) } }
 
     /// Whether APNs is reachable, combined over all loops by `Reach.merged(with:)`.
-    public var reach: Reach { loops.reduce(.idle) { $0.merged(with: $1.reach.withLock { $0 }) } }
+    package var reach: Reach { loops.reduce(.idle) { $0.merged(with: $1.reach.withLock { $0 }) } }
 
     /// Whether the sending and management threads are responsive, regardless of APNs. `now` is the time since boot.
-    public func loopsTurn(nowMilliseconds now: Int64) -> Bool {
+    package func loopsTurn(nowMilliseconds now: Int64) -> Bool {
         management.heartbeat.isHeard(nowMilliseconds: now)
             && allLoops.allSatisfy { $0.heartbeat.isHeard(nowMilliseconds: now) }
     }
 
     /// A sample of the recent responses to the pushes of these keys (`PushItem.keyHandle`).
-    public func responses(keyHandles: Set<UInt64>) -> [TracedResponse] {
+    package func responses(keyHandles: Set<UInt64>) -> [TracedResponse] {
         allLoops.flatMap { loop in loop.responses.withLock { $0.filter { keyHandles.contains($0.subject.keyHandle) } } }
     }
 
     /// A snapshot of the counters, connections and problems of every app and sending loop.
-    public func statistics() -> ProviderStatistics {
+    package func statistics() -> ProviderStatistics {
         let parts: [UInt16: [LoopMetrics.App]] = loops.metricsByApp
         var statistics = ProviderStatistics()
         statistics.clockSkewSeconds = reporter.skewSeconds
@@ -223,7 +223,7 @@ public final class ProviderService: Sendable {
     /// Stops the service. New offers are refused, requests in flight may finish within `deadlineMilliseconds`, and
     /// items that still wait are not sent. Blocks until the sending threads have ended; the last reports come before it
     /// returns.
-    public func stop(deadlineMilliseconds: Int64) {
+    package func stop(deadlineMilliseconds: Int64) {
         let wasRunning = phase.withLock { phase in
             defer { phase = .stopped }
             return phase == .running

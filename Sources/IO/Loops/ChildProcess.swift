@@ -3,9 +3,9 @@ internal import CLinux
 /// A child process whose output can be redirected to files, for the demo and for tests that kill real processes.
 ///
 /// Threads: one owner at a time. Dropping the value does not end the child: call `end()`, or `kill(_:)` and `wait()`.
-public struct ChildProcess: Sendable {
+package struct ChildProcess: Sendable {
     /// How a process ended.
-    public enum Ending: Sendable, Hashable {
+    package enum Ending: Sendable, Hashable {
         /// The process exited with this status.
         case exited(Int32)
         /// This signal ended it.
@@ -13,22 +13,22 @@ public struct ChildProcess: Sendable {
     }
 
     /// Why a process could not be started.
-    public struct StartFailure: Error, CustomStringConvertible {
+    package struct StartFailure: Error, CustomStringConvertible {
         /// The path of the program that could not be started.
-        public let program: String
+        package let program: String
         /// errno of posix_spawn or open.
-        public let number: Int32
+        package let number: Int32
         /// The program and the text of the error.
-        public var description: String { "\(program): \(String(cString: strerror(number)))" }
+        package var description: String { "\(program): \(String(cString: strerror(number)))" }
     }
 
     /// Process ID; valid until `wait` has returned.
-    public let processID: Int32
+    package let processID: Int32
 
     /// Starts `program` (a path) with `arguments` (without the program itself). `environment` replaces the parent's
     /// when given. Standard input is /dev/null; standard output and error go to the given files, appended, or are
     /// inherited.
-    public init(
+    package init(
         program: String, arguments: [String], environment: [String]? = nil, output: String? = nil,
         errors: String? = nil
     ) throws(StartFailure) {
@@ -49,26 +49,26 @@ public struct ChildProcess: Sendable {
     }
 
     /// Sends a signal; harmless when the process has ended but was not waited for.
-    public func kill(_ signal: Int32) {
+    package func kill(_ signal: Int32) {
         _ = CLinux.kill(processID, signal)
     }
 
     /// Blocks until the process has ended, and returns how it ended. Call it once.
-    public func wait() -> Ending {
+    package func wait() -> Ending {
         var status: Int32 = 0
         while waitpid(processID, &status, 0) < 0, crl_errno() == EINTR {}
         return ending(status)
     }
 
     /// Returns how the process ended, or nil while it runs. After a non-nil result, call neither this nor `wait` again.
-    public func poll() -> Ending? {
+    package func poll() -> Ending? {
         var status: Int32 = 0
         return waitpid(processID, &status, WNOHANG) == processID ? ending(status) : nil
     }
 
     /// Sends SIGTERM, waits up to `milliseconds`, and then sends SIGKILL if the process is still running.
     @discardableResult
-    public func end(withinMilliseconds milliseconds: Int64 = 5000) -> Ending {
+    package func end(withinMilliseconds milliseconds: Int64 = 5000) -> Ending {
         kill(SIGTERM)
         let deadline = Clock.bootMilliseconds() + milliseconds
         let descriptor = crl_pidfd_open(processID)

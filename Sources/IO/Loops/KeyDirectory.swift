@@ -5,7 +5,7 @@ package import Codes
 ///
 /// Callers name files as `DIRECTORY/ROLE/FILE`. The file may also be `DIRECTORY/ROLE.FILE`, because a Kubernetes Secret
 /// has no subdirectories. A file `NAME.private_key` can replace both `NAME.key` and `NAME.key_secret`.
-public enum KeyDirectory {
+package enum KeyDirectory {
     /// The extension of a file that holds only a secret CURVE key, from which the public key is derived.
     package static let privateKeyEnding: String = ".private_key"
 
@@ -64,7 +64,7 @@ public enum KeyDirectory {
     /// Kubernetes and git remove a directory with its last file, and that key must not stay valid. The result is false
     /// if the parent directory is missing or empty, or `directory` is a dangling link: that suggests a vanished volume,
     /// which revokes nothing.
-    public static func isWithdrawn(missing directory: String) -> Bool {
+    package static func isWithdrawn(missing directory: String) -> Bool {
         var status = stat()
         let parent = directory.lastIndex(of: "/").map { String(directory[...$0]) } ?? "."
         guard lstat(directory, &status) != 0, let stream = opendir(parent) else { return false }

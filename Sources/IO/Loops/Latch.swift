@@ -4,7 +4,7 @@ internal import CLinux
 /// made by a process that has none left.
 ///
 /// Threads: any.
-public final class Latch: Sendable {
+package final class Latch: Sendable {
     private typealias Semaphore = UnsafeMutablePointer<sem_t>
 
     nonisolated(unsafe) private let semaphore = Semaphore.allocate(capacity: 1)  // POSIX lets any thread post or wait
@@ -13,7 +13,7 @@ public final class Latch: Sendable {
     private let isOpen = Lock(false)
 
     /// Makes a closed latch.
-    public init() { sem_init(semaphore, 0, 0) }
+    package init() { sem_init(semaphore, 0, 0) }
 
     deinit {
         sem_destroy(semaphore)
@@ -21,13 +21,13 @@ public final class Latch: Sendable {
     }
 
     /// Ends the current wait, or the next one if no thread is waiting yet.
-    public func open() {
+    package func open() {
         isOpen.withLock { $0 = true }
         sem_post(semaphore)
     }
 
     /// Waits up to `milliseconds`, and returns whether the latch was opened. Call it once.
-    public func wait(milliseconds: Int64) -> Bool {
+    package func wait(milliseconds: Int64) -> Bool {
         var end = timespec()
         clock_gettime(CLOCK_MONOTONIC, &end)
         let nanoseconds = end.tv_nsec + Int(milliseconds % 1000) * 1_000_000

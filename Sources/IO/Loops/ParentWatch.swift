@@ -4,10 +4,10 @@ internal import CLinux
 ///
 /// `PR_SET_PDEATHSIG` is only the fallback: it fires when the *thread* that started the child ends, and a Swift parent
 /// may start children from a pool whose idle threads end after seconds.
-public enum ParentWatch {
+package enum ParentWatch {
     /// Starts a thread that sends SIGTERM to this process when its parent exits. Call it after blocking the process's
     /// signals, so that the thread that waits for signals receives it.
-    public static func start() {
+    package static func start() {
         let descriptor = crl_pidfd_open(getppid())
         guard descriptor >= 0 else {
             _ = crl_end_with_parent()

@@ -3,11 +3,11 @@
 /// Swift's own pool creates threads and opens files on demand. It hangs or ends the process when the machine has none
 /// left, which is when a node most needs to reload or to shut down gracefully. This thread acquires its resources up
 /// front, and ends when its owner and its last task are gone.
-public final class TaskThread: TaskExecutor {
+package final class TaskThread: TaskExecutor {
     private let jobs: Mailbox<(job: UnownedJob, executor: UnownedTaskExecutor)>
 
     /// Starts the thread. `name` has at most 15 bytes.
-    public init(name: String) {
+    package init(name: String) {
         let thread = LoopThread(name: name)
         jobs = Mailbox(capacity: .max, wakeup: thread.wakeup)
         thread.start { [jobs] in
@@ -29,7 +29,7 @@ public final class TaskThread: TaskExecutor {
     /// Runs `body` on this executor, and blocks the caller, which must not be a task, for up to `milliseconds`. Returns
     /// false on a timeout, in which case `body` may still finish later.
     @discardableResult
-    public func wait(milliseconds: Int64, _ body: @escaping @Sendable () async -> Void) -> Bool {
+    package func wait(milliseconds: Int64, _ body: @escaping @Sendable () async -> Void) -> Bool {
         let done = Latch()
         Task.detached(executorPreference: self) {
             await body()
@@ -39,7 +39,7 @@ public final class TaskThread: TaskExecutor {
     }
 
     /// Queues a task's job to run on this thread. The Swift runtime calls this.
-    public func enqueue(_ job: consuming ExecutorJob) {
+    package func enqueue(_ job: consuming ExecutorJob) {
         // Once queued, the job may run and release the last reference to this object before this call returns.
         let kept = Unmanaged.passRetained(self)
         defer { kept.release() }

@@ -1,7 +1,7 @@
 internal import Codes
 
 /// A kind of background maintenance that the store does on its database.
-public enum Chore: Sendable {
+package enum Chore: Sendable {
     /// A sweep, which removes overwritten and deleted values from the stored batches.
     case sweeping
     /// A checkpoint, which copies the write-ahead log into the database file.

@@ -1,12 +1,12 @@
 internal import CLinux
-public import Codes
+package import Codes
 
 /// Checks a data directory and its disk without starting the store.
 extension Store {
     /// Returns why `open` would fail, if it would: another process holds the directory, it is not writable or belongs
     /// to another node, or the database is foreign, too old, too new or damaged. Creates neither directory
     /// nor database.
-    public static func obstacle(
+    package static func obstacle(
         directory: String, settings: StoreSettings = StoreSettings(), name: String? = nil
     ) -> Fault? {
         obstacle(directory: directory, settings: settings, name: name, census: nil)
@@ -51,7 +51,7 @@ extension Store {
 
     /// Tests with a temporary file whether the disk can hold a small database, and returns the fault if not. This is
     /// safe while another process holds the directory.
-    public static func diskProblem(directory: String) -> Fault? {
+    package static func diskProblem(directory: String) -> Fault? {
         let path = existing(directory) + "/node.check.\(getpid())"
         let file = crl_open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         guard file >= 0 else { return diskFault(path) }

@@ -1,4 +1,4 @@
-public import Codes
+package import Codes
 import Loops
 
 /// A durable map from (kind, key) to a value, in which the latest write wins. It does not interpret the contents.
@@ -11,7 +11,7 @@ import Loops
 /// - A batch is stored whole or not at all, and is reported as durable only after it has been synced.
 /// - The stored batches have no gap: after a batch is refused or fails, no later one is written until one with
 ///   `isRetry` arrives.
-public final class Store: Sendable {
+package final class Store: Sendable {
     private let file: Lock<StoreFile?>
     private let settings: StoreSettings
     private let mailbox: Mailbox<StoreBatch>
@@ -53,7 +53,7 @@ public final class Store: Sendable {
     ///
     /// Throws `storageOfAnother`, `storageLocked` with the process that holds the lock, `storageNewer`,
     /// `storageTooOld`, `storageForeign`, `storageCorrupt`, `storageShort`, `storageUnusable`, or a disk error.
-    public static func open(
+    package static func open(
         directory: String, settings: StoreSettings = StoreSettings(), name: String? = nil
     ) throws(Fault) -> Store {
         Store(try StoreFile(directory: directory, settings: settings, name: name), settings, directory: directory)
@@ -61,7 +61,7 @@ public final class Store: Sendable {
 
     /// Renames the database to `node.old.sqlite`, replacing any earlier one, so that the next `open` starts empty. No
     /// process may have the directory open.
-    public static func putAside(directory: String) throws(Fault) {
+    package static func putAside(directory: String) throws(Fault) {
         CommitNote.remove(directory)
         // A pending deletion was decided for the earlier one. This database may be the only copy of a former cluster.
         try SetAsideDatabases.unmark(in: directory)
@@ -76,7 +76,7 @@ public final class Store: Sendable {
     /// thread. Call it only between `open` and `start`.
     ///
     /// Throws `storageCorrupt` if a key is corrupt, or a value of one of the settings' `vitalKinds`.
-    public func load(_ body: (UInt8, [UInt8], [UInt8]) -> Void) throws(Fault) {
+    package func load(_ body: (UInt8, [UInt8], [UInt8]) -> Void) throws(Fault) {
         // The file is read on a second thread, because that takes almost as long as `body` takes to restore the rows.
         try ReadAhead.run(name: "load") { [self] (hand: (RawWrite) -> Void) throws(Fault) in
             let file = file.withLock { $0 }
@@ -101,7 +101,7 @@ public final class Store: Sendable {
     /// `onCommit` is called on that thread, in order, and covers the batches after those of the previous call up to
     /// number `upTo`. If `failure` is nil, they are all durable; otherwise none is known to be. `onCommit` must not
     /// block or call `stop`.
-    public func start(onCommit: @escaping @Sendable (_ upTo: UInt64, _ failure: Fault?) -> Void) {
+    package func start(onCommit: @escaping @Sendable (_ upTo: UInt64, _ failure: Fault?) -> Void) {
         let opened = phase.withLock { phase in
             defer { phase = .running }
             return phase == .opened
@@ -123,7 +123,7 @@ public final class Store: Sendable {
 
     /// Queues a batch for the writer. Returns false, and stores nothing of it, if the queue is full or the store is
     /// stopping. After a refusal, all batches are refused until one with `isRetry` is accepted.
-    public func submit(_ batch: StoreBatch) -> Bool {
+    package func submit(_ batch: StoreBatch) -> Bool {
         let isTaken = isBehind.withLock { isBehind in
             if !isBehind || batch.isRetry { isBehind = !mailbox.post(batch) }
             return !isBehind
@@ -152,7 +152,7 @@ public final class Store: Sendable {
 
     /// Commits and reports the queued batches, closes the file and unlocks the directory. Call it from any thread but
     /// the store's. A second call does nothing.
-    public func stop() {
+    package func stop() {
         mailbox.close()
         let before = phase.withLock { phase in
             let before = phase
@@ -172,7 +172,7 @@ public final class Store: Sendable {
     }
 
     /// Returns the store's current metrics. Any thread may call it.
-    public func statistics() -> StoreStatistics { metrics.withLock { $0 } }
+    package func statistics() -> StoreStatistics { metrics.withLock { $0 } }
 
     private func run(_ writer: inout StoreWriter) {
         let poller = Poller()

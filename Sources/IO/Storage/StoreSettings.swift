@@ -1,43 +1,43 @@
 /// The queue limit, housekeeping thresholds and supported format versions of a `Store`.
-public struct StoreSettings: Sendable, Hashable {
+package struct StoreSettings: Sendable, Hashable {
     /// The most batches that may be queued in memory for the writer. Beyond it, `submit` returns false.
-    public var waitingBatchesMax: Int
+    package var waitingBatchesMax: Int
     /// The total size of the stored batches up to which no sweep removes their replaced entries, unless the volume is
     /// nearly full. Above it, a sweep begins when the size has doubled since the last one.
-    public var sweepBytesMin: Int
+    package var sweepBytesMin: Int
     /// How many bytes one step of a sweep reads, and the size at which a stored batch is closed. A commit may have to
     /// wait for one step, about 5 ms per MiB.
-    public var sliceBytes: Int
+    package var sliceBytes: Int
     /// The milliseconds without a commit after which the writer counts as idle and does non-urgent housekeeping.
-    public var idleMilliseconds: Int
+    package var idleMilliseconds: Int
     /// The pages in the write-ahead log at which a checkpoint runs once the writer is idle, or after 256 commits.
-    public var checkpointPagesWhenIdle: Int
+    package var checkpointPagesWhenIdle: Int
     /// The pages in the write-ahead log above which a checkpoint follows a commit, even if the writer is busy.
     ///
     /// That pauses the writer for a few milliseconds, after the commit was reported. A short log is soon overwritten,
     /// which is cheaper than growing the file.
-    public var checkpointPagesMax: Int
+    package var checkpointPagesMax: Int
     /// The size of SQLite's page cache, in KiB.
-    public var cacheKibibytes: Int
+    package var cacheKibibytes: Int
     /// The most pages, of 8 KiB each, that the database file may have. If nil, only the disk limits it.
-    public var databasePagesMax: Int?
+    package var databasePagesMax: Int?
     /// The format version of the stored rows, which only grows. A file with a lower version is raised to this one. A
     /// file with a version above both this and `newestLayout` is refused without being touched.
-    public var layout: Int
+    package var layout: Int
     /// The highest format version that the caller can read, if that is above `layout`. Only `Store.raiseLayout`
     /// upgrades a file beyond `layout`.
-    public var newestLayout: Int = 1
+    package var newestLayout: Int = 1
     /// The lowest format version that the caller can read. A file with a lower one is refused without being touched.
-    public var oldestLayout = 1
+    package var oldestLayout = 1
     /// The kinds for which a corrupt value makes `load` fail. Other values are returned unchecked: they have their own
     /// checksums, and the caller handles their loss.
-    public var vitalKinds: [UInt8] = []
+    package var vitalKinds: [UInt8] = []
     /// Whether to open the database even if it has lost its last commits. It is set for `carillon node --restored` and
     /// `carillon cluster recover`.
-    public var acceptsLoss = false
+    package var acceptsLoss = false
 
     /// Creates settings. Traps unless every number is positive.
-    public init(
+    package init(
         waitingBatchesMax: Int = 65_536, sweepBytesMin: Int = 32 << 20, sliceBytes: Int = 512 << 10,
         idleMilliseconds: Int = 250, checkpointPagesWhenIdle: Int = 250, checkpointPagesMax: Int = 600,
         cacheKibibytes: Int = 2_048, databasePagesMax: Int? = nil, layout: Int = 1

@@ -1,11 +1,11 @@
-public import CarillonAPI
-public import Codes
-public import LiveActivity
-public import Loops
-public import Wire
+package import CarillonAPI
+package import Codes
+package import LiveActivity
+package import Loops
+package import Wire
 
 /// What the web loop asks of the node's core.
-public enum ListenerRequest: Sendable {
+package enum ListenerRequest: Sendable {
     /// A caller's request. Every response to it carries its sequence number.
     case message(ProducerMessage, HTTPCaller)
     /// Asks whether the core loop is running and ready. The `ListenerResponse.pulse` reply repeats `number`.
@@ -23,14 +23,14 @@ public enum ListenerRequest: Sendable {
 }
 
 /// The caller of an HTTP request.
-public struct HTTPCaller: Sendable, Hashable {
+package struct HTTPCaller: Sendable, Hashable {
     /// The owner of the caller's token.
-    public let owner: AccessTokens.Owner
+    package let owner: AccessTokens.Owner
     /// The caller's address, without a port.
-    public let address: String
+    package let address: String
     /// The earliest time at which the request may have arrived, in milliseconds since boot. It is nil for queries that
     /// the web loop makes on a caller's behalf.
-    public var sinceMilliseconds: Int64?
+    package var sinceMilliseconds: Int64?
     /// The index of the phone listener's thread that waits for the response. Nil for a caller of the HTTP API.
     package var phoneThread: Int?
     /// Whether the core may serve this caller's more urgent requests first (`PhoneRequest.mayWait`).
@@ -47,7 +47,7 @@ public struct HTTPCaller: Sendable, Hashable {
 }
 
 /// What the core sends to the web loop.
-public enum ListenerResponse: Sendable {
+package enum ListenerResponse: Sendable {
     /// The frames of a message for a caller: a response, or an unsolicited message such as a receipt.
     case frames([[UInt8]], to: String)
     /// An ack that this node has made. Most responses are such acks, so they are spared the encoding and decoding.
@@ -60,25 +60,25 @@ public enum ListenerResponse: Sendable {
 }
 
 /// The mailbox and callbacks through which the web loop reaches the rest of the node.
-public struct ListenerNode: Sendable {
+package struct ListenerNode: Sendable {
     /// Where requests to the core go.
-    public let asked: Mailbox<ListenerRequest>
+    package let asked: Mailbox<ListenerRequest>
     /// Counts a request against the named caller's rate, and checks its requests (`connections`) and body bytes in
     /// progress. Returns the fault of an exceeded limit, or nil. With `connections` 0, only the bytes are checked.
-    public let limitReached: @Sendable (_ name: String, _ connections: Int, _ bytes: Int) -> Fault?
+    package let limitReached: @Sendable (_ name: String, _ connections: Int, _ bytes: Int) -> Fault?
     /// Counts, for the metrics, a batch request refused because the named caller has too many batch items in progress.
-    public let batchRefused: @Sendable (_ name: String) -> Void
+    package let batchRefused: @Sendable (_ name: String) -> Void
     /// Counts a request that was refused because the named caller has used up its share of the web loop's time
     /// (`WorkBudget`).
-    public let workRefused: @Sendable (_ name: String) -> Void
+    package let workRefused: @Sendable (_ name: String) -> Void
     /// Returns the linter for a target's payloads, or a fault if the token's owner may not use the target.
-    public let linter: @Sendable (_ owner: AccessTokens.Owner, _ target: Target) -> Result<PayloadLinter, Fault>
+    package let linter: @Sendable (_ owner: AccessTokens.Owner, _ target: Target) -> Result<PayloadLinter, Fault>
     /// Converts the node's status document into Prometheus' text format.
-    public let metrics: @Sendable (JSONValue) -> String
+    package let metrics: @Sendable (JSONValue) -> String
     /// Reports a caller that failed authentication or speaks ZeroMQ.
-    public let refused: @Sendable (_ fault: Fault, _ address: String) -> Void
+    package let refused: @Sendable (_ fault: Fault, _ address: String) -> Void
     /// Reports a problem to the operator.
-    public let warn: @Sendable (Fault) -> Void
+    package let warn: @Sendable (Fault) -> Void
     /// How the console reaches the APNs simulator. Nil unless an app is configured to send to it.
     package var simulator: SimulatorAccess?
     package var credentials = CredentialGate()
@@ -92,7 +92,7 @@ public struct ListenerNode: Sendable {
     }
 
     /// Creates the value from its mailbox and callbacks.
-    public init(
+    package init(
         asked: Mailbox<ListenerRequest>, limitReached: @escaping @Sendable (String, Int, Int) -> Fault?,
         batchRefused: @escaping @Sendable (String) -> Void, workRefused: @escaping @Sendable (String) -> Void,
         linter: @escaping @Sendable (AccessTokens.Owner, Target) -> Result<PayloadLinter, Fault>,

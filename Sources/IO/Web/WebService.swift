@@ -1,11 +1,11 @@
 package import CarillonAPI
-public import Codes
-public import Loops
+package import Codes
+package import Loops
 
 /// HTTP for one node: callers and probes on one thread, and phones on several.
 ///
 /// Threads: any; `start` and `stop` once.
-public final class WebService: Sendable {
+package final class WebService: Sendable {
     /// When the certificate in use is valid, in milliseconds since 1970, and why the one on disk is unusable.
     package typealias CertificateState = (validity: ClosedRange<Int64>?, fault: Fault?)
 
@@ -14,10 +14,10 @@ public final class WebService: Sendable {
     private let phoneIntake: PhoneIntake?
     private let credentials: CredentialGate
     /// The mailbox that carries the requests of HTTP callers and probes to the core.
-    public let asked: Mailbox<ListenerRequest>
+    package let asked: Mailbox<ListenerRequest>
 
     /// Opens the ports. No request is served before `start`.
-    public init(_ settings: WebSettings, _ node: ListenerNode) throws(Fault) {
+    package init(_ settings: WebSettings, _ node: ListenerNode) throws(Fault) {
         asked = node.asked
         credentials = node.credentials
         var listener: HTTPListener?
@@ -60,7 +60,7 @@ public final class WebService: Sendable {
     package var phoneCredentials: [CallerCredential]? { phoneIntake?.keys.withLock { $0 }.credentials }
 
     /// Checks that the ports can be opened and the TLS certificate can be used.
-    public static func check(_ settings: WebSettings) throws(Fault) {
+    package static func check(_ settings: WebSettings) throws(Fault) {
         let nobody = ListenerNode(
             asked: Mailbox(capacity: 1), limitReached: { _, _, _ in nil }, batchRefused: { _ in },
             workRefused: { _ in },
@@ -81,20 +81,20 @@ public final class WebService: Sendable {
     }
 
     /// When the certificate on disk is valid, in milliseconds since 1970; nil if none is used or it cannot be read.
-    public static func certificateValidity(_ settings: WebSettings) -> ClosedRange<Int64>? {
+    package static func certificateValidity(_ settings: WebSettings) -> ClosedRange<Int64>? {
         guard settings.api != nil, let files = settings.identityFiles else { return nil }
         return (try? HTTPServer.Identity(certificateFile: files.certificate, keyFile: files.key))?.readValidity()
     }
 
     /// The mailbox for the core's responses to callers and probes.
-    public var responses: Mailbox<ListenerResponse> { loop.responses }
+    package var responses: Mailbox<ListenerResponse> { loop.responses }
     /// The port on which the HTTP API listens, or nil if it is disabled.
-    public var apiPort: UInt16? { loop.apiPort }
+    package var apiPort: UInt16? { loop.apiPort }
     /// The port on which the probes listen, or nil if they are disabled.
-    public var probePort: UInt16? { loop.probePort }
+    package var probePort: UInt16? { loop.probePort }
 
     /// Starts the threads that serve requests.
-    public func start() { for loop in loops { loop.start() } }
+    package func start() { for loop in loops { loop.start() } }
 
     /// Sends clients to other nodes: `/ready` fails and each response closes its connection. Requests are still served.
     package func beginStop() { enter(.leaving) }
@@ -114,7 +114,7 @@ public final class WebService: Sendable {
     }
 
     /// Sends the pending responses and closes every connection.
-    public func stop() {
+    package func stop() {
         for loop in loops {
             loop.responses.close()
             loop.thread.wakeup.signal()

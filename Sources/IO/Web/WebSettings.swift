@@ -2,16 +2,16 @@ import CarillonAPI
 import Loops
 
 /// Where and how a node is reached over HTTP.
-public struct WebSettings: Sendable {
+package struct WebSettings: Sendable {
     /// A host and port to listen on.
-    public struct Place: Sendable, Hashable {
+    package struct Place: Sendable, Hashable {
         /// A name or address; `*` for every interface.
-        public let host: String
+        package let host: String
         /// The TCP port, or 0 for any free one.
-        public let port: UInt16
+        package let port: UInt16
 
         /// Creates an address to listen on.
-        public init(host: String, port: UInt16) {
+        package init(host: String, port: UInt16) {
             self.host = host
             self.port = port
         }
@@ -40,18 +40,18 @@ public struct WebSettings: Sendable {
 
     package var phones: Phones?
     /// Where the HTTP API listens; nil disables it.
-    public var api: Place?
+    package var api: Place?
     /// Where the health probes and metrics listen; nil disables them.
-    public var probes: Place?
+    package var probes: Place?
     /// The paths of the PEM certificate chain and key for the HTTP API. Nil disables TLS.
-    public var identityFiles: (certificate: String, key: String)?
+    package var identityFiles: (certificate: String, key: String)?
     /// The token directory of each role. Nil disables authentication and treats every caller as an admin.
-    public var tokens: [(role: String, path: String)]?
+    package var tokens: [(role: String, path: String)]?
     /// Limits on callers' connections.
-    public var limits = HTTPServer.Limits()
+    package var limits = HTTPServer.Limits()
 
     /// Creates settings with no listeners.
-    public init() {}
+    package init() {}
 
     /// Settings with the phone listener as their `api`; nil if there is no phone listener.
     package var ofPhoneListener: WebSettings? {

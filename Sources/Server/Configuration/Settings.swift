@@ -8,66 +8,66 @@ internal import Loops
 /// - Every app that a producer, admin or webhook names is in `apps`.
 /// - Relative paths have been resolved against the directory of `file`, except in `phoneKeys`, which
 ///   `phoneKeyFiles(of:)` resolves.
-public struct Settings: Sendable, Hashable {
+package struct Settings: Sendable, Hashable {
     /// The format that this version reads: `config_version`.
-    public static let version = 1
+    package static let version = 1
 
     /// The path of the configuration file, as the caller gave it.
-    public var file = ""
+    package var file = ""
     /// `[cluster]`.
-    public var cluster = ClusterSettings()
+    package var cluster = ClusterSettings()
     /// `[membership]`.
-    public var membership = MembershipSettings()
+    package var membership = MembershipSettings()
     /// `[coordinator]`.
-    public var coordinator = CoordinatorSection()
+    package var coordinator = CoordinatorSection()
     /// `[keys]`.
-    public var keys = KeySettings()
+    package var keys = KeySettings()
     /// The `[node.NAME]` sections, sorted by name. There is at least one, unless there is `thisNode`.
-    public var nodes: [NodeSettings] = []
+    package var nodes: [NodeSettings] = []
     /// `[this_node]`. It is also among `nodes` if the process has a node name without a section of its own.
-    public var thisNode: NodeSettings?
+    package var thisNode: NodeSettings?
     /// The `[app.NAME]` sections; at least one. An app's index here identifies it everywhere in the process.
-    public var apps: [AppSettings] = []
+    package var apps: [AppSettings] = []
     /// The `[environment.…]` sections: the APNs hosts of the simulator, sandbox and production.
-    public var environments = EnvironmentTable()
+    package var environments = EnvironmentTable()
     /// The `[producer.NAME]` sections, sorted by name.
-    public var producers: [ProducerSettings] = []
+    package var producers: [ProducerSettings] = []
     /// The `[admin.NAME]` sections, sorted by name.
-    public var admins: [AdminSettings] = []
+    package var admins: [AdminSettings] = []
     /// The `[reader.NAME]` sections, sorted by name.
-    public var readers: [ReaderSettings] = []
+    package var readers: [ReaderSettings] = []
     /// `[delivery]`.
-    public var delivery = DeliverySettings()
+    package var delivery = DeliverySettings()
     /// `[network]`.
     package var network = NetworkSettings()
     /// The `[webhook.NAME]` sections, sorted by name, except those whose `url` is empty.
     package var webhooks: [WebhookSettings] = []
     /// `[budget.…]`.
-    public var budgets = Budgets()
+    package var budgets = Budgets()
     /// `[limits]`.
-    public var limits = LimitSettings()
+    package var limits = LimitSettings()
     /// `[storage]`.
-    public var storage = StorageSettings()
+    package var storage = StorageSettings()
     /// `[log]`.
-    public var log = LogSettings()
+    package var log = LogSettings()
     /// `[simulator]`.
-    public var simulator = SimulatorSection()
+    package var simulator = SimulatorSection()
     /// `[demo]`.
-    public var demo = DemoSettings()
+    package var demo = DemoSettings()
     /// The credentials that variables give for sections of the extra configuration.
     package var furtherSecrets: [FurtherSecret] = []
     /// The secrets that were evidently not random when the settings were read.
     package var weakSecrets: [WeakSecret] = []
 
     /// Creates the default settings, which have no node and no app.
-    public init() {}
+    package init() {}
 
     /// The node of this name.
-    public func node(_ name: String) -> NodeSettings? { nodes.first { $0.name == name } }
+    package func node(_ name: String) -> NodeSettings? { nodes.first { $0.name == name } }
 
     /// Presumed settings for each named seed that is not in `nodes`: a copy of this node's with the seed's name and
     /// address. Empty unless all nodes are configured alike, by `[this_node]` or by one section and a shared key.
-    public var seedNodes: [NodeSettings] {
+    package var seedNodes: [NodeSettings] {
         let isAlike: Bool = nodes.count == 1 && !keys.sharedNodeKey.isEmpty
         guard let model = isAlike ? thisNode ?? nodes[0] : thisNode, let control = Endpoint(model.control) else {
             return []
@@ -85,31 +85,31 @@ public struct Settings: Sendable, Hashable {
     func section(of node: NodeSettings) -> String { node.name == thisNode?.name ? "this_node" : "node.\(node.name)" }
 
     /// The names of the nodes that vote when the cluster is bootstrapped: the configured voters, or else every node.
-    public var voters: [String] { cluster.voters.isEmpty ? nodes.map(\.name) : cluster.voters }
+    package var voters: [String] { cluster.voters.isEmpty ? nodes.map(\.name) : cluster.voters }
 
     /// Whether there is only one node, which then needs no mesh.
-    public var isClusterOfOne: Bool { nodes.count == 1 && cluster.seeds.isEmpty }
+    package var isClusterOfOne: Bool { nodes.count == 1 && cluster.seeds.isEmpty }
 
     /// The index of the app of this name.
-    public func appIndex(_ name: String) -> Int? { apps.firstIndex { $0.name == name } }
+    package func appIndex(_ name: String) -> Int? { apps.firstIndex { $0.name == name } }
 
     /// The path of the node's secret certificate: its `secret_key_file`, or else the default in `keys.directory`.
-    public func secretKeyFile(of node: NodeSettings) -> String {
+    package func secretKeyFile(of node: NodeSettings) -> String {
         node.secretKeyFile.isEmpty ? keys.secretFile(.node, keys.nodeKeyName(node.name)) : node.secretKeyFile
     }
 }
 
 /// How to reach APNs in each of its environments.
-public struct EnvironmentTable: Sendable, Hashable {
+package struct EnvironmentTable: Sendable, Hashable {
     private var simulator = EnvironmentSettings.preset(.simulator)
     private var sandbox = EnvironmentSettings.preset(.sandbox)
     private var production = EnvironmentSettings.preset(.production)
 
     /// Creates a table with each environment's default hosts and ports.
-    public init() {}
+    package init() {}
 
     /// The settings of one environment.
-    public subscript(environment: PushEnvironment) -> EnvironmentSettings {
+    package subscript(environment: PushEnvironment) -> EnvironmentSettings {
         get {
             switch environment {
             case .simulator: simulator

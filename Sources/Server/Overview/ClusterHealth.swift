@@ -1,5 +1,5 @@
 package import CarillonAPI
-public import Codes
+package import Codes
 
 /// Judges the health of a cluster from the status documents of all its nodes.
 ///
@@ -10,21 +10,21 @@ public import Codes
 /// Invariants:
 /// - `conditions` has one entry for each code and subject, however many nodes report it.
 /// - A condition that merely follows from a reported cause is left out.
-public struct ClusterHealth: Sendable {
+package struct ClusterHealth: Sendable {
     /// All health conditions, including warnings.
-    public private(set) var conditions: [HealthCondition] = []
+    package private(set) var conditions: [HealthCondition] = []
     /// Which nodes may be stopped now.
-    public let stops: SafeStops
+    package let stops: SafeStops
     package let rebalance: RebalanceState
     /// The code and subject of each of `conditions`, as of the last addition.
     private var subjects: Set<[String]> = []
 
     /// What makes the cluster unhealthy, a sentence each; empty when it is healthy.
-    public var reasons: [String] { conditions.filter(\.code.isUnhealthy).map(\.text) }
+    package var reasons: [String] { conditions.filter(\.code.isUnhealthy).map(\.text) }
     /// Health conditions that do not make the cluster unhealthy, a sentence each.
-    public var warnings: [String] { conditions.filter { !$0.code.isUnhealthy }.map(\.text) }
+    package var warnings: [String] { conditions.filter { !$0.code.isUnhealthy }.map(\.text) }
     /// Whether there are no health conditions other than warnings.
-    public var isHealthy: Bool { reasons.isEmpty }
+    package var isHealthy: Bool { reasons.isEmpty }
 
     /// Health conditions that are left out when the same node has one of `causes`, from which they usually follow.
     private static let consequences: [Code] = [
@@ -41,7 +41,7 @@ public struct ClusterHealth: Sendable {
     private static let beforeShards: [Code] = [.clusterUnmade, .nodeDoubled, .namesUnknown]
 
     /// Determines the cluster's health conditions from each node's response to a status query.
-    public init(_ responses: [NodeResponse]) {
+    package init(_ responses: [NodeResponse]) {
         stops = SafeStops(responses)
         rebalance = RebalanceState(responses.compactMap(\.status))
         let spare = rebalance.spare

@@ -1,30 +1,30 @@
 package import CarillonAPI
-public import Codes
-public import LiveActivity
+package import Codes
+package import LiveActivity
 
 /// One node's response to a query that was sent to all nodes.
-public struct NodeResponse: Sendable {
+package struct NodeResponse: Sendable {
     /// The node's name in the configuration.
-    public let name: String
+    package let name: String
     /// The node's document, or why there is none.
-    public let result: Result<JSONValue, Fault>
+    package let result: Result<JSONValue, Fault>
     /// The document read as a status; nil when the node did not respond.
     package let status: StatusReport?
     /// The status document that a peer fetched from the node `name`, if that node did not respond directly.
-    public var relayed: JSONValue?
+    package var relayed: JSONValue?
 
     /// Creates a response from a node's name and result.
-    public init(name: String, result: Result<JSONValue, Fault>) {
+    package init(name: String, result: Result<JSONValue, Fault>) {
         self.name = name
         self.result = result
         status = (try? result.get()).map { StatusReport(json: $0) }
     }
 
     /// The node's document; nil when it did not respond.
-    public var document: JSONValue? { try? result.get() }
+    package var document: JSONValue? { try? result.get() }
 
     /// Parses a node's document.
-    public static func read(_ bytes: [UInt8]) -> Result<JSONValue, Fault> {
+    package static func read(_ bytes: [UInt8]) -> Result<JSONValue, Fault> {
         guard let document = try? JSONValue(parsing: bytes.span, limits: .nodeReport) else {
             return .failure(Fault(.malformed, "the node's response is not valid JSON"))
         }

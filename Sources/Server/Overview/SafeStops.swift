@@ -1,11 +1,11 @@
 internal import CarillonAPI
 internal import Codes
-public import LiveActivity
+package import LiveActivity
 
 /// Works out which nodes can be stopped, or lost with their disks, one at a time, without data loss or an outage.
-public struct SafeStops: Sendable {
+package struct SafeStops: Sendable {
     /// Why a node or a zone must not be stopped.
-    public enum Why: Equatable, Sendable {
+    package enum Why: Equatable, Sendable {
         /// Stopping would leave this many shards with too few replicas.
         case replicas(Int64)
         /// Stopping would leave too few voters to elect a coordinator. The value is the total number of voters.
@@ -17,7 +17,7 @@ public struct SafeStops: Sendable {
         case unknown
 
         /// The reason in words.
-        public var text: String {
+        package var text: String {
             switch self {
             case .replicas(let shards): "\(shards) shards would have too few replicas"
             case .votes: "no coordinator could be elected"
@@ -29,17 +29,17 @@ public struct SafeStops: Sendable {
     }
 
     /// The nodes that can be stopped, in the order of the configuration.
-    public private(set) var safe: [String] = []
+    package private(set) var safe: [String] = []
     /// The nodes that must keep running, and why.
-    public private(set) var notSafe: [(node: String, why: Why)] = []
+    package private(set) var notSafe: [(node: String, why: Why)] = []
     /// The zones whose nodes can all be stopped together, with the nodes that run in each.
-    public private(set) var safeZones: [String: Set<String>] = [:]
+    package private(set) var safeZones: [String: Set<String>] = [:]
     /// The zones that must not be stopped as a whole, and why. This and `safeZones` are both empty while some node runs
     /// a release that does not report on zones.
-    public private(set) var notSafeZones: [String: Why] = [:]
+    package private(set) var notSafeZones: [String: Why] = [:]
 
     /// Works out the safe stops from each node's response to a status query.
-    public init(_ responses: [NodeResponse]) {
+    package init(_ responses: [NodeResponse]) {
         let statuses: [StatusReport] = responses.compactMap(\.status)
         let names = responses.filter { $0.document != nil }.map(\.name)
         guard let leader = statuses.compactMap(\.cluster).first(where: { $0.coordinator != nil }), !leader.isSingle
@@ -91,7 +91,7 @@ public struct SafeStops: Sendable {
     }
 
     /// The safe and unsafe nodes as one line, such as `safe to stop: n1, n2, one at a time; not n3: REASON`.
-    public var text: String {
+    package var text: String {
         let first = safe.isEmpty ? "none" : safe.joined(separator: ", ") + (safe.count > 1 ? ", one at a time" : "")
         var reasons: [(why: String, nodes: [String])] = []
         for (node, why) in notSafe {
@@ -106,7 +106,7 @@ public struct SafeStops: Sendable {
     }
 
     /// A JSON object with the nodes that are safe to stop in `nodes`, and the others with their reasons in `not`.
-    public var json: JSONValue {
+    package var json: JSONValue {
         [
             "nodes": .array(safe.map { .string($0) }),
             "not": .array(notSafe.map { ["node": .string($0.node), "reason": .string($0.why.text)] }),

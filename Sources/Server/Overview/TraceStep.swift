@@ -1,28 +1,28 @@
 internal import CarillonAPI
-public import LiveActivity
+package import LiveActivity
 
 /// One stage that an event has passed.
-public struct TraceStep: Equatable, Sendable {
+package struct TraceStep: Equatable, Sendable {
     private static let order = ["Ingest", "Route", "Replicate", "Admit", "Dispatch", "Settle"]
 
     /// The stage's capitalized name, such as `Ingest`.
-    public let stage: String
+    package let stage: String
     /// The node that ran the stage.
-    public let node: String
+    package let node: String
     /// When the step was recorded, in milliseconds since 1970 by the clock of `node`.
-    public let atMilliseconds: Int64
+    package let atMilliseconds: Int64
     /// What happened there, in a few words.
-    public let text: String
+    package let text: String
 
     /// The event's key as `APP/KIND/NAME`; empty if no node knows it.
-    public private(set) var key: String = ""
+    package private(set) var key: String = ""
     /// The identifying headers of an APNs response, by header name.
-    public var identifiers: [String: String] { headers.byHeader }
+    package var identifiers: [String: String] { headers.byHeader }
     private var headers = TraceReport.Identifiers()
     private var keyHash: String = ""
 
     /// Makes a step.
-    public init(stage: String, node: String, atMilliseconds: Int64, text: String) {
+    package init(stage: String, node: String, atMilliseconds: Int64, text: String) {
         self.stage = stage
         self.node = node
         self.atMilliseconds = atMilliseconds
@@ -30,7 +30,7 @@ public struct TraceStep: Equatable, Sendable {
     }
 
     /// The steps of all nodes, sorted by time and then by stage. Each time is from that node's own clock.
-    public static func all(_ responses: [NodeResponse]) -> [TraceStep] {
+    package static func all(_ responses: [NodeResponse]) -> [TraceStep] {
         let steps = responses.flatMap { response -> [TraceStep] in
             let report = TraceReport(json: response.document ?? .null)
             return report.steps.map { step in
@@ -50,7 +50,7 @@ public struct TraceStep: Equatable, Sendable {
 
     /// Groups the nodes' steps into one trace for each key that used the event ID, oldest first. If `key` is not empty,
     /// returns only that key's trace.
-    public static func byKey(_ responses: [NodeResponse], key: String = "") -> [[TraceStep]] {
+    package static func byKey(_ responses: [NodeResponse], key: String = "") -> [[TraceStep]] {
         let steps = all(responses)
         var groups: [String: [TraceStep]] = Dictionary(grouping: steps, by: \.keyHash)
         return steps.compactMap { step in
@@ -62,19 +62,19 @@ public struct TraceStep: Equatable, Sendable {
     }
 
     /// A warning for the user if a node left keys out of its trace because too many share the event ID; otherwise nil.
-    public static func omission(_ responses: [NodeResponse]) -> String? {
+    package static func omission(_ responses: [NodeResponse]) -> String? {
         let reports: [TraceReport] = responses.compactMap(\.document).map { TraceReport(json: $0) }
         guard reports.contains(where: { $0.omittedKeyCount > 0 }) else { return nil }
         return "Too many keys share this event ID, so only the most recent are traced. Use unique event IDs."
     }
 
     /// The APNs response headers in `identifiers` as sorted `name: value` lines.
-    public var identifierLines: [String] { identifiers.map { "\($0.key): \($0.value)" }.sorted() }
+    package var identifierLines: [String] { identifiers.map { "\($0.key): \($0.value)" }.sorted() }
 
     private var rank: Int { Self.order.firstIndex(of: stage) ?? Self.order.count }
 
     /// The step as JSON.
-    public var json: JSONValue {
+    package var json: JSONValue {
         let fields: JSONValue = [
             "stage": .string(stage), "node": .string(node), "at_ms": .integer(atMilliseconds), "text": .string(text),
         ]

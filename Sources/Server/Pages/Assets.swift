@@ -1,9 +1,9 @@
-public import CarillonAPI
+package import CarillonAPI
 
 /// The console's static files, which are embedded in the executable.
-public enum Asset {
+package enum Asset {
     /// The response with the file at this path; nil when there is no such file.
-    public static func response(_ target: String) -> HTTPResponse? {
+    package static func response(_ target: String) -> HTTPResponse? {
         let path = target.prefix { $0 != "?" }
         guard path.hasPrefix(Page.root) else { return nil }
         switch path.dropFirst(Page.root.count) {

@@ -1,5 +1,5 @@
-public import CarillonAPI
-public import Codes
+package import CarillonAPI
+package import Codes
 internal import LiveActivity
 
 /// The layout that all pages share: head, navigation and footer.
@@ -112,7 +112,7 @@ struct Frame {
 
 extension HTTPResponse {
     /// An error page for the fault.
-    public init(page fault: Fault) {
+    package init(page fault: Fault) {
         let status = fault.code.httpStatus
         let text = fault.detail.isEmpty ? "" : fault.detail
         let detail: HTML = text.isEmpty ? "" : "<p class=\"lead\">\(.prose(text))</p>"

@@ -1,10 +1,11 @@
-public import CarillonAPI
+package import CarillonAPI
 internal import Codes
 internal import LiveActivity
 internal import Wire
 
 /// A page of the console: parses its address, lists the documents it needs, and renders it.
-public struct Page: Sendable {
+@usableFromInline
+package struct Page: Sendable {
     enum View: Sendable, Hashable {
         case now
         case names(text: String, status: DocumentQuery.List?, after: [String: Int64])
@@ -33,7 +34,7 @@ public struct Page: Sendable {
     package var showsPhones: Bool { view == .phones }
 
     /// Whether a request target belongs to the console. Every HTTP request asks, so this is optimized with its caller.
-    @inlinable public static func serves(_ target: String) -> Bool {
+    @inlinable package static func serves(_ target: String) -> Bool {
         // Finding each `Character` is slow, so the API's paths are ruled out first.
         if target.utf8.starts(with: "/v1/".utf8) { return false }
         let path = target.prefix { $0 != "?" }
@@ -41,7 +42,7 @@ public struct Page: Sendable {
     }
 
     /// Parses a request target; returns nil if it names no page.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         guard let target = HTTPTarget(text), target.path.first == "" || target.path.first == "console" else {
             return nil
         }
@@ -133,7 +134,7 @@ public struct Page: Sendable {
     }
 
     /// Renders the page.
-    public func response(_ data: PageData) -> HTTPResponse {
+    package func response(_ data: PageData) -> HTTPResponse {
         switch view {
         case .now:
             // The delivery status is the page's title, so that it also shows on a background tab.

@@ -1,30 +1,30 @@
 internal import CLinux
 internal import COpenSSL
-public import CarillonHTTP2
-public import Codes
+package import CarillonHTTP2
+package import Codes
 
 /// A certificate and its private key in PEM form.
-public struct IssuedCredentials: Sendable, Hashable {
+package struct IssuedCredentials: Sendable, Hashable {
     /// The certificate.
-    public let certificatePEM: [UInt8]
+    package let certificatePEM: [UInt8]
     /// The private key; whoever has it can pose as the server.
-    public let keyPEM: [UInt8]
+    package let keyPEM: [UInt8]
 
     /// The same for a context.
-    public var credentials: Credentials {
+    package var credentials: Credentials {
         Credentials(certificate: .bytes(certificatePEM), key: .bytes(keyPEM))
     }
 }
 
 /// An extension of a certificate that OpenSSL knows nothing of, not critical.
-public struct CertificateExtension: Sendable, Hashable {
+package struct CertificateExtension: Sendable, Hashable {
     /// Object identifier in dots.
-    public let identifier: String
+    package let identifier: String
     /// The extension's value in DER.
-    public let value: [UInt8]
+    package let value: [UInt8]
 
     /// Joins identifier and value.
-    public init(identifier: String, value: [UInt8]) {
+    package init(identifier: String, value: [UInt8]) {
         self.identifier = identifier
         self.value = value
     }
@@ -34,16 +34,16 @@ public struct CertificateExtension: Sendable, Hashable {
 /// It can be taken up again from what `certificatePEM` and `keyPEM` gave.
 ///
 /// Threads: any one at a time.
-public final class CertificateAuthority {
+package final class CertificateAuthority {
     /// Trust this to trust everything issued here.
-    public let certificatePEM: [UInt8]
+    package let certificatePEM: [UInt8]
     private let certificate: OpaquePointer
     private let key: OpaquePointer
 
     /// Makes a new authority, valid from yesterday for `lifetimeDays` days. Throws `issue-failed`.
     ///
     /// Authorities with the same name and `keyPEM` accept each other's certificates. Without it, the key is fresh.
-    public init(commonName: String = "Carillon local authority", lifetimeDays: Int = 365, keyPEM: [UInt8]? = nil)
+    package init(commonName: String = "Carillon local authority", lifetimeDays: Int = 365, keyPEM: [UInt8]? = nil)
         throws(Fault)
     {
         let made: OpaquePointer = if let keyPEM { try readKey(keyPEM) } else { try makeKey() }
@@ -62,7 +62,7 @@ public final class CertificateAuthority {
     }
 
     /// The authority that `certificatePEM` and `keyPEM` were taken from. Throws `issue-failed`.
-    public init(certificatePEM: [UInt8], keyPEM: [UInt8]) throws(Fault) {
+    package init(certificatePEM: [UInt8], keyPEM: [UInt8]) throws(Fault) {
         ERR_clear_error()
         let own = read(certificatePEM) { PEM_read_bio_X509($0, nil, refusePassword, nil) }
         let secret = read(keyPEM) { PEM_read_bio_PrivateKey($0, nil, refusePassword, nil) }
@@ -82,14 +82,14 @@ public final class CertificateAuthority {
     }
 
     /// The authority's own private key; only for those who must issue more certificates later.
-    public func keyPEM() throws(Fault) -> [UInt8] { try privateKeyPEM(key) }
+    package func keyPEM() throws(Fault) -> [UInt8] { try privateKeyPEM(key) }
 
     /// A server certificate with a fresh key for `names` (DNS names and IP addresses), the first of which is the common
     /// name.
     ///
     /// Valid from `startsInDays` (usually yesterday) for `lifetimeDays` days, with `extensions` besides the usual
     /// ones. Throws `issue-failed`, also for an empty list or a name that is neither a host name nor an address.
-    public func issue(
+    package func issue(
         names: [String], lifetimeDays: Int = 365, startsInDays: Int = -1,
         extensions: [CertificateExtension] = []
     ) throws(Fault) -> IssuedCredentials {

@@ -1,7 +1,7 @@
 internal import CLinux
 internal import CNGHTTP2
-public import CarillonHTTP2
-public import Codes
+package import CarillonHTTP2
+package import Codes
 
 /// One HTTP/2 connection over TLS, as a server.
 ///
@@ -10,7 +10,7 @@ public import Codes
 /// client that never finishes its handshake is the owner's to `close`.
 ///
 /// Threads: everything on one loop thread. Nothing blocks.
-public final class ServerConnection {
+package final class ServerConnection {
     let channel: TLSChannel
     let options: ServerOptions
     let session: OpaquePointer
@@ -29,23 +29,23 @@ public final class ServerConnection {
     private var hasMoreInput = false
 
     /// Streams that are open, answered or not.
-    public internal(set) var openStreams = 0
+    package internal(set) var openStreams = 0
     /// Streams refused for too many header bytes or because `maxOpenStreams` was reached.
-    public internal(set) var refusedStreams = 0
+    package internal(set) var refusedStreams = 0
     /// For the poller; stays open until the connection is released.
-    public var descriptor: Int32 { channel.descriptor }
+    package var descriptor: Int32 { channel.descriptor }
     /// Write readiness should be waited for.
-    public var wantsWrite: Bool { !isOver && (channel.isBlocked || hasMoreInput) }
+    package var wantsWrite: Bool { !isOver && (channel.isBlocked || hasMoreInput) }
     /// TLS and ALPN are done and `closed` was not reported.
-    public var isEstablished: Bool { !isPreparing && !isOver }
+    package var isEstablished: Bool { !isPreparing && !isOver }
     /// The certificate that the client showed in the handshake, in DER; empty when it showed none. Nobody has judged
     /// it: that is up to the owner.
-    public var clientCertificate: [UInt8] { channel.peerCertificate }
+    package var clientCertificate: [UInt8] { channel.peerCertificate }
     /// `closed` was reported.
-    public var isClosed: Bool { isOver }
+    package var isClosed: Bool { isOver }
 
     /// Takes over a descriptor from `Listener.accept`. `place` names the peer in faults.
-    public init(
+    package init(
         context: TLSServerContext, accepted: Int32, options: ServerOptions = ServerOptions(), place: String = ""
     ) throws(Fault) {
         self.context = context
@@ -68,7 +68,7 @@ public final class ServerConnection {
     // MARK: Turns of the loop
 
     /// Carries on after the poller reported the descriptor. Reads whatever is there.
-    public func ready(readable: Bool, writable: Bool, into target: inout [ServerEvent]) {
+    package func ready(readable: Bool, writable: Bool, into target: inout [ServerEvent]) {
         collect(into: &target) { () throws(Fault) in
             if isPreparing {
                 guard try channel.advance() else { return }
@@ -80,13 +80,13 @@ public final class ServerConnection {
     }
 
     /// Sends what this turn queued. Call once per turn, after `ready` and the answers.
-    public func flush(into target: inout [ServerEvent]) {
+    package func flush(into target: inout [ServerEvent]) {
         guard isEstablished else { return }
         collect(into: &target) { () throws(Fault) in try pump() }
     }
 
     /// Ends the connection now, without a GOAWAY; `closed(nil)` follows.
-    public func close(into target: inout [ServerEvent]) {
+    package func close(into target: inout [ServerEvent]) {
         collect(into: &target) { finish(nil) }
     }
 
@@ -166,7 +166,7 @@ public final class ServerConnection {
 
     /// Queues a response; false when the stream is gone or was answered already. An empty body sends none.
     @discardableResult
-    public func respond(stream: Int32, status: Int, headers: borrowing HeaderBlock, body: [UInt8]) -> Bool {
+    package func respond(stream: Int32, status: Int, headers: borrowing HeaderBlock, body: [UInt8]) -> Bool {
         guard isEstablished, let index = slotIndex(nghttp2_session_get_stream_user_data(session, stream)),
             !table.slots[index].responded
         else { return false }
@@ -205,21 +205,21 @@ public final class ServerConnection {
     }
 
     /// Resets a stream with `code`; `refusedStream` tells the client that the request was not looked at.
-    public func reset(stream: Int32, code: ErrorCode) {
+    package func reset(stream: Int32, code: ErrorCode) {
         guard isEstablished else { return }
         nghttp2_submit_rst_stream(session, FrameFlag.none, stream, code.rawValue)
     }
 
     /// Announces the end: streams above `lastStreamID` are dropped unanswered, those up to it go on. Nil: everything
     /// read so far goes on. The connection stays open until the client closes it or `close` is called.
-    public func goAway(lastStreamID: Int32? = nil, errorCode: ErrorCode = .noError, debugData: [UInt8] = []) {
+    package func goAway(lastStreamID: Int32? = nil, errorCode: ErrorCode = .noError, debugData: [UInt8] = []) {
         guard isEstablished else { return }
         let last = lastStreamID ?? nghttp2_session_get_last_proc_stream_id(session)
         nghttp2_submit_goaway(session, FrameFlag.none, last, errorCode.rawValue, debugData, debugData.count)
     }
 
     /// Announces a new MAX_CONCURRENT_STREAMS; open streams are not touched, later ones above it are refused.
-    public func setMaxConcurrentStreams(_ count: Int) {
+    package func setMaxConcurrentStreams(_ count: Int) {
         guard isEstablished else { return }
         var entry = setting(NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, count)
         nghttp2_submit_settings(session, FrameFlag.none, &entry, 1)
@@ -227,7 +227,7 @@ public final class ServerConnection {
 
     /// Announces a new SETTINGS_HEADER_TABLE_SIZE, in bytes (the protocol starts with 4,096): how much a client may
     /// keep in the compression table. Clients must follow (RFC 7541 4.2); this is for testing that they do.
-    public func setHeaderTableSize(_ size: Int) {
+    package func setHeaderTableSize(_ size: Int) {
         guard isEstablished else { return }
         var entry = setting(NGHTTP2_SETTINGS_HEADER_TABLE_SIZE, size)
         nghttp2_submit_settings(session, FrameFlag.none, &entry, 1)

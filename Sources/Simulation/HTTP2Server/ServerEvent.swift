@@ -1,24 +1,24 @@
-public import CarillonHTTP2
-public import Codes
+package import CarillonHTTP2
+package import Codes
 
 /// A request with everything in it.
-public struct ServerRequest: Sendable, Hashable {
+package struct ServerRequest: Sendable, Hashable {
     /// Names the request on its connection.
-    public let stream: Int32
+    package let stream: Int32
     /// The `:method`.
-    public let method: [UInt8]
+    package let method: [UInt8]
     /// The `:path`.
-    public let path: [UInt8]
+    package let path: [UInt8]
     /// Fields without pseudo-header fields and trailers.
-    public let headers: HeaderBlock
+    package let headers: HeaderBlock
     /// The body, or its first `maxBodyBytes`.
-    public let body: [UInt8]
+    package let body: [UInt8]
     /// The body was longer than `maxBodyBytes`.
-    public let bodyTooLarge: Bool
+    package let bodyTooLarge: Bool
 }
 
 /// What happened on a server connection.
-public enum ServerEvent: Sendable {
+package enum ServerEvent: Sendable {
     /// TLS and ALPN are done.
     case connected(ConnectionInfo)
     /// A whole request arrived; answer it with `respond` or `reset`.

@@ -1,22 +1,22 @@
 internal import COpenSSL
-public import CarillonHTTP2
-public import Codes
+package import CarillonHTTP2
+package import Codes
 
 /// The identity that a server presents.
-public struct TLSServerSettings: Sendable, Hashable {
+package struct TLSServerSettings: Sendable, Hashable {
     /// The certificate shown to clients, and its key.
-    public var credentials: Credentials
+    package var credentials: Credentials
     /// Ask for a client certificate in the handshake, as APNs does; any certificate and none are accepted
     /// (`ServerConnection.clientCertificate`).
-    public var requestsClientCertificate: Bool
+    package var requestsClientCertificate: Bool
     /// Offer HTTP/2. Off only in tests of clients: the server then offers `http/1.1`.
-    public var offersHTTP2: Bool
+    package var offersHTTP2: Bool
     /// Take clients that know beforehand that this is HTTP/2 and offer no protocol by ALPN, as APNs does (aioapns
     /// relies on it); what else they may speak fails at the connection preface.
-    public var acceptsMissingALPN: Bool
+    package var acceptsMissingALPN: Bool
 
     /// Serves with `credentials`.
-    public init(
+    package init(
         credentials: Credentials, requestsClientCertificate: Bool = false, offersHTTP2: Bool = true,
         acceptsMissingALPN: Bool = false
     ) {
@@ -31,12 +31,12 @@ public struct TLSServerSettings: Sendable, Hashable {
 /// refused in the handshake.
 ///
 /// Threads: may be shared by all loops.
-public final class TLSServerContext: Sendable {
+package final class TLSServerContext: Sendable {
     nonisolated(unsafe) let context: OpaquePointer  // SSL_CTX is locked inside and not changed after init
     let acceptsMissingALPN: Bool
 
     /// Reads the files named in `settings`. Throws `tls-settings` naming the file that cannot be used.
-    public init(_ settings: TLSServerSettings) throws(Fault) {
+    package init(_ settings: TLSServerSettings) throws(Fault) {
         let made = try makeContext(TLS_server_method())
         var complete = false
         defer { if !complete { SSL_CTX_free(made) } }

@@ -1,11 +1,11 @@
-public import CarillonClient
-public import Codes
+package import CarillonClient
+package import Codes
 internal import Messaging
 
 extension LocalCluster {
     /// Settings of a client with the certificate of `scores`, or of the admin `ops`, for all nodes in their order, or
     /// for those that are named in the order given.
-    public func clientSettings(
+    package func clientSettings(
         admin: Bool = false, nodes names: [String]? = nil
     ) throws(Fault) -> CarillonClient.ProducerSettings {
         var addresses: [CarillonClient.ProducerSettings.Node] = []

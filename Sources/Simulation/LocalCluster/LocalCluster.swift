@@ -1,7 +1,7 @@
 internal import CLinux
-public import CarillonAPNsSimulator
+package import CarillonAPNsSimulator
 internal import CarillonConfiguration
-public import Codes
+package import Codes
 internal import Loops
 internal import Messaging
 
@@ -9,22 +9,22 @@ internal import Messaging
 /// demo, the end-to-end tests and the benchmarks run on.
 ///
 /// Children end with their parent. Threads: one owner at a time.
-public final class LocalCluster {
+package final class LocalCluster {
     /// The name of the first node, which is the default for methods that take a node name.
-    public static let node = "n1"
+    package static let node = "n1"
     /// Name of the app.
-    public static let app = "cricket"
+    package static let app = "cricket"
     /// Bundle ID of the app.
-    public static let bundleID = "com.example.cricket"
+    package static let bundleID = "com.example.cricket"
 
     /// The directory with the configuration, keys, data and logs.
-    public let directory: String
+    package let directory: String
     /// The nodes of the configuration, running or not.
-    public internal(set) var nodes: [Node]
+    package internal(set) var nodes: [Node]
     /// The simulator's port for device pushes and broadcasts.
-    public let sendPort: UInt16
+    package let sendPort: UInt16
     /// The simulator's port for channel management.
-    public let managePort: UInt16
+    package let managePort: UInt16
     let options: Options
     private let environment: [String: String]
     private var simulator: ChildProcess?
@@ -32,7 +32,7 @@ public final class LocalCluster {
     var clones: [Node] = []
 
     /// Makes directory, configuration and keys; nothing runs yet.
-    public init(_ options: Options) throws(Fault) {
+    package init(_ options: Options) throws(Fault) {
         self.options = options
         directory = try TemporaryDirectory.make()
         let count = min(max(options.nodes, 1), Settings.defaultNodesMax)
@@ -83,20 +83,20 @@ public final class LocalCluster {
     // MARK: Places
 
     /// Path of the configuration file.
-    public var configuration: String { directory + "/cluster.toml" }
+    package var configuration: String { directory + "/cluster.toml" }
     /// The configuration overrides in every child's environment, as `CARILLON_SECTION_KEY=value`.
-    public var variables: [String] { environment.map { "\($0.key)=\($0.value)" }.sorted() }
+    package var variables: [String] { environment.map { "\($0.key)=\($0.value)" }.sorted() }
     /// The simulator's credentials.
-    public var simulatorCredentials: SimulatorCredentials {
+    package var simulatorCredentials: SimulatorCredentials {
         SimulatorCredentials(directory: directory + "/data/simulator", keyID: "SIMKEY0001")
     }
     /// Path of the simulator's log.
-    public var simulatorLog: String { directory + "/simulator.log" }
+    package var simulatorLog: String { directory + "/simulator.log" }
     /// The simulator's process ID; nil before it is started and after `stop`.
-    public var simulatorProcess: Int32? { simulator?.processID }
+    package var simulatorProcess: Int32? { simulator?.processID }
 
     /// The node of this name; the names are those of `nodes`.
-    public func node(_ name: String) -> Node { nodes[index(name)] }
+    package func node(_ name: String) -> Node { nodes[index(name)] }
 
     func index(_ name: String) -> Int {
         guard let index = nodes.firstIndex(where: { $0.name == name }) else {
@@ -108,7 +108,7 @@ public final class LocalCluster {
     // MARK: The simulator
 
     /// Starts the simulator and waits until its control socket accepts a connection.
-    public func startSimulator() throws(Fault) -> SimulatorControl {
+    package func startSimulator() throws(Fault) -> SimulatorControl {
         var arguments = ["apns-simulator", "--config", configuration, "--end-with-parent"]
         if let schemas = options.schemas {
             try TemporaryDirectory.write(schemas, to: directory + "/schemas.json")
@@ -119,14 +119,14 @@ public final class LocalCluster {
     }
 
     /// A connection to the running simulator's control socket.
-    public func control() throws(Fault) -> SimulatorControl {
+    package func control() throws(Fault) -> SimulatorControl {
         try SimulatorControl(path: directory + "/data/simulator/control.sock", waitMilliseconds: 10_000)
     }
 
     // MARK: All
 
     /// Ends everything that runs: all nodes at once, then the simulator.
-    public func stop() {
+    package func stop() {
         endClones()
         for node in nodes {
             node.process?.kill(SIGCONT)
@@ -138,10 +138,10 @@ public final class LocalCluster {
     }
 
     /// Removes the directory; call `stop` before.
-    public func remove() { Self.remove(directory) }
+    package func remove() { Self.remove(directory) }
 
     /// Removes a cluster's directory without `stop`, for a process that is about to exit and take its children with it.
-    public static func remove(_ directory: String) { TemporaryDirectory.remove(directory) }
+    package static func remove(_ directory: String) { TemporaryDirectory.remove(directory) }
 
     func start(
         _ arguments: [String], program: String? = nil, at place: Place, log: String

@@ -2,28 +2,28 @@ internal import Loops
 
 extension LocalCluster {
     /// One node of a local cluster: its addresses, its files, and its process while it runs.
-    public struct Node {
+    package struct Node {
         /// What the configuration calls it.
-        public let name: String
+        package let name: String
         /// Where producers connect.
-        public let producers: String
+        package let producers: String
         /// Where the control plane of other nodes connects.
-        public let control: String
+        package let control: String
         /// Where the data plane of other nodes connects.
-        public let data: String
+        package let data: String
         /// Where callers connect over HTTP, on loopback only.
-        public let http: String
+        package let http: String
         /// The address of its health probes, on loopback only.
-        public let probes: String
+        package let probes: String
         /// The directory of its database. A node that loses it gets a new identity.
-        public let dataDirectory: String
+        package let dataDirectory: String
         /// Path of its log.
-        public let log: String
+        package let log: String
         var place: Place
         var process: ChildProcess?
 
         /// The process ID; nil before the node is started and after it is reaped.
-        public var processID: Int32? { process?.processID }
+        package var processID: Int32? { process?.processID }
 
         init(_ number: Int, _ place: Place, ports: ArraySlice<UInt16>, directory: String) {
             let ports = Array(ports)

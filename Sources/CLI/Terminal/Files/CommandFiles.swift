@@ -1,11 +1,12 @@
 internal import CLinux
-public import Codes
+package import Codes
 
 /// The files that commands read and write; `-` is standard input or output.
-public enum CommandFiles {
+package enum CommandFiles {
     /// The bytes of a file, or of standard input, up to `bytesMax`. UTF-16 without a byte order mark is refused with
     /// the code `notText`.
-    public static func read(_ path: String, bytesMax: Int, notText: Code = .inputUnreadable) -> Result<[UInt8], Fault> {
+    package static func read(_ path: String, bytesMax: Int, notText: Code = .inputUnreadable) -> Result<[UInt8], Fault>
+    {
         Result { () throws(Fault) in
             let bytes: [UInt8] = try contents(of: path, bytesMax: bytesMax).get()
             try TextDecoder.requireMark(bytes, code: notText, at: path == "-" ? "standard input" : path)
@@ -23,7 +24,7 @@ public enum CommandFiles {
 
     /// Writes a file, or to standard output. `permissions` hold for a new file; an existing one is kept unless
     /// `replace`.
-    public static func write(
+    package static func write(
         _ bytes: [UInt8], to path: String, permissions: UInt32 = 0o644, replace: Bool = true
     ) -> Result<Void, Fault> {
         if path == "-" {

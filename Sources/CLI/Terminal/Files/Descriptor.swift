@@ -2,12 +2,12 @@ internal import CLinux
 internal import Codes
 
 /// Whole reads and writes on file descriptors.
-public enum Descriptor {
+package enum Descriptor {
     /// Writes all bytes, waiting where it must; false when nobody reads any more or the disk is full.
     ///
     /// SIGPIPE must be ignored by the process for a closed pipe to come back as false.
     @discardableResult
-    public static func writeAll(_ descriptor: Int32, _ bytes: [UInt8]) -> Bool {
+    package static func writeAll(_ descriptor: Int32, _ bytes: [UInt8]) -> Bool {
         var offset = 0
         while offset < bytes.count {
             let count = bytes.withUnsafeBytes { raw in
@@ -27,7 +27,7 @@ public enum Descriptor {
 
     /// Writes text in UTF-8.
     @discardableResult
-    public static func writeAll(_ descriptor: Int32, _ text: String) -> Bool {
+    package static func writeAll(_ descriptor: Int32, _ text: String) -> Bool {
         writeAll(descriptor, Array(text.utf8))
     }
 

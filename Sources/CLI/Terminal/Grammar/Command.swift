@@ -1,20 +1,20 @@
 /// A positional argument.
-public struct CommandArgument: Sendable, Hashable {
+package struct CommandArgument: Sendable, Hashable {
     /// In capitals, as the help shows it: `APP`.
-    public let name: String
+    package let name: String
     /// One sentence.
-    public let help: String
+    package let help: String
     /// May be left out; only the last ones.
-    public var isOptional = false
+    package var isOptional = false
     /// Takes all that follow; only the last one.
-    public var isRepeated = false
+    package var isRepeated = false
     /// Shells complete file names.
-    public var isPath = false
+    package var isPath = false
     /// The words that shells offer for it; only the first argument has any.
-    public var words: [String] = []
+    package var words: [String] = []
 
     /// Makes an argument.
-    public init(
+    package init(
         _ name: String, _ help: String, optional: Bool = false, repeated: Bool = false, path: Bool = false,
         words: [String] = []
     ) {
@@ -28,36 +28,36 @@ public struct CommandArgument: Sendable, Hashable {
 }
 
 /// A line that can be typed as it stands, and what it does.
-public struct CommandExample: Sendable, Hashable {
+package struct CommandExample: Sendable, Hashable {
     /// Begins with the program's name.
-    public let line: String
+    package let line: String
     /// One sentence.
-    public let does: String
+    package let does: String
 
     /// Makes an example.
-    public init(_ line: String, _ does: String) {
+    package init(_ line: String, _ does: String) {
         self.line = line
         self.does = does
     }
 }
 
 /// A command: a verb, or a noun and a verb.
-public struct Command: Sendable, Hashable {
+package struct Command: Sendable, Hashable {
     /// `publish`, or `channel create`.
-    public let name: String
+    package let name: String
     /// One sentence: what it does.
-    public let summary: String
+    package let summary: String
     /// Further sentences for its own help.
-    public let details: String
+    package let details: String
     /// In order.
-    public let arguments: [CommandArgument]
+    package let arguments: [CommandArgument]
     /// The command's own options, in the order of the help.
-    public let options: [CommandOption]
+    package let options: [CommandOption]
     /// Two or three, shown first.
-    public let examples: [CommandExample]
+    package let examples: [CommandExample]
 
     /// Makes a command.
-    public init(
+    package init(
         _ name: String, _ summary: String, details: String = "", arguments: [CommandArgument] = [],
         options: [CommandOption] = [], examples: [CommandExample]
     ) {

@@ -1,21 +1,21 @@
 /// Everything that a program understands on its command line, as one value: parsing, help, completion and documentation
 /// are made from it.
-public struct Grammar: Sendable {
+package struct Grammar: Sendable {
     /// The program's name.
-    public let program: String
+    package let program: String
     /// One sentence: what it is.
-    public let summary: String
+    package let summary: String
     /// Two or three lines to begin with.
-    public let examples: [CommandExample]
+    package let examples: [CommandExample]
     /// Options of every command.
-    public let globals: [CommandOption]
+    package let globals: [CommandOption]
     /// All commands, in the order of the help.
-    public let commands: [Command]
+    package let commands: [Command]
     /// The commands under their headings in the help.
     let groups: [(title: String, commands: [Command])]
 
     /// Makes a grammar. `--help`, `-h` and `--version` are always there.
-    public init(
+    package init(
         program: String, summary: String, examples: [CommandExample], globals: [CommandOption], commands: [Command]
     ) {
         self.init(
@@ -52,12 +52,12 @@ public struct Grammar: Sendable {
     }
 
     /// Every variable that stands in for an option.
-    public var variables: Set<String> {
+    package var variables: Set<String> {
         Set((globals + commands.flatMap(\.options)).compactMap(\.variable))
     }
 
     /// What is wrong with the grammar itself; for a test of the program that declares it.
-    public func problems() -> [String] {
+    package func problems() -> [String] {
         var problems: [String] = []
         var seen: Set<String> = []
         for command in commands {

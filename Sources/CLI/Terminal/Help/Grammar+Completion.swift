@@ -29,7 +29,7 @@ extension Grammar {
     }
 
     /// A script for bash: `source <(carillon completion bash)`.
-    public func bashCompletion() -> String {
+    package func bashCompletion() -> String {
         let offers: [String] = places.map { place in
             let options: [String] = (place.options + globals).map { "--" + $0.name } + ["--help"]
             return "        '\(place.key)') offers='\(place.words.map(\.word).joined(separator: " "))'; "

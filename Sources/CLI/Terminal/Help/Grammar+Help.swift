@@ -3,7 +3,7 @@ extension Grammar {
     static let helpColumns = 100
 
     /// The help of the whole program: what it is, examples, commands.
-    public func help() -> String {
+    package func help() -> String {
         var page = HelpPage(summary)
         page.addExamples(examples)
         page.addUsage("\(program) [options] COMMAND [arguments]")

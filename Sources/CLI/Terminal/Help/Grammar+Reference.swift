@@ -1,6 +1,6 @@
 extension Grammar {
     /// Docs/Reference/CommandLine.md: every command with its examples and options.
-    public func reference() -> String { reference(connectionOptions: []) }
+    package func reference() -> String { reference(connectionOptions: []) }
 
     /// Prints `connectionOptions` and `appOption` once, instead of under each command that has them.
     package func reference(connectionOptions: [CommandOption], appOption: CommandOption? = nil) -> String {

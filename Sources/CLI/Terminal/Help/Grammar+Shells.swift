@@ -4,7 +4,7 @@ extension Grammar {
     // MARK: zsh
 
     /// A script for zsh: a file `_PROGRAM` in a directory of `$fpath`, or `source <(PROGRAM completion zsh)`.
-    public func zshCompletion() -> String {
+    package func zshCompletion() -> String {
         let offers: [String] = places.map { place in
             let all: [(String, String)] = (place.options + globals).map { ("--" + $0.name, $0.help) }
             return "        '\(place.key)') offers=(\(zshOffers(place.words))); "
@@ -39,7 +39,7 @@ extension Grammar {
     // MARK: fish
 
     /// A script for fish: `PROGRAM completion fish | source`.
-    public func fishCompletion() -> String {
+    package func fishCompletion() -> String {
         let twoWords = commands.filter { $0.words.count == 2 }.map { "'\($0.name)'" }.joined(separator: " ")
         let valued: [CommandOption] = (globals + commands.flatMap(\.options)).filter { $0.kind != .flag }
         var text = """

@@ -1,9 +1,9 @@
 /// A horizontal bar of block characters.
-public enum Bar {
+package enum Bar {
     private static let eighths = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"]
 
     /// `columns` wide, filled to `fraction` (0…1; beyond, the nearest) in eighths of a column, the rest `·`.
-    public static func text(_ fraction: Double, columns: Int) -> String {
+    package static func text(_ fraction: Double, columns: Int) -> String {
         guard columns > 0 else { return "" }
         let bounded = fraction.isFinite ? min(max(fraction, 0), 1) : 0
         let filled = Int((bounded * Double(columns * 8)).rounded())
@@ -14,9 +14,9 @@ public enum Bar {
 }
 
 /// Blocks of lines for live views.
-public enum Block {
+package enum Block {
     /// The lines in a frame with round corners, `columns` wide in all, longer lines cut.
-    public static func framed(_ lines: [String], title: String = "", columns: Int) -> [String] {
+    package static func framed(_ lines: [String], title: String = "", columns: Int) -> [String] {
         guard columns >= 4 else { return [] }
         let inner = columns - 4
         let head = title.isEmpty ? "" : " " + TextWidth.cut(title, to: inner - 2) + " "
@@ -26,7 +26,7 @@ public enum Block {
     }
 
     /// Two blocks beside each other, the left one `columns` wide.
-    public static func beside(_ left: [String], columns: Int, gap: Int = 2, _ right: [String]) -> [String] {
+    package static func beside(_ left: [String], columns: Int, gap: Int = 2, _ right: [String]) -> [String] {
         (0..<max(left.count, right.count)).map { row in
             let first = row < left.count ? TextWidth.cut(left[row], to: columns) : ""
             guard row < right.count else { return first }

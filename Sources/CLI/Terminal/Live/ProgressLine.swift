@@ -2,21 +2,21 @@
 /// text.
 ///
 /// Nothing is shown in the first two seconds, nor when standard error is no terminal, and at most ten times a second.
-public struct ProgressLine: Sendable {
+package struct ProgressLine: Sendable {
     private let label: String
     private let isTerminal: Bool
     private let start: Int64
     private var shownAt: Int64?
 
     /// Begins at `milliseconds` of a clock that never steps.
-    public init(_ label: String, isTerminal: Bool, at milliseconds: Int64) {
+    package init(_ label: String, isTerminal: Bool, at milliseconds: Int64) {
         self.label = label
         self.isTerminal = isTerminal
         start = milliseconds
     }
 
     /// The text to write now, or nil. `total` may be unknown.
-    public mutating func update(done: Int, total: Int?, at milliseconds: Int64) -> String? {
+    package mutating func update(done: Int, total: Int?, at milliseconds: Int64) -> String? {
         guard isTerminal, milliseconds - start > 2000, milliseconds - (shownAt ?? .min / 2) >= 100 else { return nil }
         shownAt = milliseconds
         let elapsed = Humanized.duration(milliseconds: milliseconds - start)
@@ -26,7 +26,7 @@ public struct ProgressLine: Sendable {
     }
 
     /// The text that takes the line away, or nil when none was shown.
-    public mutating func finish() -> String? {
+    package mutating func finish() -> String? {
         guard shownAt != nil else { return nil }
         shownAt = nil
         return "\r\u{1B}[K"

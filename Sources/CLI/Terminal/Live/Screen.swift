@@ -7,9 +7,9 @@ internal import CLinux
 /// itself.
 ///
 /// Threads: one.
-public final class Screen {
+package final class Screen {
     /// Whether `draw` draws.
-    public let isLive: Bool
+    package let isLive: Bool
     private let descriptor: Int32
     private let size: () -> TerminalSize
     private var frame = FrameUpdate()
@@ -18,7 +18,7 @@ public final class Screen {
     private var isClosed = false
 
     /// Draws on a terminal, unless `plain`.
-    public init(descriptor: Int32 = 1, plain: Bool, environment: [String: String]) {
+    package init(descriptor: Int32 = 1, plain: Bool, environment: [String: String]) {
         self.descriptor = descriptor
         isLive = !plain && ColorPolicy.isTerminal(descriptor) && environment["TERM"] != "dumb"
         size = { TerminalSize.current(descriptor) }
@@ -34,10 +34,10 @@ public final class Screen {
     deinit { close() }
 
     /// The size of the terminal at this moment.
-    public var terminalSize: TerminalSize { size() }
+    package var terminalSize: TerminalSize { size() }
 
     /// Shows these lines instead of the last ones; does nothing when not live.
-    public func draw(_ lines: [String]) {
+    package func draw(_ lines: [String]) {
         guard isLive, !isClosed else { return }
         hideCursor()
         self.lines = lines
@@ -45,7 +45,7 @@ public final class Screen {
     }
 
     /// Prints a lasting line: above the frame, or simply when not live or closed.
-    public func printLine(_ line: String) {
+    package func printLine(_ line: String) {
         guard isLive, !isClosed else {
             Descriptor.writeAll(descriptor, line + "\n")
             return
@@ -55,7 +55,7 @@ public final class Screen {
     }
 
     /// Leaves the last frame where it is and shows the cursor again; what is noted later comes below.
-    public func close() {
+    package func close() {
         isClosed = true
         guard cursorIsHidden else { return }
         cursorIsHidden = false

@@ -1,20 +1,20 @@
 internal import CLinux
 
 /// Rows and columns of a terminal.
-public struct TerminalSize: Sendable, Hashable {
+package struct TerminalSize: Sendable, Hashable {
     /// Lines.
-    public var rows: Int
+    package var rows: Int
     /// Characters in a line.
-    public var columns: Int
+    package var columns: Int
 
     /// Makes a size.
-    public init(rows: Int, columns: Int) {
+    package init(rows: Int, columns: Int) {
         self.rows = rows
         self.columns = columns
     }
 
     /// What the terminal says; 24 × 80 when it does not.
-    public static func current(_ descriptor: Int32) -> TerminalSize {
+    package static func current(_ descriptor: Int32) -> TerminalSize {
         var rows: UInt16 = 0
         var columns: UInt16 = 0
         guard crl_terminal_size(descriptor, &rows, &columns) == 0, rows > 0, columns > 0 else {

@@ -1,19 +1,19 @@
 internal import CLinux
 
 /// Whether a stream may be colored.
-public enum ColorPolicy {
+package enum ColorPolicy {
     /// Whether to use color: only on a terminal, and not if NO_COLOR is non-empty (no-color.org), TERM is `dumb`, or
     /// `noColor` is set.
-    public static func isOn(terminal: Bool, environment: [String: String], noColor: Bool) -> Bool {
+    package static func isOn(terminal: Bool, environment: [String: String], noColor: Bool) -> Bool {
         terminal && !noColor && environment["NO_COLOR", default: ""].isEmpty && environment["TERM"] != "dumb"
     }
 
     /// Whether the descriptor is a terminal.
-    public static func isTerminal(_ descriptor: Int32) -> Bool { isatty(descriptor) == 1 }
+    package static func isTerminal(_ descriptor: Int32) -> Bool { isatty(descriptor) == 1 }
 }
 
 /// How a piece of text stands out. Color never carries the only meaning.
-public enum Style: String, Sendable, CaseIterable {
+package enum Style: String, Sendable, CaseIterable {
     /// Heavier text.
     case bold = "1"
     /// Marks errors.
@@ -25,15 +25,15 @@ public enum Style: String, Sendable, CaseIterable {
 }
 
 /// Colors text if color is on.
-public struct Painter: Sendable, Hashable {
+package struct Painter: Sendable, Hashable {
     /// Whether text is colored.
-    public let isOn: Bool
+    package let isOn: Bool
 
     /// Makes a painter.
-    public init(isOn: Bool) { self.isOn = isOn }
+    package init(isOn: Bool) { self.isOn = isOn }
 
     /// The text in a style.
-    public func callAsFunction(_ text: String, _ style: Style) -> String {
+    package func callAsFunction(_ text: String, _ style: Style) -> String {
         isOn && !text.isEmpty ? "\u{1B}[\(style.rawValue)m\(text)\u{1B}[0m" : text
     }
 }

@@ -1,19 +1,19 @@
 internal import CLinux
-public import Codes
-public import LiveActivity
+package import Codes
+package import LiveActivity
 
 /// A command's output: data goes to standard output, everything else to standard error.
 ///
 /// Threads: any; whole texts are written at once.
-public struct Console: Sendable {
+package struct Console: Sendable {
     /// How data is printed.
-    public let format: OutputFormat
+    package let format: OutputFormat
     /// Colors the text for standard output.
-    public let painter: Painter
+    package let painter: Painter
     /// Whether standard output is a terminal.
-    public let isTerminal: Bool
+    package let isTerminal: Bool
     /// Whether standard error is a terminal.
-    public let diagnosticsAreTerminal: Bool
+    package let diagnosticsAreTerminal: Bool
     private let diagnosticsPainter: Painter
     private let output: Int32
     private let diagnostics: Int32
@@ -21,7 +21,7 @@ public struct Console: Sendable {
 
     /// Makes a console on two descriptors. `noColor` is the option `--no-color`. `whenLost` is called when data cannot
     /// be written for any reason but a closed pipe, such as a full disk.
-    public init(
+    package init(
         format: OutputFormat = .table, environment: [String: String], noColor: Bool = false, output: Int32 = 1,
         diagnostics: Int32 = 2, whenLost: @escaping @Sendable (Fault) -> Void = { _ in }
     ) {
@@ -40,7 +40,7 @@ public struct Console: Sendable {
 
     /// Prints data as a table or as JSON, depending on `format`. Returns false if the write fails.
     @discardableResult
-    public func show(_ table: @autoclosure () -> Table, json: @autoclosure () -> JSONValue) -> Bool {
+    package func show(_ table: @autoclosure () -> Table, json: @autoclosure () -> JSONValue) -> Bool {
         switch format {
         case .table: write(table().text(painter: painter))
         case .wide: write(table().text(wide: true, painter: painter))
@@ -51,11 +51,11 @@ public struct Console: Sendable {
     /// Prints JSON text: as it is for a program, without control characters for a terminal. Returns false if the write
     /// fails.
     @discardableResult
-    public func write(json text: String) -> Bool { write(isTerminal ? Printable.json(text) : text) }
+    package func write(json text: String) -> Bool { write(isTerminal ? Printable.json(text) : text) }
 
     /// Prints text as it is. Returns false if the write fails.
     @discardableResult
-    public func write(_ text: String) -> Bool {
+    package func write(_ text: String) -> Bool {
         guard !Descriptor.writeAll(output, text) else { return true }
         // A closed pipe is no error: a reader such as head(1) has simply read enough.
         if crl_errno() != EPIPE { whenLost(Fault(.outputUnwritable, Descriptor.errorText(), at: "standard output")) }
@@ -63,20 +63,20 @@ public struct Console: Sendable {
     }
 
     /// Prints one line on standard error, such as progress or advice.
-    public func say(_ line: String) { Descriptor.writeAll(diagnostics, line + "\n") }
+    package func say(_ line: String) { Descriptor.writeAll(diagnostics, line + "\n") }
 
     /// Prints a warning on standard error.
-    public func warn(_ fault: Fault) { say(fault, "warning", .yellow) }
+    package func warn(_ fault: Fault) { say(fault, "warning", .yellow) }
 
     /// Prints an error on standard error, and returns the exit status for it.
     @discardableResult
-    public func fail(_ fault: Fault) -> ExitStatus {
+    package func fail(_ fault: Fault) -> ExitStatus {
         say(fault, "error", .red)
         return fault.code.exit
     }
 
     /// Says what a command has done, on standard error. If the format is JSON, also prints `json` as its data.
-    public func report(_ sentence: String, json: JSONValue) {
+    package func report(_ sentence: String, json: JSONValue) {
         say(Printable.text(sentence))
         if format == .json { write(json: json.pretty + "\n") }
     }
@@ -91,7 +91,7 @@ public struct Console: Sendable {
 
 extension Fault {
     /// The fault as `-o json` prints it. `message` is the line that the other formats print.
-    public func json(severity: String) -> JSONValue {
+    package func json(severity: String) -> JSONValue {
         [
             "severity": .string(severity), "code": .string(code.id), "slug": .string(code.slug),
             "place": .string(place), "text": .string(detail), "action": .string(code.action),

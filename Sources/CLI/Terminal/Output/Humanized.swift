@@ -1,7 +1,7 @@
 /// Numbers as people read them; JSON output has the raw ones.
-public enum Humanized {
+package enum Humanized {
     /// `1,234,567`.
-    public static func count(_ value: some BinaryInteger) -> String {
+    package static func count(_ value: some BinaryInteger) -> String {
         let digits = Array(String(value.magnitude))
         var text = ""
         for (index, digit) in digits.enumerated() {
@@ -12,7 +12,7 @@ public enum Humanized {
     }
 
     /// `512 B`, `4.0 KiB`, `1.5 GiB`.
-    public static func bytes(_ value: Int64) -> String {
+    package static func bytes(_ value: Int64) -> String {
         guard value.magnitude >= 1024 else { return "\(value) B" }
         var scaled = Double(value) / 1024
         var unit = 0
@@ -25,7 +25,7 @@ public enum Humanized {
     }
 
     /// Three digits and a unit: `850 ns`, `12.3 µs`, `4.56 ms`, `1.23 s`; from a minute on `2m 05s`, `3h 12m`, `2d 4h`.
-    public static func duration(nanoseconds: Int64) -> String {
+    package static func duration(nanoseconds: Int64) -> String {
         guard nanoseconds >= 0 else { return "-" + duration(nanoseconds: -max(nanoseconds, -.max)) }
         let seconds = nanoseconds / 1_000_000_000
         switch nanoseconds {
@@ -40,19 +40,19 @@ public enum Humanized {
     }
 
     /// The same for milliseconds.
-    public static func duration(milliseconds: Int64) -> String {
+    package static func duration(milliseconds: Int64) -> String {
         let (nanoseconds, overflow) = milliseconds.multipliedReportingOverflow(by: 1_000_000)
         return duration(nanoseconds: overflow ? .max : nanoseconds)
     }
 
     /// `0.4/s`, `12.5/s`, `1,234/s`.
-    public static func rate(_ perSecond: Double) -> String {
+    package static func rate(_ perSecond: Double) -> String {
         guard perSecond.isFinite else { return "-" }
         return (perSecond < 100 ? fixed(perSecond, 1) : count(Int64(perSecond.rounded()))) + "/s"
     }
 
     /// Formats a number with `decimals` digits after the point.
-    public static func fixed(_ value: Double, _ decimals: Int) -> String {
+    package static func fixed(_ value: Double, _ decimals: Int) -> String {
         guard value.isFinite, value.magnitude < 1e15 else { return String(value) }
         var factor: Int64 = 1
         for _ in 0..<decimals { factor *= 10 }

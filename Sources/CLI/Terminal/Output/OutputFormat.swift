@@ -1,5 +1,5 @@
 /// How a command prints data: `-o`.
-public enum OutputFormat: String, Sendable, CaseIterable {
+package enum OutputFormat: String, Sendable, CaseIterable {
     /// Columns for people.
     case table
     /// One stable JSON value.
@@ -8,7 +8,7 @@ public enum OutputFormat: String, Sendable, CaseIterable {
     case wide
 
     /// The option `-o, --output` that every command with data has.
-    public static let option = CommandOption.word(
+    package static let option = CommandOption.word(
         "output", allCases.map(\.rawValue), "Output format."
     ).short("o").variable("CARILLON_OUTPUT").fallback("table")
 }

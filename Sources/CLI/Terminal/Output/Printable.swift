@@ -1,16 +1,16 @@
 internal import Codes
 
 /// Makes untrusted text safe to print on a terminal.
-public enum Printable {
+package enum Printable {
     /// The text with every control character replaced by `?`, so that a name cannot move the cursor or forge a line.
-    public static func text(_ text: String) -> String {
+    package static func text(_ text: String) -> String {
         guard text.unicodeScalars.contains(where: isControl) else { return text }
         return String(String.UnicodeScalarView(text.unicodeScalars.map { isControl($0) ? "?" : $0 }))
     }
 
     /// JSON text that means the same, with its control characters written as escapes. Those below the space can only
     /// stand between values: line feeds and tabs stay, and a carriage return, which could hide a line, becomes a space.
-    public static func json(_ text: String) -> String {
+    package static func json(_ text: String) -> String {
         var safe = ""
         for scalar in text.unicodeScalars {
             if scalar == "\n" || scalar == "\t" || !isControl(scalar) {

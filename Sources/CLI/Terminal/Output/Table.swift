@@ -1,58 +1,58 @@
 /// Rows under upper-case headers, without borders. The last column is not padded.
-public struct Table: Sendable, Hashable {
+package struct Table: Sendable, Hashable {
     /// One column.
-    public struct Column: Sendable, Hashable {
+    package struct Column: Sendable, Hashable {
         /// The column's title, in capitals.
-        public let header: String
+        package let header: String
         /// Whether the column holds numbers, which are aligned to the right.
-        public let isNumber: Bool
+        package let isNumber: Bool
         /// Whether only `-o wide` shows the column.
-        public let isWide: Bool
+        package let isWide: Bool
 
         /// Makes a column of text.
-        public static func text(_ header: String, wide: Bool = false) -> Column {
+        package static func text(_ header: String, wide: Bool = false) -> Column {
             Column(header: header, isNumber: false, isWide: wide)
         }
 
         /// Makes a column of numbers.
-        public static func number(_ header: String, wide: Bool = false) -> Column {
+        package static func number(_ header: String, wide: Bool = false) -> Column {
             Column(header: header, isNumber: true, isWide: wide)
         }
     }
 
     /// One value, perhaps in a style.
-    public struct Cell: Sendable, Hashable, ExpressibleByStringInterpolation {
+    package struct Cell: Sendable, Hashable, ExpressibleByStringInterpolation {
         /// The cell's text, with control characters replaced by `?`.
-        public let text: String
+        package let text: String
         /// The style to use when color is on.
-        public let style: Style?
+        package let style: Style?
 
         /// Makes a cell.
-        public init(_ text: String, _ style: Style? = nil) {
+        package init(_ text: String, _ style: Style? = nil) {
             self.text = Printable.text(text)
             self.style = style
         }
 
         /// Makes a cell without a style.
-        public init(stringLiteral value: String) { self.init(value) }
+        package init(stringLiteral value: String) { self.init(value) }
     }
 
     /// The columns, in the order shown.
-    public let columns: [Column]
+    package let columns: [Column]
     /// The rows, each with one cell per column.
-    public private(set) var rows: [[Cell]] = []
+    package private(set) var rows: [[Cell]] = []
 
     /// Makes a table without rows, which prints as its header alone.
-    public init(_ columns: [Column]) { self.columns = columns }
+    package init(_ columns: [Column]) { self.columns = columns }
 
     /// Adds a row with one cell per column; missing ones are empty.
-    public mutating func append(_ cells: [Cell]) {
+    package mutating func append(_ cells: [Cell]) {
         precondition(cells.count <= columns.count, "\(cells.count) cells for \(columns.count) columns")
         rows.append(cells + repeatElement(Cell(""), count: columns.count - cells.count))
     }
 
     /// The lines, each with its line break.
-    public func text(wide: Bool = false, painter: Painter = Painter(isOn: false)) -> String {
+    package func text(wide: Bool = false, painter: Painter = Painter(isOn: false)) -> String {
         text(of: columns.indices.filter { wide || !columns[$0].isWide }, gap: "   ", painter)
     }
 

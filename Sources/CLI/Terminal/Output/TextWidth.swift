@@ -1,17 +1,17 @@
 internal import CLinux
 
 /// Measures, pads and cuts text by its width in terminal columns. Escape sequences for color have no width.
-public enum TextWidth {
+package enum TextWidth {
     private static let escape: Character = "\u{1B}"
     private nonisolated(unsafe) static let locale: locale_t? = crl_utf8_locale()  // never changed or freed
 
     /// Columns of one line of text.
-    public static func columns(_ text: String) -> Int {
+    package static func columns(_ text: String) -> Int {
         pieces(text).reduce(0) { $0 + $1.columns }
     }
 
     /// Pads the text with spaces to `columns`; longer text stays as it is.
-    public static func padded(_ text: String, to columns: Int, right: Bool = false) -> String {
+    package static func padded(_ text: String, to columns: Int, right: Bool = false) -> String {
         let missing = columns - Self.columns(text)
         guard missing > 0 else { return text }
         let space = String(repeating: " ", count: missing)
@@ -19,7 +19,7 @@ public enum TextWidth {
     }
 
     /// Cuts the text to `columns`. Text that was cut ends with `…`, and its color is reset.
-    public static func cut(_ text: String, to columns: Int) -> String {
+    package static func cut(_ text: String, to columns: Int) -> String {
         guard Self.columns(text) > columns else { return text }
         guard columns > 0 else { return "" }
         var result = ""

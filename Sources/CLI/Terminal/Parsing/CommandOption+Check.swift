@@ -38,13 +38,13 @@ extension CommandOption {
 }
 
 /// Times as people write them.
-public enum DurationText {
+package enum DurationText {
     private static let units: [(suffix: String, milliseconds: Int64)] = [
         ("ms", 1), ("s", 1000), ("m", 60_000), ("h", 3_600_000),
     ]
 
     /// `250ms`, `5s`, `2m`, `1h` in milliseconds; nil for anything else, a number without a unit among it.
-    public static func milliseconds(_ text: String) -> Int64? {
+    package static func milliseconds(_ text: String) -> Int64? {
         for (suffix, factor) in units where text.hasSuffix(suffix) {
             guard let number = Int64(text.dropLast(suffix.count)), number >= 0 else { continue }
             let (product, overflow) = number.multipliedReportingOverflow(by: factor)

@@ -1,7 +1,7 @@
-public import Codes
+package import Codes
 
 /// What a command line asks for.
-public enum CommandLineRequest: Sendable, Hashable {
+package enum CommandLineRequest: Sendable, Hashable {
     /// Run a command.
     case run(Invocation)
     /// Print this text and end with 0.
@@ -14,7 +14,7 @@ extension Grammar {
     /// Understands the arguments (without the program's name); options may stand anywhere, `--` ends them.
     ///
     /// An option wins over its variable, the variable over the default. Faults have usage codes and end with 64.
-    public func parse(_ arguments: [String], environment: [String: String]) -> Result<CommandLineRequest, Fault> {
+    package func parse(_ arguments: [String], environment: [String: String]) -> Result<CommandLineRequest, Fault> {
         var reader = CommandLineReader(grammar: self, environment: environment)
         do throws(Fault) {
             return .success(try reader.read(arguments))

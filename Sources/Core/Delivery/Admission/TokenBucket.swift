@@ -1,11 +1,11 @@
-public import CarillonPrimitives
+package import CarillonPrimitives
 
 /// A token bucket in whole millionths of a token: over any time it gives exactly its rate, without rounding drift,
 /// because one thousandth of a token per second is one millionth per millisecond.
 ///
 /// A cost above the capacity is allowed once the bucket is full; the level then goes below zero and the debt is
 /// worked off, so that no cost is locked out.
-public struct TokenBucket: Hashable, Sendable {
+package struct TokenBucket: Hashable, Sendable {
     static let unit: Int64 = 1_000_000
     /// Largest cost of one take, in tokens; larger ones count as this.
     static let costMax = 1_000_000_000
@@ -16,7 +16,7 @@ public struct TokenBucket: Hashable, Sendable {
     private var filledAt: BootTime
 
     /// A full bucket at `bootMilliseconds`.
-    public init(_ budget: Budget, bootMilliseconds: BootTime) {
+    package init(_ budget: Budget, bootMilliseconds: BootTime) {
         self.init(
             capacity: Int64(budget.capacity) * Self.unit, rate: Int64(budget.refillMillitokensPerSecond),
             at: bootMilliseconds)
@@ -30,18 +30,18 @@ public struct TokenBucket: Hashable, Sendable {
     }
 
     /// Whole tokens in the bucket; negative while it works off a debt.
-    public var tokens: Int64 { level / Self.unit }
+    package var tokens: Int64 { level / Self.unit }
 
     /// Adds the tokens earned since the last call. If time goes backwards, nothing is added until it has caught up.
-    public mutating func refill(bootMilliseconds: BootTime) {
+    package mutating func refill(bootMilliseconds: BootTime) {
         _ = add(milliseconds: elapse(to: bootMilliseconds), ratePerMillisecond: rate)
     }
 
     /// Whether `cost` tokens may be taken now, after `refill`.
-    public func holds(_ cost: Int) -> Bool { level >= need(cost) }
+    package func holds(_ cost: Int) -> Bool { level >= need(cost) }
 
     /// Takes `cost` tokens. The caller must have checked `holds`.
-    public mutating func debit(_ cost: Int) {
+    package mutating func debit(_ cost: Int) {
         level -= Self.micro(cost)
     }
 
@@ -56,7 +56,7 @@ public struct TokenBucket: Hashable, Sendable {
     mutating func give() { _ = add(Self.unit) }
 
     /// Milliseconds from the last refill until `holds(cost)`; 0 when it does already.
-    public func wait(_ cost: Int) -> Int64 {
+    package func wait(_ cost: Int) -> Int64 {
         Self.ceiling(need(cost) - level, rate)
     }
 

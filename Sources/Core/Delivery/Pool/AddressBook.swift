@@ -1,8 +1,8 @@
-public import CarillonPrimitives
+package import CarillonPrimitives
 
 /// Remembers which addresses of a host recently worked or failed, and orders them for the next connection. All
 /// connections to the host share one book.
-public struct AddressBook<Address: Hashable & Sendable>: Sendable {
+package struct AddressBook<Address: Hashable & Sendable>: Sendable {
     /// For how long after a failure an address is sorted behind the others.
     private static var memoryMilliseconds: Int64 { 600_000 }
     /// The size at which `failedAt` is cleared, which bounds memory if DNS keeps returning new addresses.
@@ -13,12 +13,12 @@ public struct AddressBook<Address: Hashable & Sendable>: Sendable {
     private var failedAt: [Address: BootTime] = [:]
 
     /// Makes an empty book.
-    public init() {}
+    package init() {}
 
     /// Sorts resolved addresses: the one that connected last, then those without a recent failure in DNS order, then
     /// failed ones, oldest failure first. In the middle group the address families alternate, because a whole family
     /// may be unreachable (RFC 8305 4).
-    public func order(_ found: [Address], now: Moment, family: (Address) -> Int32) -> [Address] {
+    package func order(_ found: [Address], now: Moment, family: (Address) -> Int32) -> [Address] {
         var taken: Set<Address> = []
         let found = found.filter { taken.insert($0).inserted }
         let others = found.filter { $0 != best }
@@ -44,20 +44,20 @@ public struct AddressBook<Address: Hashable & Sendable>: Sendable {
     }
 
     /// Notes that a connection to the address is ready.
-    public mutating func served(_ address: Address) {
+    package mutating func served(_ address: Address) {
         best = address
         failedAt[address] = nil
     }
 
     /// Notes that connecting failed or took too long. The address that connected last stays first: if all addresses
     /// fail, it is likely to work again once the network recovers.
-    public mutating func failed(_ address: Address, now: Moment) {
+    package mutating func failed(_ address: Address, now: Moment) {
         if failedAt.count >= Self.addressesMax { failedAt = [:] }
         failedAt[address] = now.boot
     }
 
     /// Notes that connections to the address open but do not serve requests, so that other addresses go first.
-    public mutating func noteNotServing(_ address: Address, now: Moment) {
+    package mutating func noteNotServing(_ address: Address, now: Moment) {
         if best == address { best = nil }
         failed(address, now: now)
     }

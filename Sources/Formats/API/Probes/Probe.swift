@@ -1,8 +1,8 @@
 internal import Codes
-public import LiveActivity
+package import LiveActivity
 
 /// The health and metrics endpoints. They need no authentication, so their responses reveal no names.
-public enum Probe: String, Sendable, CaseIterable {
+package enum Probe: String, Sendable, CaseIterable {
     /// Reports whether the node's event loops are running. If they are not, the process should be restarted.
     case live = "/live"
     /// Whether the node is ready to receive requests.
@@ -13,24 +13,24 @@ public enum Probe: String, Sendable, CaseIterable {
     case metrics = "/metrics"
 
     /// Finds the probe for a request's path, ignoring its query. Nil if no probe has that path.
-    public init?(target: String) { self.init(rawValue: String(target.prefix { $0 != "?" })) }
+    package init?(target: String) { self.init(rawValue: String(target.prefix { $0 != "?" })) }
 
     /// Whether the response needs the node's full status document.
-    public var needsStatus: Bool { self == .health || self == .metrics }
+    package var needsStatus: Bool { self == .health || self == .metrics }
 
     /// The 404 response for a path that is not a probe. Its body lists the probes' paths.
-    public static let unknown = HTTPResponse(
+    package static let unknown = HTTPResponse(
         404, Array((allCases.map(\.rawValue).joined(separator: " ") + "\n").utf8),
         contentType: "text/plain; charset=utf-8")
 
     /// Builds the response to `/live` or `/ready`: `text` as the body, with status 200 if `isWell` and otherwise 503.
-    public static func response(_ isWell: Bool, _ text: String) -> HTTPResponse {
+    package static func response(_ isWell: Bool, _ text: String) -> HTTPResponse {
         HTTPResponse(isWell ? 200 : 503, Array((text + "\n").utf8), contentType: "text/plain; charset=utf-8")
     }
 
     /// Builds the response to `health` from the node's status document. It lists every health code as passing, warning
     /// or failing, and has status 503 if any fails.
-    public static func health(_ document: JSONValue) -> HTTPResponse {
+    package static func health(_ document: JSONValue) -> HTTPResponse {
         var counts: [String: Int] = [:]
         for condition in StatusReport(json: document).cluster?.conditions ?? [] {
             counts[condition.codeID, default: 0] += 1

@@ -27,18 +27,18 @@ public struct HTTPRequest: Sendable {
 }
 
 /// The path and query of a request, split into their parts and percent-decoded.
-public struct HTTPTarget {
+package struct HTTPTarget {
     /// The parts between the slashes.
-    public let path: [String]
+    package let path: [String]
     /// The query parameters, in the order in which they were sent.
-    public let query: [(name: String, value: String)]
+    package let query: [(name: String, value: String)]
 
     /// The maximum number of query parameters.
     static let queryMax = 2_048
     private static let shownBytesMax: Int = 200
 
     /// Parses a request target; nil if it is not a path, has invalid escapes, or has too many query members.
-    public init?(_ target: String) {
+    package init?(_ target: String) {
         var text: String = Self.withoutAuthority(target)
         let pathBytes: Int = text.withUTF8 { $0.firstIndex(of: UInt8(ascii: "?")) ?? $0.count }
         guard let parts = text.withUTF8({ Self.segments(of: $0[..<pathBytes]) }) else { return nil }

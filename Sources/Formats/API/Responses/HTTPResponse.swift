@@ -104,7 +104,7 @@ extension HTTPResponse {
 
 extension Code {
     /// The closest HTTP status for this code.
-    public var httpStatus: Int { Self.httpStatuses[self] ?? (retryable ? 503 : 400) }
+    package var httpStatus: Int { Self.httpStatuses[self] ?? (retryable ? 503 : 400) }
 
     private static let httpStatuses: [Code: Int] = [
         .phoneTokenInvalid: 401, .phoneNotAllowed: 403, .phoneLimit: 429,

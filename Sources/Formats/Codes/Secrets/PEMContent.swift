@@ -1,5 +1,5 @@
 /// Converts a key or certificates, in the forms that people supply, to the strict PEM that TLS libraries read.
-public enum PEMContent: String, Sendable {
+package enum PEMContent: String, Sendable {
     /// An unencrypted private key.
     case privateKey = "PRIVATE KEY"
     /// One or more certificates.
@@ -9,7 +9,7 @@ public enum PEMContent: String, Sendable {
 
     /// Returns `input` as strict PEM. Accepts PEM (also indented, quoted, on one line or with literal `\n`), DER, and
     /// either of them in base64. Otherwise throws a fault with `code`, whose detail never quotes the input.
-    public func normalized(_ input: [UInt8], code: Code, at place: String) throws(Fault) -> [UInt8] {
+    package func normalized(_ input: [UInt8], code: Code, at place: String) throws(Fault) -> [UInt8] {
         do throws(Problem) {
             if let pem = try read(input) { return pem }
             let text: [UInt8] = Self.unescaped(input)

@@ -2,7 +2,7 @@
 ///
 /// Settings and arguments that hold a secret are rejected where they are read. As a second line of defense, every
 /// `Fault` and log field passes through `redact`.
-public enum SecretKind: String, Sendable {
+package enum SecretKind: String, Sendable {
     /// An APNs or TLS key.
     case privateKey = "a private key"
     /// A ZeroMQ key. Without its file around it, a secret key cannot be told from a public one.
@@ -16,7 +16,7 @@ public enum SecretKind: String, Sendable {
     private static let lengthMin: Int = 36
 
     /// The kind of secret that a setting or argument holds, as it is or in base64; nil if it holds none.
-    public init?(in value: String) {
+    package init?(in value: String) {
         guard value.utf8.count >= Self.lengthMin else { return nil }
         let decoded: [UInt8] = Base64.decodeCopied(Self.withoutEscapes(value)) ?? []
         // Without its zero bytes, a key in UTF-16 is ASCII.
@@ -26,7 +26,7 @@ public enum SecretKind: String, Sendable {
     }
 
     /// The error for a setting or argument that contains this secret but should contain none.
-    public func misplaced(at place: String) -> Fault {
+    package func misplaced(at place: String) -> Fault {
         let advice: String =
             switch self {
             case .privateKey:
@@ -40,7 +40,7 @@ public enum SecretKind: String, Sendable {
     }
 
     /// Whether the whole value looks like lines from the middle of a key. A long random ID looks the same.
-    public static func resemblesKeyLines(_ value: String) -> Bool {
+    package static func resemblesKeyLines(_ value: String) -> Bool {
         let isPath: Bool = value.hasPrefix("/") && value.count { $0 == "/" } > 2 || value.contains { "-_".contains($0) }
         guard value.utf8.count >= 64, !isPath else { return false }
         let text: [UInt8] = withoutEscapes(value)
@@ -49,7 +49,7 @@ public enum SecretKind: String, Sendable {
 
     /// Returns `text` with each HTTP or provider token replaced by `[redacted]`. For a private or CURVE key, everything
     /// from the key on is replaced, because a damaged key has no reliable end.
-    public static func redact(_ text: String) -> String {
+    package static func redact(_ text: String) -> String {
         guard text.utf8.count >= lengthMin else { return text }
         var rest = ArraySlice<UInt8>(text.utf8)
         var safe: [UInt8] = []

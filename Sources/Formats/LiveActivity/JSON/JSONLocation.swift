@@ -1,12 +1,12 @@
 /// The line and column of a byte in a document, for messages.
-public struct JSONLocation: Sendable, Hashable, CustomStringConvertible {
+package struct JSONLocation: Sendable, Hashable, CustomStringConvertible {
     /// Line, from 1.
-    public let line: Int
+    package let line: Int
     /// Column in bytes, from 1.
-    public let column: Int
+    package let column: Int
 
     /// Counts the lines up to `offset`, which may be the document's length.
-    public init(of offset: Int, in bytes: Span<UInt8>) {
+    package init(of offset: Int, in bytes: Span<UInt8>) {
         var line = 1
         var lineStart = 0
         for index in 0..<min(max(offset, 0), bytes.count) where bytes[index] == 0x0A {
@@ -18,5 +18,5 @@ public struct JSONLocation: Sendable, Hashable, CustomStringConvertible {
     }
 
     /// `line:column`.
-    public var description: String { "\(line):\(column)" }
+    package var description: String { "\(line):\(column)" }
 }

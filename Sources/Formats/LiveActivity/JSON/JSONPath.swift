@@ -1,11 +1,11 @@
 /// The path from the root to an error, such as `aps.content-state.rows[3]`, for messages. Building it scans the
 /// document again, so use it only for documents that were refused.
-public struct JSONPath: Sendable, CustomStringConvertible {
+package struct JSONPath: Sendable, CustomStringConvertible {
     /// The path as text, with dots between field names and array indices in brackets. Empty for the root.
-    public let description: String
+    package let description: String
 
     /// Finds the path of `fault`, which must have come from scanning `bytes` with `limits`.
-    public init(to fault: JSONFault, in bytes: Span<UInt8>, limits: JSONLimits = .standard) {
+    package init(to fault: JSONFault, in bytes: Span<UInt8>, limits: JSONLimits = .standard) {
         var visitor = PathVisitor()
         do throws(JSONFault) {
             try JSONScanner.scan(bytes, limits: limits, visitor: &visitor)

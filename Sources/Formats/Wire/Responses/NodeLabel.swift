@@ -1,11 +1,11 @@
 /// Formats node names for status documents. A removed node gets the suffix ` (removed)`, because a new node may have
 /// taken its name.
-public enum NodeLabel {
+package enum NodeLabel {
     private static let mark = " (removed)"
 
     /// The label of a node that was removed.
-    public static func removed(_ name: String) -> String { name + mark }
+    package static func removed(_ name: String) -> String { name + mark }
 
     /// Whether any of these labels is that of a node that has not been removed, and so may come back.
-    public static func anyMayReturn(_ labels: [String]) -> Bool { labels.contains { !$0.hasSuffix(mark) } }
+    package static func anyMayReturn(_ labels: [String]) -> Bool { labels.contains { !$0.hasSuffix(mark) } }
 }

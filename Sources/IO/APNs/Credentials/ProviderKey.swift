@@ -1,20 +1,20 @@
 internal import CLinux
 internal import COpenSSL
-public import Codes
+package import Codes
 internal import Loops
 
 /// The private key of a provider: what Apple hands out as a .p8 file. Signs provider tokens with ES256.
 ///
 /// Threads: any; OpenSSL never changes a key that is only signed with.
-public final class ProviderKey: @unchecked Sendable {  // the EVP_PKEY is never changed after init
+package final class ProviderKey: @unchecked Sendable {  // the EVP_PKEY is never changed after init
     /// A warning if the permissions of the key's file are too loose (see `SecretFile`); else nil. The key is still
     /// used.
-    public let exposure: Fault?
+    package let exposure: Fault?
     let pointer: OpaquePointer
 
     /// Reads an unencrypted P-256 key in any form that `PEMContent` accepts. `place` names it in faults.
     /// Fails with `providerKeyNotPEM` or `providerKeyNotP256`.
-    public convenience init(pem: [UInt8], place: String) throws(Fault) {
+    package convenience init(pem: [UInt8], place: String) throws(Fault) {
         try self.init(pem: pem, place: place, exposure: nil)
     }
 
@@ -39,14 +39,14 @@ public final class ProviderKey: @unchecked Sendable {  // the EVP_PKEY is never 
     deinit { EVP_PKEY_free(pointer) }
 
     /// Reads an app's key from its environment variable or, if it has none, from its file.
-    public static func load(for app: APNsApp) throws(Fault) -> ProviderKey {
+    package static func load(for app: APNsApp) throws(Fault) -> ProviderKey {
         guard let key = app.key else { return try load(path: app.keyFile) }
         return try ProviderKey(pem: key.bytes, place: app.keyPlace)
     }
 
     /// Reads the key file at `path`. Fails with `providerKeyMissing`, `providerKeyNotPEM` or `providerKeyNotP256`.
     /// Loose file permissions only set `exposure`.
-    public static func load(path: String) throws(Fault) -> ProviderKey {
+    package static func load(path: String) throws(Fault) -> ProviderKey {
         let file = try FileContents(path, bytesMax: 65_536, code: .providerKeyMissing)
         let mode = String(file.mode & 0o777, radix: 8)
         let fault = file.isPrivate ? nil : Fault(.providerKeyExposed, "mode \(mode)", at: path)
@@ -54,7 +54,7 @@ public final class ProviderKey: @unchecked Sendable {  // the EVP_PKEY is never 
     }
 
     /// Makes a fresh key, for the simulator and the demo.
-    public static func generate() throws(Fault) -> ProviderKey {
+    package static func generate() throws(Fault) -> ProviderKey {
         guard let context = EVP_PKEY_CTX_new_id(EVP_PKEY_EC, nil) else { throw Fault(.providerTokenNotSigned) }
         defer { EVP_PKEY_CTX_free(context) }
         var key: OpaquePointer?
@@ -66,17 +66,17 @@ public final class ProviderKey: @unchecked Sendable {  // the EVP_PKEY is never 
     }
 
     /// The private key as Apple writes it: PKCS #8 in PEM. Never log it.
-    public func privatePEM() -> [UInt8] {
+    package func privatePEM() -> [UInt8] {
         pem { PEM_write_bio_PKCS8PrivateKey($0, pointer, nil, nil, 0, nil, nil) }
     }
 
     /// The public key in PEM. Comparing it shows whether two provider keys are the same.
-    public func publicPEM() -> [UInt8] {
+    package func publicPEM() -> [UInt8] {
         pem { PEM_write_bio_PUBKEY($0, pointer) }
     }
 
     /// Writes the private key to a new file that only its owner may read. Fails with `providerKeyNotWritten`.
-    public func write(to path: String) throws(Fault) {
+    package func write(to path: String) throws(Fault) {
         try DurableFiles(failingWith: .providerKeyNotWritten).create(privatePEM(), at: path, mode: 0o600)
     }
 }

@@ -1,12 +1,12 @@
 internal import CarillonHTTP2
-public import Codes
+package import Codes
 internal import LiveActivity
 internal import Loops
 
 /// A connection of `APNsProbe`. It sends one request at a time, and each only once.
-public final class ProbeConnection {
+package final class ProbeConnection {
     /// The negotiated version, such as `TLSv1.3`.
-    public var tlsVersion: String { connection.tlsVersion }
+    package var tlsVersion: String { connection.tlsVersion }
     private let connection: BlockingConnection
     private let app: APNsApp
     private let token: ProviderToken
@@ -19,13 +19,13 @@ public final class ProbeConnection {
     }
 
     /// Sends a Live Activity push at priority 10 that APNs does not store. `deviceToken` is in hex digits.
-    public func push(_ payload: [UInt8], to deviceToken: [UInt8]) throws(Fault) -> ProbeResponse {
+    package func push(_ payload: [UInt8], to deviceToken: [UInt8]) throws(Fault) -> ProbeResponse {
         let form = PushForm(device: app, bearer: String(decoding: token.headerValue, as: UTF8.self), priority: 10)
         return try send(form.unstored(to: deviceToken, identifier: nextIdentifier(), body: payload))
     }
 
     /// Lists the app's broadcast channels.
-    public func listChannels() throws(Fault) -> ProbeResponse {
+    package func listChannels() throws(Fault) -> ProbeResponse {
         try send(ManagementRequests(app: app, token: token).request(.list, identifier: nextIdentifier()))
     }
 

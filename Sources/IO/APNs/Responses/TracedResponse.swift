@@ -1,20 +1,20 @@
-public import CarillonDelivery
+package import CarillonDelivery
 internal import CarillonHTTP2
 
 /// An APNs response that is kept for traces. Its headers are parsed only when a trace is requested.
-public struct TracedResponse: Sendable {
+package struct TracedResponse: Sendable {
     /// The key, version and destination of the request.
-    public let subject: PushSubject
+    package let subject: PushSubject
     /// The HTTP status.
-    public let status: UInt16
+    package let status: UInt16
     /// Apple's reason for a rejection; empty if there is none.
-    public let reason: String
+    package let reason: String
     /// When the response arrived, in milliseconds since 1970.
-    public let atMilliseconds: Int64
+    package let atMilliseconds: Int64
     let headers: HeaderBlock
 
     /// The identifying headers that the response has. Broadcasts have `apns-request-id` in place of `apns-id`.
-    public var identifiers: [(header: String, value: String)] {
+    package var identifiers: [(header: String, value: String)] {
         let names: [StaticString] = ["apns-id", "apns-request-id", "apns-unique-id"]
         return names.compactMap { name in
             headers[name].map { (name.description, String(decoding: $0.prefix(64), as: UTF8.self)) }

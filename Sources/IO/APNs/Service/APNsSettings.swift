@@ -1,9 +1,9 @@
 package import CarillonDelivery
-public import CarillonPrimitives
-public import Codes
+package import CarillonPrimitives
+package import Codes
 
 /// The APNs environment of an app. Tokens, channels and signing keys are valid in only one (Docs/APNs.md 1.1).
-public enum APNsEnvironment: String, Sendable, Hashable, CaseIterable {
+package enum APNsEnvironment: String, Sendable, Hashable, CaseIterable {
     /// App Store and TestFlight builds.
     case production
     /// Debug builds.
@@ -12,7 +12,7 @@ public enum APNsEnvironment: String, Sendable, Hashable, CaseIterable {
     case simulator
 
     /// Where pushes and broadcasts go.
-    public var sendEndpoint: APNsEndpoint {
+    package var sendEndpoint: APNsEndpoint {
         switch self {
         case .production: APNsEndpoint(host: "api.push.apple.com", port: 443)
         case .sandbox: APNsEndpoint(host: "api.sandbox.push.apple.com", port: 443)
@@ -21,7 +21,7 @@ public enum APNsEnvironment: String, Sendable, Hashable, CaseIterable {
     }
 
     /// The host and port for managing channels, which differ from those for pushes.
-    public var manageEndpoint: APNsEndpoint {
+    package var manageEndpoint: APNsEndpoint {
         switch self {
         case .production: APNsEndpoint(host: "api-manage-broadcast.push.apple.com", port: 2196)
         case .sandbox: APNsEndpoint(host: "api-manage-broadcast.sandbox.push.apple.com", port: 2195)
@@ -39,60 +39,60 @@ public enum APNsEnvironment: String, Sendable, Hashable, CaseIterable {
 }
 
 /// A host and a port.
-public struct APNsEndpoint: Sendable, Hashable {
+package struct APNsEndpoint: Sendable, Hashable {
     /// Name or address; resolved anew for each connection.
-    public var host: String
+    package var host: String
     /// TCP port. Apple also takes pushes on 2197, for firewalls that block 443.
-    public var port: UInt16
+    package var port: UInt16
     /// The HTTP CONNECT proxy through which the host is reached; nil to connect directly.
     package var proxy: APNsProxy?
 
     /// Makes an endpoint.
-    public init(host: String, port: UInt16) {
+    package init(host: String, port: UInt16) {
         self.host = host
         self.port = port
     }
 }
 
 /// One app: a bundle ID in one environment with its credentials, hosts and limits.
-public struct APNsApp: Sendable, Hashable {
+package struct APNsApp: Sendable, Hashable {
     /// The app's bundle ID as registered with Apple, without a suffix such as `.push-type.liveactivity`.
-    public var bundleID: String
+    package var bundleID: String
     /// The APNs environment, which chooses the default hosts and ports.
-    public var environment: APNsEnvironment
+    package var environment: APNsEnvironment
     /// Path of the .p8 file.
-    public var keyFile: String
+    package var keyFile: String
     /// The signing key itself, which takes precedence over `keyFile`.
-    public var key: Secret?
+    package var key: Secret?
     /// The file or variable that holds the signing key, for error messages.
-    public var keyPlace: String { key?.description ?? keyFile }
+    package var keyPlace: String { key?.description ?? keyFile }
     /// The ten-character ID of the .p8 key, from Apple's developer site.
-    public var keyID: String
+    package var keyID: String
     /// The ten-character ID of the Apple Developer team that owns the key.
-    public var teamID: String
+    package var teamID: String
     /// Host and port for pushes.
-    public var send: APNsEndpoint
+    package var send: APNsEndpoint
     /// The host and port for broadcasts; nil to use `send`. Apple's pages disagree about this host (Docs/APNs.md 1.1).
-    public var broadcast: APNsEndpoint?
+    package var broadcast: APNsEndpoint?
     /// Host and port for channel operations.
-    public var manage: APNsEndpoint
+    package var manage: APNsEndpoint
     /// PEM file of trusted roots; nil: those of the system.
-    public var caFile: String?
+    package var caFile: String?
     /// Name that the server certificate must carry; nil: the host.
-    public var serverName: String?
+    package var serverName: String?
     /// Most connections for proven tokens and channels, over all loops, but at least one per loop. The app's other
     /// pools, such as that for new tokens, are counted separately. 1 to 1000.
-    public var connections: Int
+    package var connections: Int
     /// Most streams used on one connection, whatever the peer allows. 1 to 10,000.
-    public var streamsPerConnection: Int
+    package var streamsPerConnection: Int
     /// How many connections each `ConnectionPool` of each loop may open at once before `connectionsPerMinute` applies.
     /// APNs treats frequent reconnecting as an attack (Docs/APNs.md 1.6). 1 to 10,000.
-    public var connectionBurst = 12
+    package var connectionBurst = 12
     /// New connections per minute after the burst. 1 to 10,000.
-    public var connectionsPerMinute = 12
+    package var connectionsPerMinute = 12
 
     /// Makes an app. If `send` or `manage` is nil, it gets the default endpoint of its environment.
-    public init(
+    package init(
         bundleID: String, environment: APNsEnvironment, keyFile: String, keyID: String, teamID: String,
         send: APNsEndpoint? = nil, broadcast: APNsEndpoint? = nil, manage: APNsEndpoint? = nil, caFile: String? = nil,
         serverName: String? = nil,
@@ -117,58 +117,58 @@ public struct APNsApp: Sendable, Hashable {
 }
 
 /// Everything `ProviderService` is told at its start.
-public struct APNsSettings: Sendable, Hashable {
+package struct APNsSettings: Sendable, Hashable {
     /// The apps; a `Destination.app` is an index into this list.
-    public var apps: [APNsApp]
+    package var apps: [APNsApp]
     /// The settings for each app's second APNs environment (sandbox or production), by index into `apps`.
     package var otherEnvironments: [Int: APNsApp] = [:]
     /// The FCM settings of each app that sends to Android, by index into `apps`.
     package var android: [Int: FCMApp] = [:]
     /// Threads for sending. 1 to 64.
-    public var loops: Int = 1
+    package var loops: Int = 1
     /// How long a response may take before the stream is cancelled, in milliseconds. 100 to 600,000.
-    public var requestTimeoutMilliseconds: Int64 = Sender.usualTimeoutMilliseconds
+    package var requestTimeoutMilliseconds: Int64 = Sender.usualTimeoutMilliseconds
     /// How long the DNS lookup, connecting and the handshake may take together, in milliseconds. 100 to 600,000.
-    public var connectTimeoutMilliseconds: Int64 = 10_000
+    package var connectTimeoutMilliseconds: Int64 = 10_000
     /// How long the first attempt to connect may take. It doubles with each failure, up to
     /// `connectTimeoutMilliseconds`. 100 to 600,000.
-    public var firstConnectTimeoutMilliseconds: Int64 = 3_000
+    package var firstConnectTimeoutMilliseconds: Int64 = 3_000
     /// The age at which a provider token is renewed. It is clamped to between 20 and 55 minutes.
-    public var tokenRenewalMilliseconds: Int64 = 45 * 60_000
+    package var tokenRenewalMilliseconds: Int64 = 45 * 60_000
     /// The most offers that may wait in each sending loop's mailbox. 1 to 10,000,000.
-    public var offersMax: Int = 100_000
+    package var offersMax: Int = 100_000
     /// Most destinations that each loop keeps lanes for. 1 to 10,000,000.
-    public var lanesMax: Int = 4_000_000
+    package var lanesMax: Int = 4_000_000
     /// Whether tokens use separate connections until APNs has accepted them, because APNs closes connections that carry
     /// many bad tokens.
-    public var provesTokens = true
+    package var provesTokens = true
     /// How long an idle connection may be silent before it gets a PING, in milliseconds. This keeps NAT mappings alive;
     /// Apple finds an hour fine (Docs/APNs.md 1.6). 100 to 3,600,000.
-    public var pingAfterIdleMilliseconds: Int64 = 60_000
+    package var pingAfterIdleMilliseconds: Int64 = 60_000
     /// How long an idle connection may be silent before the next request waits for a PING to be answered, in
     /// milliseconds. 1 to 3,600,000.
-    public var quietAfterMilliseconds: Int64 = 3_000
+    package var quietAfterMilliseconds: Int64 = 3_000
     /// Silence with requests in flight after which a PING is sent, in milliseconds. Keep its sum with
     /// `pongTimeoutMilliseconds` below the request time-out, so that a dead connection is found before its requests
     /// time out one by one. 100 to 600,000.
-    public var pingAfterSilenceMilliseconds: Int64 = 3_000
+    package var pingAfterSilenceMilliseconds: Int64 = 3_000
     /// How long the response to a PING may take, in milliseconds; then the connection is replaced. 100 to 600,000.
-    public var pongTimeoutMilliseconds: Int64 = 5_000
+    package var pongTimeoutMilliseconds: Int64 = 5_000
     /// How long a sending loop under load may wait for more pushes, so that they share a TLS record and a system call.
     /// The first push after a pause leaves at once. 0 to 5000.
-    public var coalescingMicroseconds: Int64 = 500
+    package var coalescingMicroseconds: Int64 = 500
 
     /// The end of the initial lease until `ProviderService.lease` is called: `.distantFuture` if leases are not used, 0
     /// on a node that needs one.
-    public var leasedUntilBootMilliseconds: BootTime = .distantFuture
+    package var leasedUntilBootMilliseconds: BootTime = .distantFuture
     /// The rate limit of each app over all loops. The default is effectively unlimited.
     package var appBudget = Budget(capacity: .max, refillPerSecond: .max)
 
     /// Makes settings for these apps, with the default for everything else.
-    public init(apps: [APNsApp]) { self.apps = apps }
+    package init(apps: [APNsApp]) { self.apps = apps }
 
     /// Returns a fault for each invalid setting, with a place such as `apps[0].keyID`; empty if all are valid.
-    public func problems() -> [Fault] {
+    package func problems() -> [Fault] {
         var problems: [Fault] = []
         func check(_ holds: Bool, _ place: String, _ detail: String) {
             if !holds { problems.append(Fault(.apnsSettingsInvalid, detail, at: place)) }

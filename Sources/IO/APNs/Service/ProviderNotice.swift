@@ -1,10 +1,10 @@
-public import Codes
+package import Codes
 
 /// Something an operator should know, once per change of state: a connection problem, a refused token, a clock that
 /// is off.
-public struct ProviderNotice: Sendable, Hashable {
+package struct ProviderNotice: Sendable, Hashable {
     /// The severity of a notice.
-    public enum Level: Sendable, Hashable {
+    package enum Level: Sendable, Hashable {
         /// A recovery, or an expected event.
         case info
         /// Sending still works, or will recover by itself.
@@ -14,14 +14,14 @@ public struct ProviderNotice: Sendable, Hashable {
     }
 
     /// The notice's severity.
-    public let level: Level
+    package let level: Level
     /// The problem and its details. The fault's place names the app or the endpoint.
-    public let fault: Fault
+    package let fault: Fault
     /// Index of the app it concerns; nil when it concerns the node.
-    public let app: UInt16?
+    package let app: UInt16?
 
     /// Makes a notice.
-    public init(_ level: Level, _ fault: Fault, app: UInt16? = nil) {
+    package init(_ level: Level, _ fault: Fault, app: UInt16? = nil) {
         self.level = level
         self.fault = fault
         self.app = app

@@ -1,18 +1,18 @@
 internal import CLinux
-public import Codes
+package import Codes
 
 /// A listening TCP socket that never blocks.
 ///
 /// Threads: any one at a time; usually the loop thread that serves the connections.
-public final class Listener {
+package final class Listener {
     /// The socket, for a poller to watch. It becomes readable when a connection is waiting to be accepted.
-    public let descriptor: Int32
+    package let descriptor: Int32
     /// The address listened on; its port is the real one when 0 was asked for.
-    public let address: SocketAddress
+    package let address: SocketAddress
 
     /// Listens on `host` (a name or an address) and `port` (0: any free one). Throws `resolve-failed` or
     /// `listen-failed`.
-    public init(host: String, port: UInt16) throws(Fault) {
+    package init(host: String, port: UInt16) throws(Fault) {
         let wanted = try SocketAddress.toListenOn(host: host, port: port)
         let type = Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
         let opened = socket(wanted.family, type, 0)
@@ -33,13 +33,13 @@ public final class Listener {
     deinit { close(descriptor) }
 
     /// The port listened on.
-    public var port: UInt16 { address.port }
+    package var port: UInt16 { address.port }
 
     /// Accepts the next waiting connection and returns its descriptor, which the caller then owns. Returns nil if no
     /// connection waits.
     ///
     /// Throws `connect-failed` when the process has no descriptor left; the caller should pause before it tries again.
-    public func accept() throws(Fault) -> Int32? {
+    package func accept() throws(Fault) -> Int32? {
         while true {
             let flags = Int32(SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
             let accepted = accept4(descriptor, nil, nil, flags)

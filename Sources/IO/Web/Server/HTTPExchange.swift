@@ -1,13 +1,13 @@
 internal import CLinux
 internal import CMicroHTTP
-public import CarillonAPI
+package import CarillonAPI
 internal import Codes
 internal import Loops
 
 /// One request and its response.
 ///
 /// Threads: the server's.
-public final class HTTPExchange {
+package final class HTTPExchange {
     private enum Phase {
         case begun
         case reading
@@ -23,9 +23,9 @@ public final class HTTPExchange {
     private static let unwantedBytesMax = 4 << 20
 
     /// The request as received so far.
-    public private(set) var request: HTTPRequest
+    package private(set) var request: HTTPRequest
     /// The handler's own state for this request.
-    public var note: AnyObject?
+    package var note: AnyObject?
     /// Whether the request counts against its caller's limits. Only such a request protects its connection from
     /// eviction; otherwise one caller could occupy every connection with requests that it never finishes.
     var isCharged = false { didSet { connection?.reportState() } }
@@ -52,14 +52,14 @@ public final class HTTPExchange {
     }
 
     /// The client's address, without a port.
-    public var address: String { forwardedClient ?? connection?.address ?? "" }
+    package var address: String { forwardedClient ?? connection?.address ?? "" }
 
     /// The body length that the header announces.
-    public private(set) var bodyLength = BodyLength.untold
+    package private(set) var bodyLength = BodyLength.untold
 
     /// Whether the caller is authenticated. Only then is the connection kept alive. Otherwise each anonymous request
     /// could hold a connection for a minute, and a few machines could occupy them all.
-    public var isKnown: Bool {
+    package var isKnown: Bool {
         get { connection?.isKnown ?? false }
         set { connection?.isKnown = newValue }
     }
@@ -207,7 +207,7 @@ public final class HTTPExchange {
 
     /// Sends the response to a request for which `HTTPHandler.handle` returned nil. Does nothing if the request is not
     /// waiting for one, as when its client has gone.
-    public func respond(_ response: HTTPResponse) {
+    package func respond(_ response: HTTPResponse) {
         guard case .waiting = phase else { return }
         phase = .responding(response)
         resume()

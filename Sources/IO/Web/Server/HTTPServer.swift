@@ -1,12 +1,12 @@
 internal import CLinux
 internal import CMicroHTTP
-public import CarillonAPI
+package import CarillonAPI
 internal import CarillonHTTP2
-public import Codes
+package import Codes
 internal import Loops
 
 /// Handles the requests of an `HTTPServer`. It is called on the server's thread.
-public protocol HTTPHandler: AnyObject {
+package protocol HTTPHandler: AnyObject {
     /// Called when a request's header has arrived. Returns the limit for its body, or a refusal.
     func begin(_ exchange: HTTPExchange) -> HTTPOpening
     /// Handles a complete request. Return nil to respond with `HTTPExchange.respond` or `startStream` instead.
@@ -19,11 +19,11 @@ public protocol HTTPHandler: AnyObject {
 
 extension HTTPHandler {
     /// Does nothing.
-    public func willSend(_ response: HTTPResponse, for exchange: HTTPExchange) {}
+    package func willSend(_ response: HTTPResponse, for exchange: HTTPExchange) {}
 }
 
 /// How to proceed with a request whose header has arrived.
-public enum HTTPOpening {
+package enum HTTPOpening {
     /// The body is read, up to `bytesMax` bytes.
     case read(bytesMax: Int)
     /// The handler does not get the body, and this response is sent.
@@ -35,15 +35,15 @@ public enum HTTPOpening {
 /// The library has no thread of its own, and makes progress only when the loop calls `run`.
 ///
 /// Threads: one loop thread. Servers on several threads may share a listener, and whichever is free accepts.
-public final class HTTPServer {
+package final class HTTPServer {
     /// Limits on clients' connections.
-    public struct Limits: Sendable {
+    package struct Limits: Sendable {
         /// The most connections that may be open at once on the listener.
-        public var connections = 1000
+        package var connections = 1000
         /// The most connections that may be open at once from one IP address.
-        public var connectionsPerAddress = 250
+        package var connectionsPerAddress = 250
         /// The memory that libmicrohttpd gives each connection, in bytes. A request's header must fit in it.
-        public var connectionBytes = 32_768
+        package var connectionBytes = 32_768
         /// Whether eviction at a limit spares idle keep-alive connections, as long as they do not outnumber those still
         /// sending a request (`ConnectionRoom.protectsIdle`).
         var protectsIdle: Bool = true
@@ -51,16 +51,16 @@ public final class HTTPServer {
         package var proxies: (any ProxyTrust)?
 
         /// Creates the default limits.
-        public init() {}
+        package init() {}
     }
 
     /// A certificate chain with its key, as PEM.
-    public struct Identity: Sendable, Equatable {
+    package struct Identity: Sendable, Equatable {
         let certificate: [UInt8]
         let key: [UInt8]
 
         /// Reads both files.
-        public init(certificateFile: String, keyFile: String) throws(Fault) {
+        package init(certificateFile: String, keyFile: String) throws(Fault) {
             certificate = try SmallFile.readPEM(.certificates, certificateFile)
             key = try SmallFile.readPEM(.privateKey, keyFile)
         }
@@ -165,7 +165,7 @@ public final class HTTPServer {
 
     /// Switches new connections to another TLS certificate and key; open ones keep the old pair. If it throws, the old
     /// pair stays in use.
-    public func change(_ identity: Identity) throws(Fault) {
+    package func change(_ identity: Identity) throws(Fault) {
         guard isListening, identity != self.identity else { return }
         if let refused, refused.identity == identity { throw refused.fault }
         let offered = identity.readValidity()
@@ -203,7 +203,7 @@ public final class HTTPServer {
     // MARK: The loop
 
     /// Does all work that is ready. Returns whether it should be called again at once.
-    public func run() -> Bool {
+    package func run() -> Bool {
         isDue = false
         handshakes?.resumeReady()
         MHD_run(server)
@@ -214,7 +214,7 @@ public final class HTTPServer {
 
     /// Closes connections that are past their deadline, and stops the instances in `former` that have no connection
     /// left. Call it about once a second.
-    public func check(now bootMilliseconds: Int64) {
+    package func check(now bootMilliseconds: Int64) {
         for connection in connections.values where connection.deadline < bootMilliseconds { connection.cut() }
         // libmicrohttpd does not watch suspended connections, so it would not notice that a stream's client has left.
         for connection in connections.values {
@@ -267,12 +267,12 @@ public final class HTTPServer {
 
     /// Answers all waiting requests with `draining` and ends all streams, as libmicrohttpd requires before it is
     /// stopped. Call `run` afterwards to send the responses.
-    public func drain() {
+    package func drain() {
         for connection in connections.values { connection.exchange?.abandon() }
     }
 
     /// Closes every connection and frees the server. No other method may be called afterwards.
-    public func stop() {
+    package func stop() {
         isStopped = true
         drain()
         handshakes?.resumeAll()

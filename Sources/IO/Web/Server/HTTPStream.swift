@@ -4,9 +4,9 @@ internal import Loops
 /// An open-ended response. A client that stops reading is disconnected without affecting others.
 ///
 /// Threads: the server's.
-public final class HTTPStream {
+package final class HTTPStream {
     /// The default limit on a stream's unread bytes, not counting its initial backlog.
-    public static let waitingBytesMax = 262_144
+    package static let waitingBytesMax = 262_144
 
     private weak var exchange: HTTPExchange?
     private let pointer: OpaquePointer
@@ -54,7 +54,7 @@ public final class HTTPStream {
     }
 
     /// Ends the response after the bytes written so far.
-    public func end() {
+    package func end() {
         hasEnded = true
         resume()
     }

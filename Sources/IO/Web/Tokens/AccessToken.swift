@@ -1,27 +1,27 @@
 internal import CLinux
 internal import COpenSSL
 internal import CarillonAPI
-public import Codes
+package import Codes
 internal import Loops
 
 /// An HTTP bearer token, as made by `carillon keys new --http`. It is shown once, and only its hash is stored.
-public struct AccessToken: Sendable {
+package struct AccessToken: Sendable {
     static let ending = ".token"
     static let nextEnding = ".next.token"
 
     /// The token that the caller sends.
-    public let text: String
+    package let text: String
     /// The file that holds its hash.
-    public let path: String
+    package let path: String
     /// The file of the existing token that this one is to replace in a rotation. Nil if its owner has no other token.
-    public let formerPath: String?
+    package let formerPath: String?
 
     /// Creates a token for `name` and writes its file into the role's directory.
     ///
     /// A name may have two valid tokens at once, and the newer one must be `NAME.next.token`, or the `mv` that ends a
     /// rotation would revoke it. So this throws if that file exists, even without `NAME.token`. Renaming the file here
     /// would not rename it on other nodes.
-    public static func make(
+    package static func make(
         name: String, directory: String, expiresAtMilliseconds: Int64
     ) throws(Fault) -> AccessToken {
         var random = [UInt8](repeating: 0, count: 32)
@@ -55,17 +55,17 @@ public struct AccessToken: Sendable {
     }
 
     /// The name and expiry of an existing token, read from its file. The token itself is not stored.
-    public struct Known: Sendable, Hashable {
+    package struct Known: Sendable, Hashable {
         /// The name of the token's owner.
-        public let name: String
+        package let name: String
         /// Whether this is the name's second token, `NAME.next.token`.
-        public let isNext: Bool
+        package let isNext: Bool
         /// When the token expires, in milliseconds since 1970.
-        public let expiresAtMilliseconds: Int64
+        package let expiresAtMilliseconds: Int64
     }
 
     /// The tokens whose files lie in the directory of a role; those that cannot be read are left out.
-    public static func list(directory: String) -> [Known] {
+    package static func list(directory: String) -> [Known] {
         ((try? TokenDirectory.list(directory, role: "")) ?? []).compactMap { file in
             guard let content = content(at: file.path) else { return nil }
             return Known(
@@ -74,7 +74,7 @@ public struct AccessToken: Sendable {
     }
 
     /// The faults of the token files in a role's directory that `list` leaves out, or of the directory itself.
-    public static func faults(directory: String) -> [Fault] {
+    package static func faults(directory: String) -> [Fault] {
         TokenDirectory([("", directory)]).reload()
     }
 

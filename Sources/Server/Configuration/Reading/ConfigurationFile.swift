@@ -1,4 +1,4 @@
-public import Codes
+package import Codes
 internal import Loops
 
 /// Reads a small file whole, such as cluster.toml or a schema file.
@@ -20,7 +20,7 @@ enum ConfigurationFile {
 extension AppSettings {
     /// Reads the app's `schema_file`, which may have at most 1 MiB; returns nil if that setting is empty. Throws
     /// `configuration-unreadable` with the file's path.
-    public func readSchemaFile() throws(Fault) -> [UInt8]? {
+    package func readSchemaFile() throws(Fault) -> [UInt8]? {
         schemaFile.isEmpty ? nil : try ConfigurationFile.read(schemaFile).get()
     }
 }

@@ -1,31 +1,31 @@
-public import Codes
+package import Codes
 
 /// A valid configuration with its warnings.
-public struct LoadedSettings: Sendable {
+package struct LoadedSettings: Sendable {
     /// The settings.
-    public var settings: Settings
+    package var settings: Settings
     /// Problems that do not prevent the node from starting. They are shown each time it starts.
-    public var warnings: [Fault]
+    package var warnings: [Fault]
 
     /// Pairs settings with their warnings.
-    public init(settings: Settings, warnings: [Fault] = []) {
+    package init(settings: Settings, warnings: [Fault] = []) {
         self.settings = settings
         self.warnings = warnings
     }
 }
 
 /// All errors in a configuration, sorted by position.
-public struct SettingsProblems: Error, Sendable, CustomStringConvertible {
+package struct SettingsProblems: Error, Sendable, CustomStringConvertible {
     /// The errors. There is at least one.
-    public var faults: [Fault]
+    package var faults: [Fault]
     /// The warnings found along with the errors.
-    public var warnings: [Fault] = []
+    package var warnings: [Fault] = []
     /// The settings with defaults in place of invalid values; nil when the file is unreadable, is not TOML or has the
     /// wrong version.
-    public var readable: Settings?
+    package var readable: Settings?
 
     /// The errors, one per line.
-    public var description: String { faults.map(\.description).joined(separator: "\n") }
+    package var description: String { faults.map(\.description).joined(separator: "\n") }
 }
 
 extension SettingsProblems {
@@ -40,7 +40,7 @@ extension Settings {
     ///   - path: the file, up to 1 MB; relative paths in it are relative to its directory.
     ///   - environment: the variables of the process.
     ///   - otherVariables: names that begin with `CARILLON_` and mean something else, such as those behind options.
-    public static func load(
+    package static func load(
         path: String, environment: [String: String], otherVariables: Set<String> = []
     ) -> Result<LoadedSettings, SettingsProblems> {
         switch ConfigurationFile.read(path) {
@@ -52,7 +52,7 @@ extension Settings {
 
     /// Like `load`, for bytes that were already read. `file` names them in messages, and relative paths are resolved
     /// against its directory.
-    public static func parse(
+    package static func parse(
         _ bytes: [UInt8], file: String, environment: [String: String], otherVariables: Set<String> = []
     ) -> Result<LoadedSettings, SettingsProblems> {
         let main: [TomlEntry]

@@ -8,19 +8,19 @@
 ///   restart.
 /// - A running app keeps its environment. If the file changes it, the app also keeps its bundle ID and credentials
 ///   until the restart.
-public struct SettingsChange: Sendable, Hashable {
+package struct SettingsChange: Sendable, Hashable {
     /// The settings now in effect: the old ones plus the changes that apply at once.
-    public let settings: Settings
+    package let settings: Settings
     /// The names of the changed settings and sections that apply at once, such as `producer.scores.prefixes`.
-    public let changed: [String]
+    package let changed: [String]
     /// The names of the changed settings and sections that need a restart.
-    public let waiting: [String]
+    package let waiting: [String]
     /// The new settings of the apps whose change of environment waits for a restart. Their provider keys must not be
     /// used yet.
-    public let moving: [AppSettings]
+    package let moving: [AppSettings]
 
     /// Compares the settings in effect on the node named `node` with the newly read ones.
-    public init(from old: Settings, to new: Settings, node: String) {
+    package init(from old: Settings, to new: Settings, node: String) {
         var settings = old
         let oldApps: [String: AppSettings] = Self.byName(old.apps)
         let newApps: [String: AppSettings] = Self.byName(new.apps)

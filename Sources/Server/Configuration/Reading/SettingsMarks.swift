@@ -5,7 +5,7 @@ extension Settings {
     /// A hash, or *mark*, for each section that must be equal, by the section's name in the file. Nodes whose hashes
     /// differ treat the same event differently. Paths, credentials and a producer's limits may differ between nodes and
     /// are left out.
-    public var marks: [(section: String, mark: String)] {
+    package var marks: [(section: String, mark: String)] {
         // A setting that a later release adds must enter the hash only when it is set. Otherwise nodes of different
         // releases would disagree about the same file.
         let rights = producers.map { producer in
@@ -37,7 +37,7 @@ extension Settings {
 
     /// The individual settings that must be equal on all nodes, by their names in the file. The coordinator applies its
     /// own values to the whole cluster, and an owner applies its own to all replicas of its keys.
-    public var sharedValues: [(key: String, value: String)] {
+    package var sharedValues: [(key: String, value: String)] {
         let values = [
             ("cluster.replicas", cluster.replicas),
             ("coordinator.election_ms", coordinator.electionMilliseconds),
@@ -55,13 +55,13 @@ extension Settings {
 
     /// Combines section hashes, as in `Settings.marks`, into one number for a metric. It is never 0, and is below 2^53
     /// because Prometheus stores it in a float.
-    public static func fingerprint(of marks: [(String, String)]) -> Int64 {
+    package static func fingerprint(of marks: [(String, String)]) -> Int64 {
         // The hashes are sorted because an app that a reload has added has a different index than after a restart.
         Int64(FNV1a.hash(text(marks.sorted { $0.0 < $1.0 }.map { [$0.0, $0.1] }).utf8) >> 11) | 1
     }
 
     /// A short hash of a file's contents.
-    public static func mark(of bytes: some Sequence<UInt8>) -> String { String(FNV1a.hash(bytes), radix: 36) }
+    package static func mark(of bytes: some Sequence<UInt8>) -> String { String(FNV1a.hash(bytes), radix: 36) }
 
     private static func mark(_ lists: [[String]]) -> String { mark(of: text(lists).utf8) }
 

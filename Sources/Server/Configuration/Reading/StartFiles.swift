@@ -1,5 +1,5 @@
 /// Detects changes to files that a node has read, to tell the operator what a restart or a reload would apply.
-public struct StartFiles: Sendable {
+package struct StartFiles: Sendable {
     private struct File {
         /// The name of the setting that holds the file's path, such as `app.cricket.key_file`.
         let key: String
@@ -18,7 +18,7 @@ public struct StartFiles: Sendable {
     private var files: [File]
 
     /// Records the hashes of the files that a node reads only at startup: CA files, its secret key and other secrets.
-    public init(_ settings: Settings, node name: String) {
+    package init(_ settings: Settings, node name: String) {
         var wanted: [(key: String, paths: [String])] = []
         let environments = Set(
             (settings.apps + settings.apps.compactMap(settings.inOtherEnvironment)).map(\.environment))
@@ -39,7 +39,7 @@ public struct StartFiles: Sendable {
     }
 
     /// Records the hashes of the apps' provider keys, phone keys and schemas, which a reload reads again.
-    public init(appsOf settings: Settings) {
+    package init(appsOf settings: Settings) {
         var found: [File] = []
         for app in settings.apps {
             for key in settings.phoneKeyFiles(of: app) {
@@ -58,14 +58,14 @@ public struct StartFiles: Sendable {
 
     /// Returns a copy in which the settings named in `keys` have their file hashes from `former`. It is used for files
     /// that a reload did not apply, so that `changed()` still reports them.
-    public func keeping(_ keys: [String], of former: StartFiles) -> StartFiles {
+    package func keeping(_ keys: [String], of former: StartFiles) -> StartFiles {
         var kept = self
         kept.files = files.filter { !keys.contains($0.key) } + former.files.filter { keys.contains($0.key) }
         return kept
     }
 
     /// The settings whose files have changed since their hashes were recorded. Unreadable files are not reported.
-    public func changed() -> [String] {
+    package func changed() -> [String] {
         files.compactMap { file in
             guard let now = File.hash(file.paths), now != file.hash else { return nil }
             return file.key

@@ -1,13 +1,13 @@
 extension Settings {
     /// The maximum number of nodes that `defaultFile(nodes:)` describes.
-    public static let defaultNodesMax = 9
+    package static let defaultNodesMax = 9
 
     /// A working configuration with every setting and its description, as `config default` prints it.
-    public static let defaultFile = defaultFile(nodes: 3)
+    package static let defaultFile = defaultFile(nodes: 3)
 
     /// A working configuration file with every setting, for `count` nodes on loopback named `n1`, `n2` and so on.
     /// `count` is clamped to 1…9. Defaults are comments, so that a later release's defaults apply to the file.
-    public static func defaultFile(nodes count: Int) -> String {
+    package static func defaultFile(nodes count: Int) -> String {
         let names = (1...min(max(count, 1), defaultNodesMax)).map { "n\($0)" }
         var text = opening(names)
         for var section in SectionDescription.all {

@@ -1,9 +1,9 @@
-public import Codes
+package import Codes
 
 extension Settings {
     /// The text of Docs/Reference/Configuration.md, generated from the `Field` declarations that also validate
     /// settings.
-    public static let reference: String = {
+    package static let reference: String = {
         var text = referenceOpening
         for section in SectionDescription.all { text += "\n" + rendered(section) }
         return text
@@ -41,7 +41,7 @@ extension Settings {
 
     /// Returns the help text of `carillon config explain` for a setting or section, such as `delivery.connections` or
     /// `budget.app`. Fails with `unknown-setting` if there is no such name.
-    public static func explain(_ key: String) -> Result<String, Fault> {
+    package static func explain(_ key: String) -> Result<String, Fault> {
         find(key).map { section, setting in setting.map { explained($0, key) } ?? explained(section) }
     }
 

@@ -1,7 +1,7 @@
-public import Codes
+package import Codes
 
 /// The three APNs environments, which share no tokens or channels (Docs/APNs.md 1.1).
-public enum PushEnvironment: String, Sendable, CaseIterable {
+package enum PushEnvironment: String, Sendable, CaseIterable {
     /// Carillon's own simulator.
     case simulator
     /// Apple's development environment.
@@ -11,21 +11,21 @@ public enum PushEnvironment: String, Sendable, CaseIterable {
 }
 
 /// `[app.NAME]`: one bundle ID in one environment with its credentials.
-public struct AppSettings: Sendable, Hashable {
+package struct AppSettings: Sendable, Hashable {
     /// The name by which producers refer to the app.
-    public var name = ""
+    package var name = ""
     /// The bundle ID; `apns-topic` is made from it.
-    public var bundleID = ""
+    package var bundleID = ""
     /// The APNs environment that the app's events are sent to.
-    public var environment = PushEnvironment.simulator
+    package var environment = PushEnvironment.simulator
     /// Apple's team ID, `iss` of the provider token.
-    public var teamID = ""
+    package var teamID = ""
     /// Apple's key ID, `kid` of the provider token.
-    public var keyID = ""
+    package var keyID = ""
     /// The path of the APNs signing key (.p8), PKCS 8 in PEM. Empty when `key` is set.
-    public var keyFile = ""
+    package var keyFile = ""
     /// The text of the APNs signing key, from `CARILLON_APP_NAME_KEY`; nil if `keyFile` is used.
-    public var key: Secret?
+    package var key: Secret?
     /// The ID, path and text of a second APNs key, for sandbox tokens of a production app or the reverse. All are empty
     /// or nil if one key serves both environments.
     package var otherKeyID: String = ""
@@ -43,23 +43,23 @@ public struct AppSettings: Sendable, Hashable {
     package var fcmPerMinute: Int = 600_000
     /// The path of the file from `carillon schema` that describes the app's Swift types. If it is empty, payloads are
     /// not checked against them.
-    public var schemaFile = ""
+    package var schemaFile = ""
     /// Rules that choose an event's type in the schema: `*`, `NAME` or `PREFIX=NAME`. The first match wins.
-    public var attributesTypes = ["*"]
+    package var attributesTypes = ["*"]
     /// Seconds from an event to its default `stale-date`; 0: none.
-    public var staleAfterSeconds: Int = 3_600
+    package var staleAfterSeconds: Int = 3_600
     /// Seconds from an end event to its default `dismissal-date`. 0 dismisses immediately, and -1 adds no such date.
-    public var dismissAfterSeconds: Int = -1
+    package var dismissAfterSeconds: Int = -1
     /// Seconds without an event after which Carillon ends an activity; 0: never.
-    public var endAfterIdleSeconds: Int = 28_800
+    package var endAfterIdleSeconds: Int = 28_800
     /// Whether neither the file nor a variable has set `endAfterIdleSeconds`.
     package var isIdleEndBuiltIn: Bool = true
     /// Seconds for which APNs stores a start for an offline phone; 0 uses the 8 hours of other events.
-    public var startExpirationSeconds: Int = 1_800
+    package var startExpirationSeconds: Int = 1_800
     /// The keys that verify the JWTs of phones, as `ALGORITHM=FILE`.
     package var phoneKeys: [String] = []
     /// Whether each start's attributes get a `carillon` object with the activity's name, instance and generation.
-    public var identifyCards: Bool = true
+    package var identifyCards: Bool = true
     /// The name of a string attribute of each start, to whose value the activity's name, instance and generation are
     /// also appended; empty for none.
     package var cardAttribute: String = ""
@@ -68,20 +68,20 @@ public struct AppSettings: Sendable, Hashable {
         identifyCards || renewAfterMilliseconds > 0 || !cardAttribute.isEmpty || sendsToAndroid
     }
     /// The age in milliseconds at which a card is renewed; 0: never.
-    public var renewAfterMilliseconds: Int = 0
+    package var renewAfterMilliseconds: Int = 0
     /// Whether only this cluster creates channels for the app at APNs.
-    public var exclusiveChannels = false
+    package var exclusiveChannels = false
     /// Whether the last channels are kept for large audiences.
-    public var reservesChannels: Bool = true
+    package var reservesChannels: Bool = true
     /// Whether an event with the ID and payload of an earlier run's is sent.
-    public var reusesEventIDs: Bool = false
+    package var reusesEventIDs: Bool = false
     /// Milliseconds after its `end` at which a channel is deleted at APNs; 0: never.
-    public var deleteChannelsAfterMilliseconds = 0
+    package var deleteChannelsAfterMilliseconds = 0
     /// The most pushes per second for this app from all nodes together; 0 uses the value in `[budget.app]`.
-    public var clusterPerSecond: Double = 0
+    package var clusterPerSecond: Double = 0
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 
     /// The values of `stale_after_s`, `dismiss_after_s`, `end_after_idle_s` and `start_expiration_s`; empty if all four
     /// are turned off.

@@ -1,19 +1,19 @@
 /// `[budget.…]`: one rate limit on pushes, implemented as a token bucket.
-public struct BudgetSettings: Sendable, Hashable {
+package struct BudgetSettings: Sendable, Hashable {
     /// The sustained number of requests per second from each node: the token bucket's refill rate.
-    public var perSecond = 1.0
+    package var perSecond = 1.0
     /// The most requests that can be sent at once after an idle period: the token bucket's capacity.
-    public var burst = 10.0
+    package var burst = 10.0
     /// Share of the burst, in percent, that only `end` and important events may use; the same for all budgets.
-    public var reservePercent = 20
+    package var reservePercent = 20
     /// The most requests per second of each app from all nodes together; 0 for no ceiling.
-    public var clusterPerSecond: Double = 0
+    package var clusterPerSecond: Double = 0
     /// The priority-10 events that a key may send per hour before its plain updates drop to priority 5; 0: no limit.
-    public var priority10PerHour: Int = 60
+    package var priority10PerHour: Int = 60
     package var repeatsPriority5: Bool = true
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 
     init(perSecond: Double, burst: Double, reservePercent: Int) {
         self.perSecond = perSecond
@@ -59,20 +59,20 @@ extension BudgetSettings: SettingsSection {
 
 extension Settings {
     /// The most pushes per second that all nodes together may send for `app`; 0 if there is no such limit.
-    public func clusterPerSecond(of app: AppSettings) -> Double {
+    package func clusterPerSecond(of app: AppSettings) -> Double {
         app.clusterPerSecond > 0 ? app.clusterPerSecond : budgets.app.clusterPerSecond
     }
 }
 
 /// The three kinds of rate limit on pushes. A request is sent only if every budget that applies to it has room.
-public struct Budgets: Sendable, Hashable {
+package struct Budgets: Sendable, Hashable {
     /// The rate limit for all pushes of one app.
-    public var app = BudgetSettings(perSecond: 1_000_000, burst: 10_000, reservePercent: 20)
+    package var app = BudgetSettings(perSecond: 1_000_000, burst: 10_000, reservePercent: 20)
     /// The rate limit for the broadcasts of one channel whose most recent message APNs stores.
-    public var channelStored = BudgetSettings(perSecond: 1, burst: 10, reservePercent: 20)
+    package var channelStored = BudgetSettings(perSecond: 1, burst: 10, reservePercent: 20)
     /// The rate limit for the broadcasts of one channel whose messages APNs does not store.
-    public var channelUnstored = BudgetSettings(perSecond: 2, burst: 20, reservePercent: 20)
+    package var channelUnstored = BudgetSettings(perSecond: 2, burst: 20, reservePercent: 20)
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 }

@@ -1,7 +1,7 @@
-public import Loops
+package import Loops
 
 /// Which minor version of the mesh protocol a node speaks (Docs/Internals/Mesh.md 4).
-public enum MeshProtocol: String, Sendable, CaseIterable {
+package enum MeshProtocol: String, Sendable, CaseIterable {
     /// The highest version that this release supports.
     case current
     /// The version of the previous release, which lacks the features added since.
@@ -16,32 +16,32 @@ package enum EventLogStorage: String, Sendable, CaseIterable {
 }
 
 /// `[cluster]`: settings that all nodes share.
-public struct ClusterSettings: Sendable, Hashable {
+package struct ClusterSettings: Sendable, Hashable {
     /// The cluster's name in logs and metrics.
-    public var name = "carillon"
+    package var name = "carillon"
     /// Names of the nodes that vote at bootstrap; empty: every node of the file.
-    public var voters: [String] = []
+    package var voters: [String] = []
     /// The maximum number of replicas of a shard.
-    public var replicas = 3
+    package var replicas = 3
     /// Control endpoints of nodes that are not in the file, as `NAME=ENDPOINT` or `ENDPOINT`.
-    public var seeds: [String] = []
+    package var seeds: [String] = []
     /// The protocol version that this node uses with other nodes.
-    public var meshProtocol = MeshProtocol.current
+    package var meshProtocol = MeshProtocol.current
     /// Whether authentication is off, so that connections need no certificate or token.
-    public var insecure = false
+    package var insecure = false
     /// Allows `insecure` on endpoints that other machines can reach.
-    public var insecureForEveryone = false
+    package var insecureForEveryone = false
     package var eventLog: EventLogStorage = .disk
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 
     /// The entries of `seeds` that have no `NAME=`. Any node may respond at such an endpoint, as behind a load
     /// balancer.
-    public var unnamedSeeds: [Endpoint] { seeds.compactMap { Endpoint($0) } }
+    package var unnamedSeeds: [Endpoint] { seeds.compactMap { Endpoint($0) } }
 
     /// The named seeds, parsed into name and control endpoint.
-    public var seedEndpoints: [(name: String, control: Endpoint)] {
+    package var seedEndpoints: [(name: String, control: Endpoint)] {
         seeds.compactMap { text in
             guard let sign = text.firstIndex(of: "="), let control = Endpoint(String(text[text.index(after: sign)...]))
             else { return nil }

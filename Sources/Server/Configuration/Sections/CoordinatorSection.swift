@@ -1,23 +1,23 @@
 /// `[coordinator]`: elections, leases and moving shards.
-public struct CoordinatorSection: Sendable, Hashable {
+package struct CoordinatorSection: Sendable, Hashable {
     /// The minimum election timeout in milliseconds; the maximum is twice as long.
-    public var electionMilliseconds = 600
+    package var electionMilliseconds = 600
     /// Milliseconds between two heartbeats of the coordinator.
-    public var heartbeatMilliseconds = 150
+    package var heartbeatMilliseconds = 150
     /// The duration of a lease in milliseconds.
-    public var leaseMilliseconds = 1_500
+    package var leaseMilliseconds = 1_500
     /// Milliseconds between two lease renewals.
-    public var leaseHeartbeatMilliseconds = 250
+    package var leaseHeartbeatMilliseconds = 250
     /// Milliseconds after which the replicas of a missing node are rebuilt on other nodes.
-    public var rebalanceAfterMilliseconds = 60_000
+    package var rebalanceAfterMilliseconds = 60_000
     /// The maximum number of shards that move between nodes at a time.
-    public var movesMax = 64
+    package var movesMax = 64
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 
     /// The maximum election timeout in milliseconds.
-    public var electionMaxMilliseconds: Int { electionMilliseconds * 2 }
+    package var electionMaxMilliseconds: Int { electionMilliseconds * 2 }
 }
 
 extension CoordinatorSection: SettingsSection {

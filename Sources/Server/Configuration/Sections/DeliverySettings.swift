@@ -1,29 +1,29 @@
 /// `[delivery]`: connections to APNs, timeouts and pacing.
-public struct DeliverySettings: Sendable, Hashable {
+package struct DeliverySettings: Sendable, Hashable {
     /// Threads that talk to APNs.
-    public var loops = 1
+    package var loops = 1
     /// The maximum number of HTTP/2 connections to APNs in one `ConnectionPool`.
-    public var connections = 10
+    package var connections = 10
     /// The maximum number of requests in flight on one connection. A lower limit from APNs takes precedence.
-    public var streamsMax = 1000
+    package var streamsMax = 1000
     /// Milliseconds after which a request without a response times out.
-    public var streamTimeoutMilliseconds = 10_000
+    package var streamTimeoutMilliseconds = 10_000
     /// Milliseconds within which a connection must be ready for requests.
-    public var connectTimeoutMilliseconds = 5_000
+    package var connectTimeoutMilliseconds = 5_000
     /// The minimum interval between two updates of one key, in milliseconds.
-    public var keyIntervalMilliseconds = 1_000
+    package var keyIntervalMilliseconds = 1_000
     /// The window in milliseconds for batching a steady stream of events; 0 turns batching off.
-    public var gatherMilliseconds = 10
+    package var gatherMilliseconds = 10
     /// Milliseconds after a start within which the app should register the card's update token. After that, the token
     /// is reported as missing.
-    public var startTokenWaitMilliseconds = 900_000
+    package var startTokenWaitMilliseconds = 900_000
     /// How long a start waits for a device's push-to-start token, in milliseconds.
-    public var lateStartMilliseconds: Int = 900_000
+    package var lateStartMilliseconds: Int = 900_000
     /// Milliseconds after which a new provider token is signed.
-    public var tokenRenewMilliseconds = 2_700_000
+    package var tokenRenewMilliseconds = 2_700_000
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 }
 
 extension DeliverySettings: SettingsSection {

@@ -1,18 +1,18 @@
 /// `[demo]`: the size of `carillon demo`.
-public struct DemoSettings: Sendable, Hashable {
+package struct DemoSettings: Sendable, Hashable {
     /// The number of simulated phones that get the match through a broadcast channel.
-    public var channelDevices = 3_000
+    package var channelDevices = 3_000
     /// The number of simulated phones that get the match through an update token of their own.
-    public var tokenDevices = 300
+    package var tokenDevices = 300
     /// Share of the devices that are offline for a while, in percent.
-    public var offlinePercent = 10
+    package var offlinePercent = 10
     /// Share of the devices that join late, in percent.
-    public var latePercent = 10
+    package var latePercent = 10
     /// Seconds that the match takes.
-    public var durationSeconds = 60
+    package var durationSeconds = 60
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 }
 
 extension DemoSettings: SettingsSection {

@@ -1,25 +1,25 @@
 /// `[environment.…]`: how to reach APNs in one environment.
-public struct EnvironmentSettings: Sendable, Hashable {
+package struct EnvironmentSettings: Sendable, Hashable {
     /// The APNs host for pushes to device tokens.
-    public var sendHost = ""
+    package var sendHost = ""
     /// Port of device pushes and broadcasts.
-    public var sendPort = 443
+    package var sendPort = 443
     /// Host of broadcasts; empty: `sendHost`.
-    public var broadcastHost = ""
+    package var broadcastHost = ""
     /// The APNs host for creating, listing and deleting channels.
-    public var manageHost = ""
+    package var manageHost = ""
     /// Port of channel management.
-    public var managePort = 443
+    package var managePort = 443
     /// The path of a PEM file with the trusted CA certificates; empty to use the system's trust store.
-    public var caFile = ""
+    package var caFile = ""
     /// The name that the server's certificate must carry; empty to expect the name of the host being connected to.
-    public var serverName = ""
+    package var serverName = ""
 
     /// Creates settings without hosts. Use `preset` for working ones.
-    public init() {}
+    package init() {}
 
     /// The default hosts and ports of an environment (Docs/APNs.md 1.1).
-    public static func preset(_ environment: PushEnvironment) -> EnvironmentSettings {
+    package static func preset(_ environment: PushEnvironment) -> EnvironmentSettings {
         var settings = EnvironmentSettings()
         switch environment {
         case .simulator:

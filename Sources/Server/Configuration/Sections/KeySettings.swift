@@ -1,7 +1,7 @@
 /// `[keys]`: where certificates are stored.
-public struct KeySettings: Sendable, Hashable {
+package struct KeySettings: Sendable, Hashable {
     /// The role of a certificate's holder, which decides what it may do.
-    public enum Role: String, Sendable, CaseIterable {
+    package enum Role: String, Sendable, CaseIterable {
         /// Publishes events.
         case producer
         /// Reads the cluster's status; sees payloads only if `[reader.NAME]` allows it.
@@ -13,24 +13,24 @@ public struct KeySettings: Sendable, Hashable {
     }
 
     /// Directory of the certificates.
-    public var directory = "data/keys"
+    package var directory = "data/keys"
     /// The name of the key pair that all nodes use; empty if each has its own.
-    public var sharedNodeKey: String = ""
+    package var sharedNodeKey: String = ""
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 
     /// The name of the key pair with which a node authenticates.
-    public func nodeKeyName(_ node: String) -> String { sharedNodeKey.isEmpty ? node : sharedNodeKey }
+    package func nodeKeyName(_ node: String) -> String { sharedNodeKey.isEmpty ? node : sharedNodeKey }
 
     /// The directory of a role's public certificates: `<directory>/<role>`.
-    public func directory(of role: Role) -> String { "\(directory)/\(role.rawValue)" }
+    package func directory(of role: Role) -> String { "\(directory)/\(role.rawValue)" }
 
     /// The path of a public certificate, `<directory>/<role>/<name>.key`. The file names follow pyzmq.
-    public func publicFile(_ role: Role, _ name: String) -> String { "\(directory(of: role))/\(name).key" }
+    package func publicFile(_ role: Role, _ name: String) -> String { "\(directory(of: role))/\(name).key" }
 
     /// The secret certificate of a name: `<directory>/<role>/<name>.key_secret`.
-    public func secretFile(_ role: Role, _ name: String) -> String { "\(directory(of: role))/\(name).key_secret" }
+    package func secretFile(_ role: Role, _ name: String) -> String { "\(directory(of: role))/\(name).key_secret" }
 }
 
 extension KeySettings: SettingsSection {

@@ -1,33 +1,33 @@
 /// `[limits]`: bounds on the queues and tables that outside input can fill.
-public struct LimitSettings: Sendable, Hashable {
+package struct LimitSettings: Sendable, Hashable {
     /// The maximum number of channels and activities on a node.
-    public var keys = 100_000 { didSet { fixed.insert("keys") } }
+    package var keys = 100_000 { didSet { fixed.insert("keys") } }
     /// The maximum number of update tokens of one activity.
-    public var tokensPerActivity = 2_000_000
+    package var tokensPerActivity = 2_000_000
     /// The maximum number of update tokens on a node.
-    public var updateTokens = 3_000_000 { didSet { fixed.insert("update_tokens") } }
+    package var updateTokens = 3_000_000 { didSet { fixed.insert("update_tokens") } }
     /// The maximum number of push-to-start and notification tokens, of all producers together.
-    public var deviceTokens = 5_000_000
+    package var deviceTokens = 5_000_000
     /// The maximum number of start records that a node keeps for starts to topics: one for each device and activity.
-    public var topicStarts: Int = 20_000_000 { didSet { fixed.insert("topic_starts") } }
+    package var topicStarts: Int = 20_000_000 { didSet { fixed.insert("topic_starts") } }
     /// The maximum number of starts per hour from one producer to one device.
-    public var startsPerDeviceHour = 10
+    package var startsPerDeviceHour = 10
     /// The maximum number of producer sessions.
-    public var producers = 1_000
+    package var producers = 1_000
     /// The maximum number of unacknowledged events of one producer session.
-    public var credit = 1_000
+    package var credit = 1_000
     /// Largest frame that the producers' socket takes, in bytes.
-    public var frameBytes = 65_536
+    package var frameBytes = 65_536
     /// The maximum number of write batches that wait for the disk.
-    public var storeQueue = 16_384
+    package var storeQueue = 16_384
     /// The maximum number of pushes queued for one APNs thread.
-    public var dispatchQueue = 65_536
+    package var dispatchQueue = 65_536
     /// The maximum number of receipts queued for one producer.
-    public var receiptsPerProducer = 10_000
+    package var receiptsPerProducer = 10_000
     /// The maximum number of connections to the HTTP API, and separately to the phone listener.
-    public var httpConnections = 1_000
+    package var httpConnections = 1_000
     /// The maximum number of HTTP connections from one address.
-    public var httpConnectionsPerAddress = 500
+    package var httpConnectionsPerAddress = 500
     /// What one device may do at a node's phone listener: requests per minute, and new update tokens per day.
     package var phoneRequestsPerMinute: Int = 120
     package var phoneTokensPerDay: Int = 200
@@ -35,7 +35,7 @@ public struct LimitSettings: Sendable, Hashable {
     package private(set) var fixed: Set<String> = []
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 }
 
 extension LimitSettings: SettingsSection {

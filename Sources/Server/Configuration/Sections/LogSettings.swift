@@ -1,7 +1,7 @@
 /// `[log]`: what is written to stderr.
-public struct LogSettings: Sendable, Hashable {
+package struct LogSettings: Sendable, Hashable {
     /// The severity of a log line.
-    public enum Level: String, Sendable, CaseIterable {
+    package enum Level: String, Sendable, CaseIterable {
         /// Full detail, for development only.
         case trace
         /// Detail that is safe to enable in production for a short time.
@@ -17,7 +17,7 @@ public struct LogSettings: Sendable, Hashable {
     }
 
     /// The format of log lines.
-    public enum Format: String, Sendable, CaseIterable {
+    package enum Format: String, Sendable, CaseIterable {
         /// Text on a terminal, JSON elsewhere.
         case auto
         /// One JSON object a line.
@@ -27,14 +27,14 @@ public struct LogSettings: Sendable, Hashable {
     }
 
     /// The lowest level that is written.
-    public var level = Level.info
+    package var level = Level.info
     /// The format of log lines.
-    public var format = Format.auto
+    package var format = Format.auto
     /// The maximum number of lines that are buffered while stderr is slow.
-    public var linesMax = 8_192
+    package var linesMax = 8_192
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 }
 
 extension LogSettings: SettingsSection {

@@ -1,31 +1,31 @@
 /// `[membership]`: how nodes find out who is alive (SWIM with suspicion and Lifeguard).
-public struct MembershipSettings: Sendable, Hashable {
+package struct MembershipSettings: Sendable, Hashable {
     /// Milliseconds between two of the pings with which a node checks that the other members are alive.
-    public var probeMilliseconds = 500
+    package var probeMilliseconds = 500
     /// Milliseconds that a node waits for the ack of its direct probe before it asks other nodes to probe the target.
-    public var ackTimeoutMilliseconds = 250
+    package var ackTimeoutMilliseconds = 250
     /// How many other nodes are asked to probe a node that has not answered a direct probe.
-    public var indirectProbes = 3
+    package var indirectProbes = 3
     /// Scales the minimum time for which a node is suspected before it is declared dead. That time is this factor,
     /// times the probe interval, times the number of digits in the node count.
-    public var suspicionFactor = 6
+    package var suspicionFactor = 6
     /// The maximum suspicion timeout, as a multiple of the minimum.
-    public var suspicionMaxFactor = 3
+    package var suspicionMaxFactor = 3
     /// How many confirmations by other members shorten the suspicion timeout to 1.3 times the minimum.
-    public var confirmations = 3
+    package var confirmations = 3
     /// Milliseconds between two rounds of gossip.
-    public var gossipMilliseconds = 200
+    package var gossipMilliseconds = 200
     /// How many members each round of gossip is sent to.
-    public var gossipPeers = 3
+    package var gossipPeers = 3
     /// Milliseconds between two probes of a member that is considered dead.
-    public var deadProbeMilliseconds = 10_000
+    package var deadProbeMilliseconds = 10_000
     /// Milliseconds between two exchanges of the full member list with one peer.
-    public var exchangeMilliseconds = 30_000
+    package var exchangeMilliseconds = 30_000
     /// The maximum factor by which a node extends its own timeouts while it is slow itself.
-    public var healthMax = 8
+    package var healthMax = 8
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 }
 
 extension MembershipSettings: SettingsSection {

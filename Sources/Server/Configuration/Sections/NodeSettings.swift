@@ -1,61 +1,61 @@
-public import Loops
+package import Loops
 
 /// `[node.NAME]`: one process of the cluster.
-public struct NodeSettings: Sendable, Hashable {
+package struct NodeSettings: Sendable, Hashable {
     /// The sockets on which a node listens, by the names of their settings.
     package enum Listener: String, CaseIterable, Sendable {
         case producers, control, data, http, probes, phones
     }
 
     /// The node's name.
-    public var name = ""
+    package var name = ""
     /// Endpoint that the producers' socket binds.
-    public var producers = "tcp://127.0.0.1:7701"
+    package var producers = "tcp://127.0.0.1:7701"
     /// The ZeroMQ endpoint for membership, elections and leases between nodes. May be empty in a one-node cluster.
-    public var control = ""
+    package var control = ""
     /// The ZeroMQ endpoint for replication and forwarded events between nodes. May be empty in a one-node cluster.
-    public var data = ""
+    package var data = ""
     /// Endpoint that the HTTP interface binds; empty: there is none.
-    public var http = ""
+    package var http = ""
     /// Certificate chain of the HTTP interface, PEM; empty: without TLS.
-    public var httpCertificateFile = ""
+    package var httpCertificateFile = ""
     /// The path of the private key for `httpCertificateFile`.
-    public var httpKeyFile = ""
+    package var httpKeyFile = ""
     /// Allows HTTP without TLS on an endpoint that other machines can reach.
-    public var httpUnencryptedForEveryone = false
+    package var httpUnencryptedForEveryone = false
     /// Endpoint of the phone listener; empty if there is none. Its TLS settings work like those of `http`.
     package var phones: String = ""
     package var phonesCertificateFile: String = ""
     package var phonesKeyFile: String = ""
     package var phonesUnencryptedForEveryone: Bool = false
     /// The endpoint that serves /live, /ready, /health and /metrics; empty if they are off.
-    public var probes = ""
+    package var probes = ""
     /// Host under which others reach this node; empty: the host of the bound endpoints.
-    public var advertiseHost = ""
+    package var advertiseHost = ""
     /// The listeners that others reach at another port or host, as `AdvertisedAddress` reads them.
     package var advertiseAs: [String] = []
     /// Directory of the node's database.
-    public var dataDirectory = "data/n1"
+    package var dataDirectory = "data/n1"
     /// The node's failure domain, such as a rack or availability zone; empty if none is configured.
-    public var zone = ""
+    package var zone = ""
     /// The node's share of the shards, relative to the weights of the other nodes. 0 assigns it none.
-    public var weight = 100
+    package var weight = 100
     /// The path of the node's secret certificate; empty to use `node/NAME.key_secret` in `keys.directory`.
-    public var secretKeyFile = ""
+    package var secretKeyFile = ""
     /// How long the node keeps serving after SIGTERM while it reports that it is not ready.
-    public var shutdownDelayMilliseconds: Int = 0
+    package var shutdownDelayMilliseconds: Int = 0
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 
     /// Where other nodes reach the control plane; nil if unset, or a wildcard without `advertiseHost`.
-    public var advertisedControl: Endpoint? { advertised(.control) }
+    package var advertisedControl: Endpoint? { advertised(.control) }
     /// Where other nodes reach the data plane; nil if unset, or a wildcard without `advertiseHost`.
-    public var advertisedData: Endpoint? { advertised(.data) }
+    package var advertisedData: Endpoint? { advertised(.data) }
     /// Where remote producers and admins reach the node; nil for a wildcard without `advertiseHost`.
-    public var advertisedProducers: Endpoint? { advertised(.producers) }
+    package var advertisedProducers: Endpoint? { advertised(.producers) }
     /// Where remote callers reach the node over HTTP; nil if unset, or a wildcard without `advertiseHost`.
-    public var advertisedHTTP: Endpoint? { advertised(.http) }
+    package var advertisedHTTP: Endpoint? { advertised(.http) }
 
     /// The endpoint that `listener` binds; empty if it is off.
     package func bound(_ listener: Listener) -> String {

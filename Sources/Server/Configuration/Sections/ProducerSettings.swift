@@ -1,26 +1,26 @@
 /// `[producer.NAME]`: what the holder of one producer certificate may do.
-public struct ProducerSettings: Sendable, Hashable {
+package struct ProducerSettings: Sendable, Hashable {
     /// The certificate's name.
-    public var name = ""
+    package var name = ""
     /// The apps that the producer may publish to; `*` for all.
-    public var apps: [String] = []
+    package var apps: [String] = []
     /// Prefixes of the activity and channel names that the producer may publish to; an empty prefix allows all.
-    public var prefixes: [String] = []
+    package var prefixes: [String] = []
     /// Prefixes of the user IDs whose push-to-start and notification tokens the producer may register; an empty prefix
     /// allows all.
-    public var devices: [String] = []
+    package var devices: [String] = []
     /// Prefixes of the user IDs on whose devices the producer may start activities; an empty prefix allows all.
-    public var starts: [String] = []
+    package var starts: [String] = []
     /// Prefixes of the topics that the producer may use; nil if the setting is absent. In that case an empty prefix in
     /// `devices` allows following and listing all topics, and one in `starts` allows starting them.
-    public var topics: [String]?
+    package var topics: [String]?
     /// Whether publishing to an unknown channel creates that channel.
-    public var makesChannels = false
+    package var makesChannels = false
     /// The producer's resource limits on each node.
-    public var limits = ProducerLimits()
+    package var limits = ProducerLimits()
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 }
 
 extension ProducerSettings: NamedSection {
@@ -119,34 +119,34 @@ extension ProducerSettings: NamedSection {
 
 /// One producer's resource limits on a node, summed over all its connections and credentials. Admins, readers and nodes
 /// get `ProducerLimits.operators` instead.
-public struct ProducerLimits: Sendable, Hashable {
+package struct ProducerLimits: Sendable, Hashable {
     /// The maximum number of ZeroMQ connections.
-    public var connections = 64
+    package var connections = 64
     /// The maximum number of HTTP requests in progress and open event streams.
-    public var httpRequests = 256
+    package var httpRequests = 256
     /// The sustained rate of new connections per minute.
-    public var connectionsPerMinute = 60
+    package var connectionsPerMinute = 60
     /// The maximum number of requests per second.
-    public var requestsPerSecond = 500_000
+    package var requestsPerSecond = 500_000
     /// The maximum size in bytes of buffered requests and responses.
-    public var waitingBytes = 67_108_864
+    package var waitingBytes = 67_108_864
     /// The maximum number of channels and activities that a node stores for the producer.
-    public var names = 50_000 { didSet { fixed.insert("names") } }
+    package var names = 50_000 { didSet { fixed.insert("names") } }
     /// The maximum number of push-to-start and notification tokens.
-    public var deviceTokens = 4_000_000
+    package var deviceTokens = 4_000_000
     /// The maximum number of update tokens.
-    public var updateTokens = 2_000_000 { didSet { fixed.insert("update_tokens") } }
+    package var updateTokens = 2_000_000 { didSet { fixed.insert("update_tokens") } }
     /// The maximum number of existing channels that the producer has created.
-    public var channels = 5_000
+    package var channels = 5_000
     /// The names of the limits that were set. Those would otherwise grow with memory.
     package private(set) var fixed: Set<String> = []
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 
     /// The limits of admins, readers and nodes. They may connect more often, because each command in an operator's
     /// script opens a connection.
-    public static let operators: ProducerLimits = {
+    package static let operators: ProducerLimits = {
         var limits = ProducerLimits()
         limits.connectionsPerMinute = 120
         // Lower than a producer's rate, because a status query costs far more than an item of a batch.
@@ -155,7 +155,7 @@ public struct ProducerLimits: Sendable, Hashable {
     }()
 
     /// The limits of unnamed callers on a node without certificates.
-    public static let unlimited: ProducerLimits = {
+    package static let unlimited: ProducerLimits = {
         var limits = ProducerLimits()
         limits.connections = .max
         limits.names = .max
@@ -168,14 +168,14 @@ public struct ProducerLimits: Sendable, Hashable {
 }
 
 /// `[admin.NAME]`: what the holder of one admin certificate may do.
-public struct AdminSettings: Sendable, Hashable {
+package struct AdminSettings: Sendable, Hashable {
     /// The certificate's name.
-    public var name = ""
+    package var name = ""
     /// The apps that the admin may publish to, manage and pause; `*` for all.
-    public var apps: [String] = ["*"]
+    package var apps: [String] = ["*"]
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 }
 
 extension AdminSettings: NamedSection {
@@ -187,16 +187,16 @@ extension AdminSettings: NamedSection {
 }
 
 /// `[reader.NAME]`: what the holder of one reader certificate may see besides key names and metrics.
-public struct ReaderSettings: Sendable, Hashable {
+package struct ReaderSettings: Sendable, Hashable {
     /// The certificate's name.
-    public var name = ""
+    package var name = ""
     /// Whether the reader may see payloads.
-    public var payloads = false
+    package var payloads = false
     /// Whether the reader may run `carillon export`.
-    public var export: Bool = false
+    package var export: Bool = false
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 }
 
 extension ReaderSettings: NamedSection {

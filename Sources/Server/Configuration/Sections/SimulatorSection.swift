@@ -1,8 +1,8 @@
 /// `[simulator]`: `carillon apns-simulator`.
-public struct SimulatorSection: Sendable, Hashable {
+package struct SimulatorSection: Sendable, Hashable {
     /// What a simulated phone does with an update whose timestamp equals that of its current state. Apple does not
     /// document this (Docs/APNs.md 4.3).
-    public enum TimestampReading: String, Sendable, CaseIterable {
+    package enum TimestampReading: String, Sendable, CaseIterable {
         /// The device shows an update only if its timestamp is larger.
         case strict
         /// The device also shows an update with an equal timestamp.
@@ -10,27 +10,27 @@ public struct SimulatorSection: Sendable, Hashable {
     }
 
     /// The address on which the simulator listens.
-    public var host = "127.0.0.1"
+    package var host = "127.0.0.1"
     /// Port of device pushes and broadcasts.
-    public var sendPort = 7_443
+    package var sendPort = 7_443
     /// Port of channel management.
-    public var managePort = 7_444
+    package var managePort = 7_444
     /// The path of the Unix socket on which the simulator takes commands.
-    public var controlSocket = "data/simulator/control.sock"
+    package var controlSocket = "data/simulator/control.sock"
     /// The directory of the simulator's CA certificate and APNs signing keys.
-    public var credentialsDirectory = "data/simulator"
+    package var credentialsDirectory = "data/simulator"
     /// Milliseconds between a request and its response.
-    public var responseDelayMilliseconds = 50
+    package var responseDelayMilliseconds = 50
     /// Whether a simulated phone shows an update whose timestamp equals that of its current state.
-    public var timestampReading = TimestampReading.strict
+    package var timestampReading = TimestampReading.strict
     /// The age in seconds above which a simulated phone ignores an update's timestamp; 0 turns the check off.
-    public var pastLimitSeconds = 0
+    package var pastLimitSeconds = 0
     /// The maximum number of simulated devices.
-    public var devices = 200_000
+    package var devices = 200_000
     /// How many devices of each app subscribe to every new channel.
-    public var followers = 0
+    package var followers = 0
     /// Whether `carillon node` also starts the simulator, in a cluster of one.
-    public var startsWithNode = false
+    package var startsWithNode = false
     /// Whether phones have time limits, delays and budgets, which the following properties set.
     package var realisticPhones: Bool = false
     package var strictPhones: Bool = false
@@ -42,7 +42,7 @@ public struct SimulatorSection: Sendable, Hashable {
     package var budgetPeriodSeconds: Int = 3_600
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 }
 
 extension SimulatorSection: SettingsSection {

@@ -1,16 +1,16 @@
 /// `[storage]`: the database of a node.
-public struct StorageSettings: Sendable, Hashable {
+package struct StorageSettings: Sendable, Hashable {
     /// The size of the write-ahead log, in pages, that triggers a checkpoint.
-    public var checkpointPages = 4_000
+    package var checkpointPages = 4_000
     /// Milliseconds for which an activity is remembered after its last event or registration.
-    public var activityKeepMilliseconds = 43_200_000
+    package var activityKeepMilliseconds = 43_200_000
     /// Milliseconds for which the tombstones of deleted rows are kept for offline replicas.
-    public var tombstoneKeepMilliseconds = 600_000
+    package var tombstoneKeepMilliseconds = 600_000
     /// The minimum interval in milliseconds between the database rewrites that remove the bytes of erased users.
-    public var eraseIntervalMilliseconds: Int = 600_000
+    package var eraseIntervalMilliseconds: Int = 600_000
 
     /// Creates the default settings.
-    public init() {}
+    package init() {}
 }
 
 extension StorageSettings: SettingsSection {

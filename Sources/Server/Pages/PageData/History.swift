@@ -1,8 +1,8 @@
-public import LiveActivity
+package import LiveActivity
 
 /// Recent status documents of one node, from which pages compute rates. At most two are kept, and only while the
 /// console is in use.
-public struct History: Sendable {
+package struct History: Sendable {
     /// The shortest interval over which a rate is computed, in milliseconds.
     private static let shortest: Int64 = 900
     private static let step: Int64 = 5_000
@@ -12,11 +12,11 @@ public struct History: Sendable {
     private var latest: (document: JSONValue, at: Int64)?
 
     /// Makes an empty history.
-    public init() {}
+    package init() {}
 
     /// Records a node's fresh status document, and returns an earlier one from which to compute rates. Nil if none is
     /// at least 900 ms old.
-    public mutating func record(_ document: JSONValue, at now: Int64) -> JSONValue? {
+    package mutating func record(_ document: JSONValue, at now: Int64) -> JSONValue? {
         if let latest, now - latest.at > Self.keepMilliseconds {
             self.former = nil
             self.latest = nil
@@ -34,5 +34,5 @@ public struct History: Sendable {
     }
 
     /// Whether no document was recorded in the last 30 seconds.
-    public func isOld(at now: Int64) -> Bool { latest.map { now - $0.at > Self.keepMilliseconds } ?? true }
+    package func isOld(at now: Int64) -> Bool { latest.map { now - $0.at > Self.keepMilliseconds } ?? true }
 }

@@ -1,13 +1,13 @@
 internal import CarillonAPI
-public import CarillonOverview
-public import Codes
-public import LiveActivity
+package import CarillonOverview
+package import Codes
+package import LiveActivity
 internal import Wire
 
 /// The data from which a page is rendered.
-public struct PageData: Sendable {
+package struct PageData: Sendable {
     /// The document that a `Question`, a page's query to a node, asked for, or why there is none.
-    public typealias Response = Result<JSONValue, Fault>
+    package typealias Response = Result<JSONValue, Fault>
 
     /// The name of the node that serves the page.
     let own: String
@@ -24,7 +24,7 @@ public struct PageData: Sendable {
     package var phones: SimulatedPhones?
 
     /// Collects the nodes' responses.
-    public init(
+    package init(
         own: String, nodes: [NodeResponse], responses: [Question: Response], earlier: [String: JSONValue], now: Int64
     ) {
         self.own = own
@@ -36,7 +36,7 @@ public struct PageData: Sendable {
 
     /// Adds the nodes' traffic reports to `history` and uses it for the charts. A visitor who was refused these
     /// reports does not see the history either.
-    public mutating func mergeTraffic(with history: inout Traffic) {
+    package mutating func mergeTraffic(with history: inout Traffic) {
         let reports = responses { $0.subject == .waiting }
         guard !reports.isEmpty else { return }
         history.add(reports, now: now)

@@ -1,7 +1,7 @@
-public import Wire
+package import Wire
 
 /// A query for a document that a page needs.
-public struct Question: Hashable, Sendable {
+package struct Question: Hashable, Sendable {
     /// A request other than a query for a document.
     enum Errand: Hashable {
         /// The coordinator's report on the moves of shards.
@@ -17,9 +17,9 @@ public struct Question: Hashable, Sendable {
     )
 
     /// The document that is asked for; nil for an errand.
-    public let subject: DocumentQuery.Subject?
+    package let subject: DocumentQuery.Subject?
     /// The node to ask; nil means the node that serves the page, or the owner of the key.
-    public let node: String?
+    package let node: String?
     private var list: DocumentQuery.List?
     private(set) var errand: Errand?
     /// The query for the event log, if this is one. It has no `subject`.
@@ -27,7 +27,7 @@ public struct Question: Hashable, Sendable {
     private var isOfSimulatedPhone: Bool = false
 
     /// Asks for a document.
-    public init(_ subject: DocumentQuery.Subject, of node: String? = nil) {
+    package init(_ subject: DocumentQuery.Subject, of node: String? = nil) {
         self.subject = subject
         self.node = node
     }
@@ -65,12 +65,12 @@ public struct Question: Hashable, Sendable {
     }
 
     /// Whether the response may be cached and reused for other callers with the same role.
-    public var isShared: Bool {
+    package var isShared: Bool {
         subject == .status || subject == .waiting || errand == .placement || log?.view == .refusals
     }
 
     /// The message that asks this question, including payloads if the caller may see them.
-    public func message(sequence: Int64) -> ProducerMessage {
+    package func message(sequence: Int64) -> ProducerMessage {
         if let log { return .nodeStatus(DocumentQuery(sequence: sequence, log: log, of: node)) }
         if case .devices(let app) = errand {
             return .devices(DeviceRequest(sequence: sequence, app: app, .list(topic: "", cursor: 0, limit: 200)))

@@ -2,7 +2,7 @@ internal import CarillonAPI
 internal import LiveActivity
 
 /// The cluster's traffic over the last 15 minutes. It keeps what a node has reported after that node has stopped.
-public struct Traffic: Sendable {
+package struct Traffic: Sendable {
     enum Series {
         case events, pushes, lag, errors
 
@@ -25,7 +25,7 @@ public struct Traffic: Sendable {
     private var intervals: [Int64: [String: TrafficInterval]] = [:]
 
     /// Creates an empty history.
-    public init() {}
+    package init() {}
 
     mutating func add(_ responses: [(node: String, document: JSONValue)], now: Int64) {
         for (node, document) in responses {

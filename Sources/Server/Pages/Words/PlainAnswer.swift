@@ -1,15 +1,15 @@
 internal import CarillonAPI
-public import CarillonOverview
-public import LiveActivity
-public import Wire
+package import CarillonOverview
+package import LiveActivity
+package import Wire
 
 /// The console's answers as plain text, so that the command line uses the same wording.
-public enum PlainAnswer {
+package enum PlainAnswer {
     /// Explains why a phone is not updating, from the nodes' responses to a `phone` query. `activity` fetches the
     /// document of an activity from its owner, which has the outcome of an earlier start. `isWide` adds tokens and
     /// general causes. `log` queries the event logs of the nodes that have responded. `statuses` are the responses to a
     /// `status` query, which give the remedy for a node that has not.
-    public static func why(
+    package static func why(
         _ text: String, _ nodes: [NodeResponse], statuses: [NodeResponse] = [], isWide: Bool = false,
         activity: (_ node: String, _ app: String, _ name: String) -> JSONValue? = { _, _, _ in nil },
         log: (LogQuery) -> [NodeResponse] = { _ in [] }
@@ -69,7 +69,7 @@ public enum PlainAnswer {
     }
 
     /// The table cells for a key in a node's list: app, kind, name and state.
-    public static func cells(ofName document: JSONValue) -> [String] {
+    package static func cells(ofName document: JSONValue) -> [String] {
         let row = KeyListRow(KeyReport(json: document), node: "")
         return [printable(row.app), printable(row.kind), printable(row.name), KeyListPage.state(of: row).plain]
     }

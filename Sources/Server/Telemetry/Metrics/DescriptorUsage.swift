@@ -1,14 +1,14 @@
 internal import CLinux
 
 /// How many descriptors the process has open, and how many it may have.
-public struct DescriptorUsage: Sendable, Hashable {
+package struct DescriptorUsage: Sendable, Hashable {
     /// The open descriptors. Before Linux 6.2 this is an estimate.
-    public var open: Int
+    package var open: Int
     /// The soft limit, RLIMIT_NOFILE.
-    public var limit: Int
+    package var limit: Int
 
     /// Returns the process's current usage. It opens no file, so it also works when no descriptor is left.
-    public static func current() -> DescriptorUsage {
+    package static func current() -> DescriptorUsage {
         var limits = rlimit()
         let limit = getrlimit(Int32(RLIMIT_NOFILE.rawValue), &limits) == 0 ? Int(clamping: limits.rlim_cur) : .max
         // Linux 6.2 and later give the count as the size of this directory; earlier kernels give 0.

@@ -1,5 +1,5 @@
 /// The Prometheus type of a metric.
-public enum MetricKind: String, Sendable {
+package enum MetricKind: String, Sendable {
     /// Only grows, until the process ends.
     case counter
     /// A level that goes up and down.
@@ -9,20 +9,20 @@ public enum MetricKind: String, Sendable {
 }
 
 /// A Prometheus label. Its values must come from a small set, because each one creates a series.
-public struct MetricLabel: Sendable, Hashable {
+package struct MetricLabel: Sendable, Hashable {
     /// The label's name: lower-case words joined by `_`.
-    public let name: String
+    package let name: String
     /// The label's value, which may be any text.
-    public let value: String
+    package let value: String
 
     /// Makes a label.
-    public init(_ name: String, _ value: String) {
+    package init(_ name: String, _ value: String) {
         self.name = name
         self.value = value
     }
 
     /// The label `stage`, with the name of a pipeline stage as its value.
-    public static func stage(_ stage: Stage) -> MetricLabel { MetricLabel("stage", stage.rawValue) }
+    package static func stage(_ stage: Stage) -> MetricLabel { MetricLabel("stage", stage.rawValue) }
 }
 
 /// Checks metric names against the naming practices of prometheus.io. Pure.

@@ -2,18 +2,18 @@ internal import CLinux
 internal import Loops
 
 /// What the process has used so far, as the kernel counts it.
-public struct ProcessUsage: Sendable, Hashable {
+package struct ProcessUsage: Sendable, Hashable {
     /// CPU time of all threads, user and system, in microseconds.
-    public var cpuMicroseconds: Int64
+    package var cpuMicroseconds: Int64
     /// Resident memory in bytes.
-    public var residentBytes: Int64
+    package var residentBytes: Int64
     /// Largest resident memory so far in bytes.
-    public var residentBytesMax: Int64
+    package var residentBytesMax: Int64
     /// The open descriptors and their limit.
-    public var descriptors: DescriptorUsage
+    package var descriptors: DescriptorUsage
 
     /// Returns the process's current usage, from getrusage(2) and /proc/self/statm.
-    public static func current() -> ProcessUsage {
+    package static func current() -> ProcessUsage {
         var usage = rusage()
         getrusage(RUSAGE_SELF.rawValue, &usage)
         let peak = Int64(usage.ru_maxrss) * 1024

@@ -1,8 +1,8 @@
-public import CarillonSimulatedAPNs
+package import CarillonSimulatedAPNs
 internal import LiveActivity
 
 /// One fault to be switched by `SimulatorControl.setFaults`.
-public enum FaultSetting: Sendable, Hashable {
+package enum FaultSetting: Sendable, Hashable {
     /// Disables all faults and the answer delay. Put it first in the list.
     case clear
     /// One request in so many is carried out but never answered; 0: none.

@@ -2,7 +2,7 @@ internal import CarillonSimulatedAPNs
 internal import LiveActivity
 
 /// A rule that is a number; 0 is "none" or "never" where that makes sense (Docs/Simulator.md).
-public enum CountRule: String, Sendable, Hashable, CaseIterable {
+package enum CountRule: String, Sendable, Hashable, CaseIterable {
     case streamsMax = "streams_max"
     case streamsAtFirst = "streams_at_first"
     case tokenUpdate = "token_update_ms"
@@ -59,7 +59,7 @@ public enum CountRule: String, Sendable, Hashable, CaseIterable {
 }
 
 /// A rule that is switched on or off (Docs/Simulator.md).
-public enum SwitchRule: String, Sendable, Hashable, CaseIterable {
+package enum SwitchRule: String, Sendable, Hashable, CaseIterable {
     case idleIsAnswered = "idle_is_answered"
     case acceptsUnknownTokens = "accepts_unknown_tokens"
     case errorsShrinkStreams = "errors_shrink_streams"
@@ -94,7 +94,7 @@ public enum SwitchRule: String, Sendable, Hashable, CaseIterable {
 }
 
 /// One rule to be changed by `SimulatorControl.setRules`.
-public enum RuleSetting: Sendable, Hashable {
+package enum RuleSetting: Sendable, Hashable {
     /// Restores the rules that the simulator started with. Put it first in the list.
     case clear
     /// A number, 0 to 10^9.

@@ -1,24 +1,24 @@
 internal import CLinux
-public import CarillonSimulatedAPNs
-public import Codes
-public import LiveActivity
+package import CarillonSimulatedAPNs
+package import Codes
+package import LiveActivity
 internal import Loops
 
 /// A client of a simulator's control socket, for tests, the demo and the command line. Every call blocks until its
 /// answer is there or the time-out is over; after a time-out make a new client.
 ///
 /// Threads: one at a time; never a loop thread.
-public final class SimulatorControl {
+package final class SimulatorControl {
     /// Path of the socket.
-    public let path: String
+    package let path: String
     /// How long an answer may take unless a call says otherwise.
-    public var timeoutMilliseconds: Int64
+    package var timeoutMilliseconds: Int64
     private let descriptor: Int32
     private var received: [UInt8] = []
     private static let responseBytesMax = 256 << 20
 
     /// Connects, and while nobody listens tries again for `waitMilliseconds`. Throws `simulator-unreachable`.
-    public init(path: String, timeoutMilliseconds: Int64 = 10_000, waitMilliseconds: Int64 = 0) throws(Fault) {
+    package init(path: String, timeoutMilliseconds: Int64 = 10_000, waitMilliseconds: Int64 = 0) throws(Fault) {
         self.path = path
         self.timeoutMilliseconds = timeoutMilliseconds
         let until = Clock.bootMilliseconds() + waitMilliseconds
@@ -38,32 +38,32 @@ public final class SimulatorControl {
     // MARK: - Commands
 
     /// The world in numbers, with at most `channelsMax` channels.
-    public func state(channelsMax: Int = 100) throws(Fault) -> SimulatorState {
+    package func state(channelsMax: Int = 100) throws(Fault) -> SimulatorState {
         SimulatorState(try stateJSON(channelsMax: channelsMax))
     }
 
     /// The same as JSON, as the command line prints it.
-    public func stateJSON(channelsMax: Int = 100) throws(Fault) -> JSONValue {
+    package func stateJSON(channelsMax: Int = 100) throws(Fault) -> JSONValue {
         try send("state", [JSONValue.Member("limit", .integer(Int64(channelsMax)))])
     }
 
     /// One channel. Throws `simulator-unknown`.
-    public func channel(_ id: String) throws(Fault) -> SimulatorState.Channel {
+    package func channel(_ id: String) throws(Fault) -> SimulatorState.Channel {
         SimulatorState.Channel(try send("state", [JSONValue.Member("channel", .string(id))]))
     }
 
     /// One device as JSON: its activities with what they show and their history.
-    public func device(_ index: Int) throws(Fault) -> JSONValue {
+    package func device(_ index: Int) throws(Fault) -> JSONValue {
         try send("device", [JSONValue.Member("device", .integer(Int64(index)))])
     }
 
     /// The device of an update token as JSON.
-    public func device(ofToken token: String) throws(Fault) -> JSONValue {
+    package func device(ofToken token: String) throws(Fault) -> JSONValue {
         try send("device", [JSONValue.Member("token", .string(token))])
     }
 
     /// The activity or token that each new device gets.
-    public enum Way: Sendable, Hashable {
+    package enum Way: Sendable, Hashable {
         /// An activity on this channel.
         case channel(String)
         /// An activity on every channel of the app created from now on.
@@ -78,7 +78,7 @@ public final class SimulatorControl {
 
     /// Adds devices. Returns their indices and, if `way` creates tokens, one token per device in the same order.
     @discardableResult
-    public func addDevices(
+    package func addDevices(
         _ count: Int, app bundleID: String, _ way: Way, online: Bool = true, schema: String? = nil, ios: Int? = nil
     ) throws(Fault) -> (devices: Range<Int>, tokens: [String]) {
         var members: [JSONValue.Member] = [
@@ -112,7 +112,7 @@ public final class SimulatorControl {
     }
 
     /// Creates a channel as if somebody else had; returns its ID.
-    public func createChannel(app bundleID: String, policy: StoragePolicy) throws(Fault) -> String {
+    package func createChannel(app bundleID: String, policy: StoragePolicy) throws(Fault) -> String {
         let members = [
             JSONValue.Member("app", .string(bundleID)), JSONValue.Member("policy", .integer(Int64(policy.rawValue))),
         ]
@@ -120,12 +120,12 @@ public final class SimulatorControl {
     }
 
     /// Lets APNs forget a channel that its owner has not deleted.
-    public func loseChannel(_ id: String) throws(Fault) {
+    package func loseChannel(_ id: String) throws(Fault) {
         _ = try send("lose-channel", [JSONValue.Member("channel", .string(id))])
     }
 
     /// Takes devices on or off the network.
-    public func setOnline(_ online: Bool, devices: Range<Int>) throws(Fault) {
+    package func setOnline(_ online: Bool, devices: Range<Int>) throws(Fault) {
         _ = try send(
             online ? "online" : "offline",
             [
@@ -136,14 +136,14 @@ public final class SimulatorControl {
 
     /// Takes up to `count` devices of a channel on or off the network, all when nil; returns how many changed.
     @discardableResult
-    public func setOnline(_ online: Bool, channel: String, count: Int? = nil) throws(Fault) -> Int {
+    package func setOnline(_ online: Bool, channel: String, count: Int? = nil) throws(Fault) -> Int {
         var members = [JSONValue.Member("channel", .string(channel))]
         if let count { members.append(JSONValue.Member("count", .integer(Int64(count)))) }
         return Int(try send(online ? "online" : "offline", members)["devices"]?.integer ?? 0)
     }
 
     /// Changes what APNs answers to a token.
-    public func setFate(_ fate: SimulatedAPNs.TokenFate, ofToken token: String) throws(Fault) {
+    package func setFate(_ fate: SimulatedAPNs.TokenFate, ofToken token: String) throws(Fault) {
         let name =
             switch fate {
             case .active: "active"
@@ -156,35 +156,35 @@ public final class SimulatorControl {
     }
 
     /// Switches faults; those not named stay as they are.
-    public func setFaults(_ settings: [FaultSetting]) throws(Fault) {
+    package func setFaults(_ settings: [FaultSetting]) throws(Fault) {
         _ = try send("fault", settings.flatMap(\.members))
     }
 
     /// Changes how APNs behaves; rules not named stay as they are.
-    public func setRules(_ settings: [RuleSetting]) throws(Fault) {
+    package func setRules(_ settings: [RuleSetting]) throws(Fault) {
         _ = try send("rules", settings.map(\.member))
     }
 
     /// Adds an app to the account, or changes it.
-    public func addApp(_ app: SimulatedApp) throws(Fault) {
+    package func addApp(_ app: SimulatedApp) throws(Fault) {
         _ = try send("add-app", app.members)
     }
 
     /// Makes a provider key; returns the path of the `.p8` file. Throws `simulator-credentials` when there is one of
     /// this ID.
-    public func addKey(_ key: AccountKey) throws(Fault) -> String {
+    package func addKey(_ key: AccountKey) throws(Fault) -> String {
         try send("add-key", key.members)["key_file"]?.string ?? ""
     }
 
     /// Update tokens that activities started by push were given, oldest first; of one app, or of all.
-    public func issuedTokens(app bundleID: String? = nil) throws(Fault) -> [String] {
+    package func issuedTokens(app bundleID: String? = nil) throws(Fault) -> [String] {
         let members = bundleID.map { [JSONValue.Member("app", .string($0))] } ?? []
         return (try send("tokens", members)["tokens"]?.array ?? []).compactMap(\.string)
     }
 
     /// Blocks until a condition is met. On time-out, throws `simulator-wait` with the number of activities that meet
     /// it.
-    public func wait(_ condition: Condition, timeoutMilliseconds timeout: Int64) throws(Fault) {
+    package func wait(_ condition: Condition, timeoutMilliseconds timeout: Int64) throws(Fault) {
         var members = [
             JSONValue.Member("timeout_ms", .integer(timeout)),
             JSONValue.Member("activities", .integer(Int64(condition.activitiesMin))),
@@ -206,16 +206,16 @@ public final class SimulatorControl {
     }
 
     /// Starts counting anew.
-    public func resetCounters() throws(Fault) { _ = try send("reset-counters") }
+    package func resetCounters() throws(Fault) { _ = try send("reset-counters") }
 
     /// Ends the simulator.
-    public func stop() throws(Fault) { _ = try send("stop") }
+    package func stop() throws(Fault) { _ = try send("stop") }
 
     // MARK: - The line protocol
 
     /// Sends a command and returns its answer. Throws what the simulator says, `simulator-timeout`, or
     /// `simulator-unreachable` when it has gone.
-    public func send(
+    package func send(
         _ command: String, _ members: [JSONValue.Member] = [], timeoutMilliseconds: Int64? = nil
     ) throws(Fault) -> JSONValue {
         var writer = JSONWriter()

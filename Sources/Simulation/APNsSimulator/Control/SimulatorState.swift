@@ -1,78 +1,78 @@
-public import LiveActivity
+package import LiveActivity
 
 /// A snapshot of the simulator, returned by `SimulatorControl.state`.
-public struct SimulatorState: Sendable, Hashable {
+package struct SimulatorState: Sendable, Hashable {
     /// What the activities of a channel or of an app's tokens show.
-    public struct Shown: Sendable, Hashable {
+    package struct Shown: Sendable, Hashable {
         /// Activities that show the same timestamp and content.
-        public struct Group: Sendable, Hashable {
+        package struct Group: Sendable, Hashable {
             /// Their timestamp; nil: they show nothing.
-            public let timestampSeconds: Int64?
+            package let timestampSeconds: Int64?
             /// How many of the activities are on online devices.
-            public let online: Int
+            package let online: Int
             /// Offline.
-            public let offline: Int
+            package let offline: Int
             /// Ended.
-            public let ended: Int
+            package let ended: Int
         }
 
         /// Activities on devices that are online.
-        public let online: Int
+        package let online: Int
         /// Offline.
-        public let offline: Int
+        package let offline: Int
         /// Ended.
-        public let ended: Int
+        package let ended: Int
         /// Online ones that show the newest timestamp that APNs accepted for them.
-        public let currentOnline: Int
+        package let currentOnline: Int
         /// The newest content state shown, nil when nothing is shown.
-        public let newestState: JSONValue?
+        package let newestState: JSONValue?
         /// What they show, newest timestamp first; only the newest groups.
-        public let groups: [Group]
+        package let groups: [Group]
     }
 
     /// One channel.
-    public struct Channel: Sendable, Hashable {
+    package struct Channel: Sendable, Hashable {
         /// Channel ID.
-        public let id: String
+        package let id: String
         /// Bundle ID.
-        public let app: String
+        package let app: String
         /// Storage policy, 0 or 1.
-        public let policy: Int
+        package let policy: Int
         /// Messages accepted.
-        public let accepted: Int
+        package let accepted: Int
         /// What devices show.
-        public let shown: Shown
+        package let shown: Shown
     }
 
     /// The activity tokens of one app.
-    public struct Tokens: Sendable, Hashable {
+    package struct Tokens: Sendable, Hashable {
         /// Bundle ID.
-        public let app: String
+        package let app: String
         /// How many.
-        public let count: Int
+        package let count: Int
         /// Messages accepted.
-        public let accepted: Int
+        package let accepted: Int
         /// What devices show.
-        public let shown: Shown
+        package let shown: Shown
     }
 
     /// Devices.
-    public let devices: Int
+    package let devices: Int
     /// Devices that are online.
-    public let devicesOnline: Int
+    package let devicesOnline: Int
     /// Channels of all apps.
-    public let channelCount: Int
+    package let channelCount: Int
     /// Counters by name, as in Docs/Simulator.md: `went_back`, `rang_twice`, `decode_failures` …
-    public let counters: [String: Int]
+    package let counters: [String: Int]
     /// Error answers by reason.
-    public let refusedByReason: [String: Int]
+    package let refusedByReason: [String: Int]
     /// Channels, as many as asked for.
-    public let channels: [Channel]
+    package let channels: [Channel]
     /// Tokens of each app that has activities with tokens.
-    public let tokensByApp: [Tokens]
+    package let tokensByApp: [Tokens]
 
     /// A counter by its name; 0 for one that does not exist.
-    public func counter(_ name: String) -> Int { counters[name] ?? 0 }
+    package func counter(_ name: String) -> Int { counters[name] ?? 0 }
 }
 
 extension SimulatorState {

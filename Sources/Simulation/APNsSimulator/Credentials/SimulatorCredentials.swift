@@ -1,48 +1,48 @@
 internal import CLinux
 internal import COpenSSL
 import CarillonHTTP2
-public import CarillonHTTP2Server
-public import CarillonSimulatedAPNs
-public import Codes
+package import CarillonHTTP2Server
+package import CarillonSimulatedAPNs
+package import Codes
 
 /// The certificates and keys with which the simulator and its clients authenticate each other. Missing files are
 /// created.
-public struct SimulatorCredentials: Sendable, Hashable {
+package struct SimulatorCredentials: Sendable, Hashable {
     private static let authorityName: String = "Carillon APNs simulator"
 
     /// Directory of the files, mode 0700 when it is made here.
-    public let directory: String
+    package let directory: String
     /// ID of the provider key.
-    public let keyID: String
+    package let keyID: String
 
     /// Names the files of a directory.
-    public init(directory: String, keyID: String) {
+    package init(directory: String, keyID: String) {
         self.directory = directory
         self.keyID = keyID
     }
 
     /// The CA certificate that clients have to trust.
-    public var authorityPath: String { directory + "/ca.pem" }
+    package var authorityPath: String { directory + "/ca.pem" }
     /// The CA's key, by which client certificates are issued; secret.
-    public var authorityKeyPath: String { directory + "/ca-key.pem" }
+    package var authorityKeyPath: String { directory + "/ca-key.pem" }
     /// The server's certificate.
-    public var certificatePath: String { directory + "/server.pem" }
+    package var certificatePath: String { directory + "/server.pem" }
     /// The server's key; secret.
-    public var certificateKeyPath: String { directory + "/server-key.pem" }
+    package var certificateKeyPath: String { directory + "/server-key.pem" }
     /// The provider's signing key in Apple's form; secret.
-    public var providerKeyPath: String { providerKeyPath(of: keyID) }
+    package var providerKeyPath: String { providerKeyPath(of: keyID) }
     /// The Firebase service account in Google's form; secret.
-    public var serviceAccountPath: String { directory + "/service-account.json" }
+    package var serviceAccountPath: String { directory + "/service-account.json" }
 
     /// The public half of a second provider key with the same ID.
     var secondKeyPath: String { directory + "/second-provider-key.pem" }
     var secondAccountKeyPath: String { directory + "/second-account-key.pem" }
 
     /// The signing key of this ID; secret.
-    public func providerKeyPath(of keyID: String) -> String { directory + "/AuthKey_\(keyID).p8" }
+    package func providerKeyPath(of keyID: String) -> String { directory + "/AuthKey_\(keyID).p8" }
 
     /// Makes what is missing. Throws `simulator-credentials`, or `issue-failed`.
-    public func prepare(serverNames: [String]) throws(Fault) {
+    package func prepare(serverNames: [String]) throws(Fault) {
         try makePrivateDirectory(directory)
         // First, because nodes wait only for the other files. A read-only directory from an earlier release must still
         // serve APNs.
@@ -115,7 +115,7 @@ public struct SimulatorCredentials: Sendable, Hashable {
     ///
     /// Valid from `startsInDays` for `lifetimeDays` days. Throws `simulator-credentials` when there is no authority
     /// yet, or `issue-failed`.
-    public func issueClientCertificate(
+    package func issueClientCertificate(
         bundleID: String, topics: [String], environments: [Environment], lifetimeDays: Int = 365,
         startsInDays: Int = -1
     ) throws(Fault) -> IssuedCredentials {
@@ -128,7 +128,7 @@ public struct SimulatorCredentials: Sendable, Hashable {
 
     /// A client certificate for an app's own topic and that of its Live Activities, with its key behind it, as `curl
     /// --cert` takes it; secret. Throws as `issueClientCertificate` does.
-    public func clientCertificatePEM(for app: SimulatedApp, in environment: Environment) throws(Fault) -> [UInt8] {
+    package func clientCertificatePEM(for app: SimulatedApp, in environment: Environment) throws(Fault) -> [UInt8] {
         let issued = try issueClientCertificate(
             bundleID: app.bundleID, topics: [app.bundleID, app.liveActivityTopic], environments: [environment])
         return issued.certificatePEM + issued.keyPEM
@@ -140,14 +140,14 @@ public struct SimulatorCredentials: Sendable, Hashable {
     }
 
     /// A fresh ES256 key in the form of a `.p8` file.
-    public static func makeProviderKey() throws(Fault) -> [UInt8] {
+    package static func makeProviderKey() throws(Fault) -> [UInt8] {
         guard let key = crl_generate_p256_key() else { throw Fault(.simulatorCredentials, "cannot generate a key") }
         defer { EVP_PKEY_free(key) }
         return try written { PEM_write_bio_PKCS8PrivateKey($0, key, nil, nil, 0, nil, nil) }
     }
 
     /// The public half of a `.p8` file's key.
-    public static func publicKeyPEM(ofPrivate pem: [UInt8]) throws(Fault) -> [UInt8] {
+    package static func publicKeyPEM(ofPrivate pem: [UInt8]) throws(Fault) -> [UInt8] {
         let key = pem.withUnsafeBytes { bytes in
             let reader = BIO_new_mem_buf(bytes.baseAddress, Int32(bytes.count))
             defer { BIO_free(reader) }

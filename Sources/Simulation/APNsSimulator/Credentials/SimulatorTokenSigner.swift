@@ -1,16 +1,16 @@
 internal import COpenSSL
 internal import CarillonSimulatedAPNs
-public import Codes
+package import Codes
 internal import Loops
 
 /// Signs provider tokens with a `.p8` key, for the command line and for third-party clients (Docs/APNs.md 2.1).
 ///
 /// Threads: one at a time.
-public final class SimulatorTokenSigner {
+package final class SimulatorTokenSigner {
     private let key: OpaquePointer
 
     /// Reads a key. Throws `simulator-credentials` with the file.
-    public init(file path: String) throws(Fault) {
+    package init(file path: String) throws(Fault) {
         let pem = try readFile(path)
         let read = pem.withUnsafeBytes { bytes in
             let reader = BIO_new_mem_buf(bytes.baseAddress, Int32(bytes.count))
@@ -26,7 +26,7 @@ public final class SimulatorTokenSigner {
 
     /// A provider token issued `ageSeconds` ago, negative for the future. Throws `simulator-credentials` for a key
     /// that is no P-256 key.
-    public func token(keyID: String, teamID: String, ageSeconds: Int64 = 0) throws(Fault) -> String {
+    package func token(keyID: String, teamID: String, ageSeconds: Int64 = 0) throws(Fault) -> String {
         let issued = Clock.wallMilliseconds() / 1000 - ageSeconds
         let header = Base64.encodeURLSafe(Array("{\"alg\":\"ES256\",\"kid\":\"\(keyID)\"}".utf8))
         let claims = Base64.encodeURLSafe(Array("{\"iss\":\"\(teamID)\",\"iat\":\(issued)}".utf8))

@@ -1,28 +1,28 @@
 internal import CLinux
 internal import CarillonHTTP2
 internal import CarillonSimulatedAPNs
-public import Codes
+package import Codes
 internal import Loops
 
 /// An APNs simulator on real ports. It serves HTTP/2 over TLS on one port for sending and one for channel management,
 /// and is controlled and inspected through a Unix socket.
 ///
 /// Threads: one loop thread inside; everything here may be called from any thread.
-public final class APNsSimulator: Sendable {
+package final class APNsSimulator: Sendable {
     private let loop: SimulatorLoop
     private let thread: LoopThread
     /// Port for `/3/device`, `/4/broadcasts` and FCM.
-    public let sendPort: UInt16
+    package let sendPort: UInt16
     /// Port for channel management.
-    public let managePort: UInt16
+    package let managePort: UInt16
     /// Files that clients need: CA and provider key.
-    public let credentials: SimulatorCredentials
+    package let credentials: SimulatorCredentials
 
     /// Prepares credentials, ports and devices; requests are answered from `start` on.
     ///
     /// Throws `simulator-credentials`, `tls-settings`, `listen-failed`, `simulator-socket`, `simulator-unknown` (a
     /// device group names an app or schema that is not there) or `simulator-full`.
-    public init(_ settings: SimulatorSettings) throws(Fault) {
+    package init(_ settings: SimulatorSettings) throws(Fault) {
         let thread = LoopThread(name: "apns-simulator")
         loop = try SimulatorLoop(settings, thread: thread)
         self.thread = thread
@@ -33,7 +33,7 @@ public final class APNsSimulator: Sendable {
 
     /// Starts the loop thread. Call once. `whenStopped` is called on that thread when the loop has ended, by `stop` or
     /// by the control command of that name.
-    public func start(whenStopped: @escaping @Sendable () -> Void = {}) {
+    package func start(whenStopped: @escaping @Sendable () -> Void = {}) {
         let loop = loop
         thread.start {
             loop.assumeIsolated { $0.run() }
@@ -42,11 +42,11 @@ public final class APNsSimulator: Sendable {
     }
 
     /// Sends GOAWAY, closes all connections and waits for the loop thread to end. May be called again.
-    public func stop() {
+    package func stop() {
         loop.requestStop()
         thread.join()
     }
 
     /// Returns when the loop has ended, by the control command `stop` or by `stop` from another thread.
-    public func waitUntilStopped() { thread.join() }
+    package func waitUntilStopped() { thread.join() }
 }

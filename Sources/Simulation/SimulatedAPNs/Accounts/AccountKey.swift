@@ -1,8 +1,8 @@
 /// A signing key of the developer account. The server shell holds the public key and checks signatures (Docs/APNs.md
 /// 2.2).
-public struct AccountKey: Hashable, Sendable {
+package struct AccountKey: Hashable, Sendable {
     /// What a key may be used for.
-    public enum Scope: Hashable, Sendable {
+    package enum Scope: Hashable, Sendable {
         /// The older kind: both environments, all topics of the team.
         case classic
         /// One environment, all topics of the team.
@@ -12,14 +12,14 @@ public struct AccountKey: Hashable, Sendable {
     }
 
     /// Key ID: ten characters, the `kid` of its tokens.
-    public var id: String
+    package var id: String
     /// Team that owns it.
-    public var teamID: String
+    package var teamID: String
     /// What it may be used for.
-    public var scope: Scope
+    package var scope: Scope
 
     /// Describes a key.
-    public init(id: String, teamID: String, scope: Scope = .classic) {
+    package init(id: String, teamID: String, scope: Scope = .classic) {
         self.id = id
         self.teamID = teamID
         self.scope = scope

@@ -1,5 +1,5 @@
 /// What the shell found about a request's credentials. Signatures are checked outside, because that needs cryptography.
-public enum Credential: Hashable, Sendable {
+package enum Credential: Hashable, Sendable {
     /// No `authorization` field.
     case missing
     /// An `authorization` field that is no ES256 provider token.
@@ -9,7 +9,7 @@ public enum Credential: Hashable, Sendable {
 }
 
 /// The verdict of the signature check.
-public enum TokenVerdict: Hashable, Sendable {
+package enum TokenVerdict: Hashable, Sendable {
     /// Signed by the key that its `kid` names.
     case good
     /// Not signed by that key.
@@ -19,20 +19,20 @@ public enum TokenVerdict: Hashable, Sendable {
 }
 
 /// A provider token as far as APNs judges it (Docs/APNs.md 2.1).
-public struct PresentedToken: Hashable, Sendable {
+package struct PresentedToken: Hashable, Sendable {
     /// A number for this exact string, given by the shell: two requests carry the same token when their serials agree.
-    public var serial: UInt64
+    package var serial: UInt64
     /// `kid`.
-    public var keyID: String
+    package var keyID: String
     /// `iss`.
-    public var teamID: String
+    package var teamID: String
     /// `iat`, seconds since 1970.
-    public var issuedAtSeconds: Int64
+    package var issuedAtSeconds: Int64
     /// Whether the signature holds.
-    public var verdict: TokenVerdict
+    package var verdict: TokenVerdict
 
     /// Joins the parts of a token.
-    public init(serial: UInt64, keyID: String, teamID: String, issuedAtSeconds: Int64, verdict: TokenVerdict) {
+    package init(serial: UInt64, keyID: String, teamID: String, issuedAtSeconds: Int64, verdict: TokenVerdict) {
         self.serial = serial
         self.keyID = keyID
         self.teamID = teamID

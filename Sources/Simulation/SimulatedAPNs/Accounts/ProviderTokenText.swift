@@ -2,22 +2,22 @@ internal import Codes
 internal import LiveActivity
 
 /// A parsed provider token whose signature has not been checked (Docs/APNs.md 2.1, RFC 7515).
-public struct ProviderTokenText: Hashable, Sendable {
+package struct ProviderTokenText: Hashable, Sendable {
     /// `kid`.
-    public let keyID: String
+    package let keyID: String
     /// `iss`.
-    public let teamID: String
+    package let teamID: String
     /// `iat`, seconds since 1970.
-    public let issuedAtSeconds: Int64
+    package let issuedAtSeconds: Int64
     /// The bytes that are signed.
-    public let signedBytes: [UInt8]
+    package let signedBytes: [UInt8]
     /// The signature as it came: raw R‖S of 64 bytes, or DER as Apple's own recipe makes it.
-    public let signature: [UInt8]
+    package let signature: [UInt8]
 
     private static let bytesMax = 4096
 
     /// Reads an `authorization` field; nil when it is no ES256 provider token.
-    public init?(authorization: String) {
+    package init?(authorization: String) {
         let text = Array(authorization.utf8)
         guard text.count <= Self.bytesMax, text.count > 7,
             String(decoding: text[..<7], as: UTF8.self).lowercased() == "bearer "

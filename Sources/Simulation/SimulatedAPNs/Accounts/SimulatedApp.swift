@@ -1,16 +1,16 @@
 /// An app that the simulated developer account knows.
-public struct SimulatedApp: Hashable, Sendable {
+package struct SimulatedApp: Hashable, Sendable {
     /// Bundle ID, compared exactly.
-    public var bundleID: String
+    package var bundleID: String
     /// Team that owns it: ten characters, the `iss` of its provider tokens.
-    public var teamID: String
+    package var teamID: String
     /// Whether the Broadcast capability is switched on (Docs/APNs.md 2.4).
-    public var broadcastEnabled: Bool
+    package var broadcastEnabled: Bool
     /// Most channels; Apple's limit is 10,000 per environment.
-    public var channelsMax: Int
+    package var channelsMax: Int
 
     /// Describes an app.
-    public init(bundleID: String, teamID: String, broadcastEnabled: Bool = true, channelsMax: Int = 10_000) {
+    package init(bundleID: String, teamID: String, broadcastEnabled: Bool = true, channelsMax: Int = 10_000) {
         self.bundleID = bundleID
         self.teamID = teamID
         self.broadcastEnabled = broadcastEnabled
@@ -18,5 +18,5 @@ public struct SimulatedApp: Hashable, Sendable {
     }
 
     /// The topic of its Live Activities.
-    public var liveActivityTopic: String { bundleID + PushType.liveActivitySuffix }
+    package var liveActivityTopic: String { bundleID + PushType.liveActivitySuffix }
 }

@@ -1,9 +1,9 @@
-public import LiveActivity
+package import LiveActivity
 
 /// A Live Activity on one device: what it shows, and whether that ever went wrong.
-public struct Activity: Sendable {
+package struct Activity: Sendable {
     /// How messages reach it.
-    public enum Way: Hashable, Sendable {
+    package enum Way: Hashable, Sendable {
         /// The activity's update token.
         case token(String)
         /// Channel ID.
@@ -11,25 +11,25 @@ public struct Activity: Sendable {
     }
 
     /// A state that was shown.
-    public struct Showing: Hashable, Sendable {
+    package struct Showing: Hashable, Sendable {
         /// `aps.timestamp`.
-        public var timestampSeconds: Int64
+        package var timestampSeconds: Int64
         /// When the device showed it, milliseconds since 1970.
-        public var atMilliseconds: Int64
+        package var atMilliseconds: Int64
         /// Identity of the content.
-        public var stateHash: UInt64
+        package var stateHash: UInt64
         /// Whether the message was a start, an update or an end.
-        public var event: EventKind
+        package var event: EventKind
         /// Whether it is older than the state that was shown before it.
         package var isStepBack: Bool
     }
 
     /// Device it is on.
-    public let device: Int
+    package let device: Int
     /// App it belongs to.
-    public let bundleID: String
+    package let bundleID: String
     /// How messages reach it.
-    public internal(set) var way: Way
+    package internal(set) var way: Way
     /// Schema its states decode by; nil: anything decodes.
     let schema: Int?
     /// Nil for an activity that was added without a start.
@@ -37,23 +37,23 @@ public struct Activity: Sendable {
     /// Begins when the activity is put on its device.
     var lifetime = CardLifetime(startedAt: 0, rules: SimulatedPhoneRules())
     /// The message it shows; nil until the first. After an `end` without content this is the state that stays.
-    public private(set) var shown: Message?
+    package private(set) var shown: Message?
     /// Timestamp of the newest message shown.
-    public private(set) var timestampSeconds: Int64?
+    package private(set) var timestampSeconds: Int64?
     /// When it showed that, milliseconds since 1970.
-    public private(set) var shownAtMilliseconds: Int64 = 0
+    package private(set) var shownAtMilliseconds: Int64 = 0
     /// Value of the schema's monotone field in what it shows.
-    public private(set) var monotone: Double?
+    package private(set) var monotone: Double?
     /// Alerts that lit up the device.
-    public private(set) var alerts = 0
+    package private(set) var alerts = 0
     /// The latest message that alerted.
     private(set) var lastAlert: Message?
     /// Times it rang again for the same alert and content.
-    public private(set) var alertedTwice = 0
+    package private(set) var alertedTwice = 0
     /// Times it showed something older than before.
-    public private(set) var wentBack = 0
+    package private(set) var wentBack = 0
     /// Messages that did not decode.
-    public private(set) var decodeFailures = 0
+    package private(set) var decodeFailures = 0
     private var recent: [Showing] = []
     private var recentStart = 0
     private var alertIdentities: [UInt64] = []
@@ -74,7 +74,7 @@ public struct Activity: Sendable {
     }
 
     /// The last states shown, oldest first, at most `Limits.historyPerActivity`.
-    public var history: [Showing] { Array(recent[recentStart...] + recent[..<recentStart]) }
+    package var history: [Showing] { Array(recent[recentStart...] + recent[..<recentStart]) }
 
     /// Nothing is shown after the end.
     func hasEnded(by now: Int64) -> Bool { lifetime.end(by: now) != nil }

@@ -1,13 +1,13 @@
 import LiveActivity
 
 /// A simulated iPhone: reachable or not, with activities and what APNs keeps for it.
-public struct Device: Sendable {
+package struct Device: Sendable {
     /// Whether messages reach it.
-    public internal(set) var isOnline: Bool
+    package internal(set) var isOnline: Bool
     /// The device's activities, as indices of the world, including dismissed ones.
-    public internal(set) var activities: [Int] = []
+    package internal(set) var activities: [Int] = []
     /// Alerts shown to an ordinary token.
-    public internal(set) var banners = 0
+    package internal(set) var banners = 0
     package internal(set) var lastBanner: Message?
     /// Starts that reached the phone and showed no card.
     package internal(set) var droppedStarts: Int = 0

@@ -1,24 +1,24 @@
 import CarillonPrimitives
-public import LiveActivity
+package import LiveActivity
 
 /// A message that APNs accepted, read once and shared by everything that keeps or shows it.
-public final class Message: Sendable {
+package final class Message: Sendable {
     /// Position among all accepted messages of the world; orders what was accepted.
-    public let sequence: UInt64
+    package let sequence: UInt64
     /// `aps.event`; nil if it is absent or unknown to devices.
-    public let event: EventKind?
+    package let event: EventKind?
     /// `aps.timestamp` in whole seconds, nil when absent or no number.
-    public let timestampSeconds: Int64?
+    package let timestampSeconds: Int64?
     /// Bytes of `content-state` as they came; empty when absent.
-    public let state: [UInt8]
+    package let state: [UInt8]
     /// Identity of the content: a hash of `state`.
-    public let stateHash: UInt64
+    package let stateHash: UInt64
     /// Identity of what rings: a hash of the alert and the content; nil when the message does not ring.
-    public let alertIdentity: UInt64?
+    package let alertIdentity: UInt64?
     /// Bytes of `alert` as they came; empty when absent.
-    public let alert: [UInt8]
+    package let alert: [UInt8]
     /// When APNs accepted it, milliseconds since 1970.
-    public let acceptedAtMilliseconds: Int64
+    package let acceptedAtMilliseconds: Int64
     /// Whether the content state decodes, for each schema that the receivers use.
     let verdicts: [Verdict]
     let timing: Timing

@@ -1,5 +1,5 @@
 /// The ways in which a connection can fail its requests while it stays open and answers every PING.
-public enum Illness: String, Hashable, Sendable, CaseIterable {
+package enum Illness: String, Hashable, Sendable, CaseIterable {
     /// Every request is answered `InternalServerError`.
     case errors
     /// Every request is answered `ServiceUnavailable`.
@@ -25,19 +25,19 @@ public enum Illness: String, Hashable, Sendable, CaseIterable {
 }
 
 /// Selects connections that have an `Illness`, while all others work normally.
-public struct SickConnections: Hashable, Sendable {
+package struct SickConnections: Hashable, Sendable {
     /// How the connections fail.
-    public var illness: Illness
+    package var illness: Illness
     /// How many connections are affected; 0 means all. They are the first to get a request (for `deaf`, to be opened)
     /// after the fault is set.
-    public var count: Int
+    package var count: Int
     /// How many requests each connection handles normally before it starts to fail.
-    public var after: Int
+    package var after: Int
     /// The port whose connections are affected.
-    public var listener: ListenerKind
+    package var listener: ListenerKind
 
     /// By default, affects the first connection of the send port from its first request on.
-    public init(_ illness: Illness, count: Int = 1, after: Int = 0, listener: ListenerKind = .send) {
+    package init(_ illness: Illness, count: Int = 1, after: Int = 0, listener: ListenerKind = .send) {
         self.illness = illness
         self.count = count
         self.after = after
@@ -70,13 +70,13 @@ struct Ward: Sendable {
 
 extension SimulatedAPNs {
     /// Whether the server should accept a new connection and never read from it. Call this once, before the handshake.
-    public mutating func ignores(connection: UInt64, on listener: ListenerKind) -> Bool {
+    package mutating func ignores(connection: UInt64, on listener: ListenerKind) -> Bool {
         guard faults.sick?.illness == .deaf else { return false }
         return ward.illness(of: connection, on: listener, requests: .max, faults.sick) == .deaf
     }
 
     /// The time that an answer of this size takes on a connection with the illness `crawl`; 0 on other connections.
-    public func crawlMilliseconds(connection: UInt64, bytes: Int) -> Int64 {
+    package func crawlMilliseconds(connection: UInt64, bytes: Int) -> Int64 {
         connections[connection]?.illness == .crawl ? Int64(bytes) * 10 : 0
     }
 

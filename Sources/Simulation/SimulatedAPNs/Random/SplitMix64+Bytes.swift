@@ -1,8 +1,8 @@
-public import CarillonRandomness
+package import CarillonRandomness
 
 extension SplitMix64 {
     /// `count` random bytes.
-    public mutating func bytes(_ count: Int) -> [UInt8] {
+    package mutating func bytes(_ count: Int) -> [UInt8] {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(count + 7)
         while bytes.count < count {

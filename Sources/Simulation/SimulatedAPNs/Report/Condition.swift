@@ -1,9 +1,9 @@
-public import LiveActivity
+package import LiveActivity
 
 /// Something that may become true of what devices show; a test or a demo waits for it.
-public struct Condition: Hashable, Sendable {
+package struct Condition: Hashable, Sendable {
     /// Which activities must fulfil the condition. Only those on online devices count.
-    public enum Scope: Hashable, Sendable {
+    package enum Scope: Hashable, Sendable {
         /// Followers of one channel.
         case channel(String)
         /// Activities with tokens of one app.
@@ -13,7 +13,7 @@ public struct Condition: Hashable, Sendable {
     }
 
     /// What each of them has to show.
-    public enum Demand: Hashable, Sendable {
+    package enum Demand: Hashable, Sendable {
         /// A timestamp of at least so many seconds.
         case timestampAtLeast(Int64)
         /// The newest timestamp that APNs accepted for it.
@@ -27,14 +27,14 @@ public struct Condition: Hashable, Sendable {
     }
 
     /// The activities to examine.
-    public var scope: Scope
+    package var scope: Scope
     /// What each of them must show.
-    public var demand: Demand
+    package var demand: Demand
     /// Least number of activities in the scope; below it the condition is not met.
-    public var activitiesMin: Int
+    package var activitiesMin: Int
 
     /// Joins the parts of a condition.
-    public init(_ scope: Scope, _ demand: Demand, activitiesMin: Int = 1) {
+    package init(_ scope: Scope, _ demand: Demand, activitiesMin: Int = 1) {
         self.scope = scope
         self.demand = demand
         self.activitiesMin = activitiesMin
@@ -42,18 +42,18 @@ public struct Condition: Hashable, Sendable {
 }
 
 /// How far a condition is met.
-public struct ConditionState: Hashable, Sendable {
+package struct ConditionState: Hashable, Sendable {
     /// Activities that fulfil it.
-    public var fulfilled: Int
+    package var fulfilled: Int
     /// Activities that have to.
-    public var total: Int
+    package var total: Int
     /// Whether it is met.
-    public var isMet: Bool
+    package var isMet: Bool
 }
 
 extension SimulatedAPNs {
     /// Evaluates a condition by visiting every activity in its scope.
-    public func state(of condition: Condition) -> ConditionState {
+    package func state(of condition: Condition) -> ConditionState {
         let indices: [Int] =
             switch condition.scope {
             case .channel(let id): channels[id]?.followers ?? []

@@ -3,7 +3,7 @@ internal import LiveActivity
 /// Reports on what the simulated devices show, by channel, app and activity.
 extension SimulatedAPNs {
     /// Describes the world; goes over all activities of at most `channelsMax` channels and all tokens.
-    public func report(channelsMax: Int = 100) -> StateReport {
+    package func report(channelsMax: Int = 100) -> StateReport {
         var channelReports: [ChannelReport] = []
         for bundle in channelIDs.keys.sorted() {
             for id in channelIDs[bundle] ?? [] where channelReports.count < channelsMax {
@@ -18,7 +18,7 @@ extension SimulatedAPNs {
     }
 
     /// Describes one channel; nil when there is none of this ID.
-    public func report(ofChannel id: String) -> ChannelReport? {
+    package func report(ofChannel id: String) -> ChannelReport? {
         guard let channel = channels[id] else { return nil }
         return ChannelReport(
             id: id, bundleID: channel.bundleID, policy: channel.policy, accepted: channel.accepted,
@@ -35,7 +35,7 @@ extension SimulatedAPNs {
     }
 
     /// Describes one activity; nil when there is none of this index.
-    public func report(ofActivity index: Int) -> SimulatedActivityReport? {
+    package func report(ofActivity index: Int) -> SimulatedActivityReport? {
         guard activities.indices.contains(index) else { return nil }
         let activity = activities[index]
         var channelID: String?
@@ -55,19 +55,19 @@ extension SimulatedAPNs {
     }
 
     /// A device; nil when there is none of this index.
-    public func device(_ index: Int) -> Device? { devices.indices.contains(index) ? devices[index] : nil }
+    package func device(_ index: Int) -> Device? { devices.indices.contains(index) ? devices[index] : nil }
 
     /// Index of the activity that an update token belongs to; nil for other tokens.
-    public func activity(ofToken text: String) -> Int? {
+    package func activity(ofToken text: String) -> Int? {
         guard case .update(let index)? = tokens[text]?.kind else { return nil }
         return index
     }
 
     /// Update tokens that activities started by push were given, oldest first.
-    public var tokensIssuedByStarts: [String] { issuedTokens }
+    package var tokensIssuedByStarts: [String] { issuedTokens }
 
     /// The same for one app.
-    public func tokensIssuedByStarts(of bundleID: String) -> [String] {
+    package func tokensIssuedByStarts(of bundleID: String) -> [String] {
         issuedTokens.filter { tokens[$0]?.bundleID == bundleID }
     }
 
@@ -142,7 +142,7 @@ extension SimulatedAPNs {
 extension SimulatedAPNs {
     /// Up to `count` devices that follow a channel and whose online state differs from `online`; nil if there is no
     /// such channel.
-    public func devices(ofChannel id: String, online: Bool, count: Int) -> [Int]? {
+    package func devices(ofChannel id: String, online: Bool, count: Int) -> [Int]? {
         guard let channel = channels[id] else { return nil }
         return Array(
             channel.followers.lazy.map { activities[$0].device }.filter { devices[$0].isOnline != online }.prefix(

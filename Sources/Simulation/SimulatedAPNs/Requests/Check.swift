@@ -2,7 +2,7 @@
 /// behavior that the send host checks the method before the credentials. The first check that fails gives the reason.
 ///
 /// The cases are declared in the order in which they run, for every kind of request.
-public enum Check: String, Hashable, Sendable, CaseIterable {
+package enum Check: String, Hashable, Sendable, CaseIterable {
     case idle, path, method, duplicateHeaders, certificate, providerToken, keyScope, tokenAge, tokenUpdates
     case burst, messageID, deviceTokenPresent, bundleID, broadcastFeature, operationRate, pushType, topic
     case priority, expiration, collapseID, payloadPresent, payloadSize, payloadReadable
@@ -39,7 +39,7 @@ public enum Check: String, Hashable, Sendable, CaseIterable {
     static let allChannels: [Check] = operation
 
     /// The whole order for a kind of request.
-    public static func order(of kind: SimulatedOperation) -> [Check] {
+    package static func order(of kind: SimulatedOperation) -> [Check] {
         switch kind {
         case .device, .start: first + device
         case .broadcast: first + broadcast
@@ -50,7 +50,7 @@ public enum Check: String, Hashable, Sendable, CaseIterable {
     }
 
     /// The reasons that this check can give, with a note where several checks give the same reason.
-    public var reasons: [(reason: SimulatedReason, note: String)] {
+    package var reasons: [(reason: SimulatedReason, note: String)] {
         switch self {
         case .idle: [(.idleTimeout, "where `idle_is_answered` is set")]
         case .path: [(.badPath, "")]

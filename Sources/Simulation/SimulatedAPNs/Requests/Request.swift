@@ -1,5 +1,5 @@
 /// Which of the two kinds of server port a connection came in on (Docs/APNs.md 1.1).
-public enum ListenerKind: String, Hashable, Sendable, CaseIterable {
+package enum ListenerKind: String, Hashable, Sendable, CaseIterable {
     /// `/3/device` and `/4/broadcasts`.
     case send
     /// `/1/apps`.
@@ -7,34 +7,34 @@ public enum ListenerKind: String, Hashable, Sendable, CaseIterable {
 }
 
 /// Identifies a request by its connection and stream.
-public struct RequestID: Hashable, Sendable {
+package struct RequestID: Hashable, Sendable {
     /// The number the shell gave the connection; never used again.
-    public var connection: UInt64
+    package var connection: UInt64
     /// HTTP/2 stream identifier.
-    public var stream: Int32
+    package var stream: Int32
 
     /// Names a request.
-    public init(connection: UInt64, stream: Int32) {
+    package init(connection: UInt64, stream: Int32) {
         self.connection = connection
         self.stream = stream
     }
 }
 
 /// A complete request as the shell read it from the wire.
-public struct Request: Sendable {
+package struct Request: Sendable {
     /// Which request it is.
-    public var id: RequestID
+    package var id: RequestID
     /// Method and path and what APNs reads of the other fields.
-    public var fields: RequestFields
+    package var fields: RequestFields
     /// What the shell found out about the `authorization` field.
-    public var credential: Credential
+    package var credential: Credential
     /// The body; at most a little over the largest limit is kept by the shell, the rest only counted.
-    public var body: [UInt8]
+    package var body: [UInt8]
     /// Length of the whole body in bytes, `body.count` unless it was cut.
-    public var bodyLength: Int
+    package var bodyLength: Int
 
     /// Joins the parts of a request.
-    public init(id: RequestID, fields: RequestFields, credential: Credential, body: [UInt8], bodyLength: Int? = nil) {
+    package init(id: RequestID, fields: RequestFields, credential: Credential, body: [UInt8], bodyLength: Int? = nil) {
         self.id = id
         self.fields = fields
         self.credential = credential

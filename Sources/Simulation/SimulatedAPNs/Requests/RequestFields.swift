@@ -1,35 +1,35 @@
 /// The header fields that APNs reads. Fields it does not know are ignored; one of these sent twice is remembered.
-public struct RequestFields: Hashable, Sendable {
+package struct RequestFields: Hashable, Sendable {
     /// `:method`.
-    public var method = ""
+    package var method = ""
     /// `:path`.
-    public var path = ""
+    package var path = ""
     /// `authorization`, whole.
-    public var authorization: String?
+    package var authorization: String?
     /// `apns-id`.
-    public var messageID: String?
+    package var messageID: String?
     /// `apns-request-id`.
-    public var requestID: String?
+    package var requestID: String?
     /// `apns-push-type`.
-    public var pushType: String?
+    package var pushType: String?
     /// `apns-topic`.
-    public var topic: String?
+    package var topic: String?
     /// `apns-priority`.
-    public var priority: String?
+    package var priority: String?
     /// `apns-expiration`.
-    public var expiration: String?
+    package var expiration: String?
     /// `apns-collapse-id`.
-    public var collapseID: String?
+    package var collapseID: String?
     /// `apns-channel-id`.
-    public var channelID: String?
+    package var channelID: String?
     /// Whether any field above came twice.
-    public var hasDuplicates = false
+    package var hasDuplicates = false
 
     /// No field yet.
-    public init() {}
+    package init() {}
 
     /// Takes one header field; `name` is lower case as HTTP/2 demands (RFC 9113 8.2).
-    public mutating func add(_ name: String, _ value: String) {
+    package mutating func add(_ name: String, _ value: String) {
         switch name {
         case ":method": method = value
         case ":path": path = value

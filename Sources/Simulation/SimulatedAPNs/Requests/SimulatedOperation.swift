@@ -1,5 +1,5 @@
 /// The requests that APNs knows (Docs/APNs.md 3.1 to 3.3), for tables and tests.
-public enum SimulatedOperation: String, Hashable, Sendable, CaseIterable {
+package enum SimulatedOperation: String, Hashable, Sendable, CaseIterable {
     /// A device push to an update token.
     case device
     /// The same to a push-to-start token.
@@ -16,7 +16,7 @@ public enum SimulatedOperation: String, Hashable, Sendable, CaseIterable {
     case list
 
     /// Where it is sent to.
-    public var listener: ListenerKind {
+    package var listener: ListenerKind {
         switch self {
         case .device, .start, .broadcast: .send
         case .create, .read, .delete, .list: .manage

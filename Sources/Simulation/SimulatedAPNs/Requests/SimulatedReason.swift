@@ -1,6 +1,6 @@
 /// Every reason an APNs error answer can carry (Docs/APNs.md 3.4), in the order of that table. The raw value is the
 /// spelling on the wire.
-public enum SimulatedReason: String, Hashable, Sendable, CaseIterable {
+package enum SimulatedReason: String, Hashable, Sendable, CaseIterable {
     case badCollapseID = "BadCollapseId"
     case badDeviceToken = "BadDeviceToken"
     case badExpirationDate = "BadExpirationDate"
@@ -45,7 +45,7 @@ public enum SimulatedReason: String, Hashable, Sendable, CaseIterable {
     case shutdown = "Shutdown"
 
     /// The HTTP status it comes with.
-    public var status: Int {
+    package var status: Int {
         switch self {
         case .badCertificate, .badCertificateEnvironment, .expiredProviderToken, .invalidProviderToken,
             .missingProviderToken, .unrelatedKeyIDInToken, .badEnvironmentKeyIDInToken, .forbidden, .topicMismatch:

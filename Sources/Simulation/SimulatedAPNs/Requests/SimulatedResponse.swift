@@ -1,35 +1,35 @@
 /// A response as it goes on the wire.
-public struct SimulatedResponse: Hashable, Sendable {
+package struct SimulatedResponse: Hashable, Sendable {
     /// One header field.
-    public struct Field: Hashable, Sendable {
+    package struct Field: Hashable, Sendable {
         /// Lower-case name.
-        public var name: String
+        package var name: String
         /// Value.
-        public var value: String
+        package var value: String
 
         /// Makes a field.
-        public init(_ name: String, _ value: String) {
+        package init(_ name: String, _ value: String) {
             self.name = name
             self.value = value
         }
     }
 
     /// HTTP status.
-    public var status: Int
+    package var status: Int
     /// Fields after `:status`.
-    public var fields: [Field]
+    package var fields: [Field]
     /// Body, empty for most.
-    public var body: [UInt8]
+    package var body: [UInt8]
 
     /// Makes an answer from its parts.
-    public init(status: Int, fields: [Field] = [], body: [UInt8] = []) {
+    package init(status: Int, fields: [Field] = [], body: [UInt8] = []) {
         self.status = status
         self.fields = fields
         self.body = body
     }
 
     /// The value of a field, nil when absent.
-    public func value(of name: String) -> String? { fields.first { $0.name == name }?.value }
+    package func value(of name: String) -> String? { fields.first { $0.name == name }?.value }
 
     /// An error answer: `{"reason":…}`, with `timestamp` in milliseconds for 410 only (Docs/APNs.md 3.1).
     static func failure(_ refusal: SimulatedRefusal, fields: [Field]) -> SimulatedResponse {

@@ -1,5 +1,5 @@
 /// What the shell has to do on the wire.
-public enum Effect: Hashable, Sendable {
+package enum Effect: Hashable, Sendable {
     /// Answer a request.
     case response(RequestID, SimulatedResponse)
     /// Reset a request in the place of an answer: with REFUSED_STREAM when it was not carried out, otherwise with

@@ -187,7 +187,7 @@ extension SimulatedAPNs {
     }
 
     /// Forgets a channel that its owner has not deleted.
-    public mutating func lose(channel id: String) throws(PopulationFault) {
+    package mutating func lose(channel id: String) throws(PopulationFault) {
         guard let channel = channels[id] else { throw .unknownChannel }
         remove(channel: id, of: channel.bundleID)
     }

@@ -1,7 +1,7 @@
-public import LiveActivity
+package import LiveActivity
 
 /// Why a device, activity or token cannot be added.
-public enum PopulationFault: Error, Hashable, Sendable {
+package enum PopulationFault: Error, Hashable, Sendable {
     /// No app of this bundle ID.
     case unknownApp
     /// No channel of this ID in the app.
@@ -23,19 +23,19 @@ public enum PopulationFault: Error, Hashable, Sendable {
 /// Adds apps, keys, channels, devices and tokens to the simulation, and changes their state.
 extension SimulatedAPNs {
     /// Adds an app to the account, or changes it.
-    public mutating func add(_ app: SimulatedApp) throws(PopulationFault) {
+    package mutating func add(_ app: SimulatedApp) throws(PopulationFault) {
         guard apps[app.bundleID] != nil || apps.count < Limits.apps else { throw .full }
         apps[app.bundleID] = app
     }
 
     /// Adds a provider key to the account, or changes it.
-    public mutating func add(_ key: AccountKey) throws(PopulationFault) {
+    package mutating func add(_ key: AccountKey) throws(PopulationFault) {
         guard keys[key.id] != nil || keys.count < Limits.keys else { throw .full }
         keys[key.id] = key
     }
 
     /// Adds devices without activities; returns their indices.
-    public mutating func addDevices(_ count: Int, online: Bool = true) throws(PopulationFault) -> Range<Int> {
+    package mutating func addDevices(_ count: Int, online: Bool = true) throws(PopulationFault) -> Range<Int> {
         guard count >= 0, count <= min(devicesMax, Limits.devices) - devices.count else { throw .full }
         let first = devices.count
         devices.append(contentsOf: repeatElement(Device(isOnline: online), count: count))
@@ -45,7 +45,7 @@ extension SimulatedAPNs {
     /// Starts an activity on a device that follows a channel; returns its index. As on a real device the start fails
     /// when the channel does not exist (Docs/APNs.md 5.7).
     @discardableResult
-    public mutating func follow(
+    package mutating func follow(
         channel id: String, bundleID: String, device: Int, schema: String? = nil, nowMilliseconds: Int64
     ) throws(PopulationFault) -> Int {
         guard channels[id]?.bundleID == bundleID else { throw .unknownChannel }
@@ -58,7 +58,7 @@ extension SimulatedAPNs {
     }
 
     /// Adds a channel as if somebody else had created it; returns its ID, a random one unless given.
-    public mutating func addChannel(
+    package mutating func addChannel(
         id given: String? = nil, bundleID: String, policy: StoragePolicy, nowMilliseconds: Int64
     ) throws(PopulationFault) -> String {
         guard let app = apps[bundleID] else { throw .unknownApp }
@@ -72,7 +72,7 @@ extension SimulatedAPNs {
 
     /// Lets devices follow every channel that is created for an app from now on, as if its app started an activity for
     /// each.
-    public mutating func followNewChannels(
+    package mutating func followNewChannels(
         of bundleID: String, devices range: Range<Int>, schema: String? = nil
     ) throws(PopulationFault) {
         guard apps[bundleID] != nil else { throw .unknownApp }
@@ -93,7 +93,7 @@ extension SimulatedAPNs {
     }
 
     /// Starts an activity on a device that has an update token of its own; returns the token.
-    public mutating func addActivityToken(
+    package mutating func addActivityToken(
         bundleID: String, device: Int, schema: String? = nil, byteCount: Int = 32, nowMilliseconds: Int64
     ) throws(PopulationFault) -> String {
         let index = try schemaIndex(orNil: schema)
@@ -105,7 +105,7 @@ extension SimulatedAPNs {
     }
 
     /// Gives a device a push-to-start token for one attributes type (80 bytes as seen, Docs/APNs.md 3.1).
-    public mutating func addStartToken(
+    package mutating func addStartToken(
         bundleID: String, device: Int, attributesType: String, byteCount: Int = 80
     ) throws(PopulationFault) -> String {
         let token = try newToken(bundleID, device, byteCount)
@@ -117,7 +117,7 @@ extension SimulatedAPNs {
     }
 
     /// Gives a device an ordinary token.
-    public mutating func addOrdinaryToken(
+    package mutating func addOrdinaryToken(
         bundleID: String, device: Int, byteCount: Int = 32
     ) throws(PopulationFault) -> String {
         let token = try newToken(bundleID, device, byteCount)
@@ -126,7 +126,7 @@ extension SimulatedAPNs {
     }
 
     /// What becomes of a token.
-    public enum TokenFate: Hashable, Sendable {
+    package enum TokenFate: Hashable, Sendable {
         /// Works again.
         case active
         /// 410 `Unregistered` from now on.
@@ -138,7 +138,7 @@ extension SimulatedAPNs {
     }
 
     /// Changes how APNs answers pushes to a token.
-    public mutating func setFate(
+    package mutating func setFate(
         _ fate: TokenFate, ofToken token: String, nowMilliseconds: Int64
     ) throws(PopulationFault) {
         guard tokens[token] != nil else { throw .unknownToken }
@@ -151,7 +151,7 @@ extension SimulatedAPNs {
     }
 
     /// Takes a device on or off the network. What APNs stored for it arrives at once.
-    public mutating func setOnline(_ online: Bool, device: Int, nowMilliseconds now: Int64) throws(PopulationFault) {
+    package mutating func setOnline(_ online: Bool, device: Int, nowMilliseconds now: Int64) throws(PopulationFault) {
         guard devices.indices.contains(device) else { throw .unknownDevice }
         let wasOnline = devices[device].isOnline
         devices[device].isOnline = online

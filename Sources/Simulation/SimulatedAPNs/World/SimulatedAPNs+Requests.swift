@@ -1,7 +1,7 @@
 /// The entry point for requests: injects faults, answers, and updates the connection's stream limit.
 extension SimulatedAPNs {
     /// Judges a request, carries it out when nothing is wrong with it, and answers.
-    public mutating func handle(_ request: Request, nowMilliseconds now: Int64, into effects: inout [Effect]) {
+    package mutating func handle(_ request: Request, nowMilliseconds now: Int64, into effects: inout [Effect]) {
         let number = request.id.connection
         guard let phase = connections[number]?.phase else { return }
         guard phase == .open else { return refuseAfterGoAway(request, phase, &effects) }
@@ -107,7 +107,7 @@ extension SimulatedAPNs {
     }
 
     /// Tells every connection with an accepted token how many streams it may have, after `faults.streams` was changed.
-    public mutating func announceStreams(into effects: inout [Effect]) {
+    package mutating func announceStreams(into effects: inout [Effect]) {
         for number in connections.keys.sorted() where connections[number].map(isTrusted) ?? false {
             setStreams(number, streamsAllowed, &effects)
         }
@@ -152,13 +152,13 @@ extension SimulatedAPNs {
 
     /// Sends the GOAWAY of a connection that waits for requests which may never come; the shell calls it after a short
     /// while.
-    public mutating func flushGoAway(connection number: UInt64, into effects: inout [Effect]) {
+    package mutating func flushGoAway(connection number: UInt64, into effects: inout [Effect]) {
         guard case .refusing(let lastStream, _)? = connections[number]?.phase else { return }
         sendGoAway(number, lastStream: lastStream, reason: faults.goAwayReason, into: &effects)
     }
 
     /// Connections whose GOAWAY is decided but not sent.
-    public var connectionsOwingGoAway: [UInt64] {
+    package var connectionsOwingGoAway: [UInt64] {
         connections.filter { if case .refusing = $0.value.phase { true } else { false } }.keys.sorted()
     }
 
@@ -172,7 +172,7 @@ extension SimulatedAPNs {
     }
 
     /// Sends GOAWAY with the reason `Shutdown` on every open connection.
-    public mutating func shutDown(into effects: inout [Effect]) {
+    package mutating func shutDown(into effects: inout [Effect]) {
         for number in connections.keys.sorted() where connections[number]?.phase == .open {
             sendGoAway(number, lastStream: .max, reason: .shutdown, into: &effects)
         }

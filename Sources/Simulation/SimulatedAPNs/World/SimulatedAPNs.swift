@@ -1,21 +1,21 @@
 internal import CarillonRandomness
-public import LiveActivity
+package import LiveActivity
 
 /// APNs and its devices as one value: requests go in with the time, answers and connection orders come out as effects,
 /// and what arrives on devices is kept inside. Two worlds with the same seed and inputs are equal in everything.
 ///
 /// The order of checks is in `Check`; where Apple leaves something open, `Readings` says what happens; what goes wrong
 /// on purpose is in `faults`.
-public struct SimulatedAPNs: Sendable {
+package struct SimulatedAPNs: Sendable {
     /// How it behaves; a change counts from the next request on.
-    public var rules: Rules
+    package var rules: Rules
     /// What goes wrong on purpose from the next request on.
-    public var faults = Faults()
+    package var faults = Faults()
     /// The most devices, up to `Limits.devices`.
-    public var devicesMax = Limits.devices
+    package var devicesMax = Limits.devices
 
     /// What was counted.
-    public internal(set) var counters = Counters()
+    package internal(set) var counters = Counters()
 
     var apps: [String: SimulatedApp] = [:]
     var keys: [String: AccountKey] = [:]
@@ -42,7 +42,7 @@ public struct SimulatedAPNs: Sendable {
     var clockMilliseconds: Int64 = 0
 
     /// A world with these apps and keys and no device yet.
-    public init(rules: Rules, apps: [SimulatedApp], keys: [AccountKey], schemas: [ActivitySchema] = [], seed: UInt64) {
+    package init(rules: Rules, apps: [SimulatedApp], keys: [AccountKey], schemas: [ActivitySchema] = [], seed: UInt64) {
         self.rules = rules
         self.schemas = schemas
         random = SplitMix64(seed: seed)
@@ -52,14 +52,14 @@ public struct SimulatedAPNs: Sendable {
 
     /// A client has connected without a certificate; `connection` is new. It may have `Rules.streamsAtFirst` streams
     /// open until the world says otherwise.
-    public mutating func open(connection: UInt64, on listener: ListenerKind, nowMilliseconds: Int64) {
+    package mutating func open(connection: UInt64, on listener: ListenerKind, nowMilliseconds: Int64) {
         connections[connection] = SimulatedConnection(
             listener: listener, certificate: nil, streams: rules.streamsAtFirst, nowMilliseconds: nowMilliseconds)
     }
 
     /// A client has connected with a certificate; `connection` is new. A good certificate gives it all its streams at
     /// once.
-    public mutating func open(
+    package mutating func open(
         connection: UInt64, on listener: ListenerKind, certificate: ClientCertificate, nowMilliseconds: Int64,
         into effects: inout [Effect]
     ) {
@@ -74,12 +74,12 @@ public struct SimulatedAPNs: Sendable {
     }
 
     /// The connection is gone.
-    public mutating func close(connection: UInt64) {
+    package mutating func close(connection: UInt64) {
         connections[connection] = nil
     }
 
     /// Advances time: completes the deliveries that are due and sends GOAWAY on idle connections.
-    public mutating func advance(toMilliseconds now: Int64, into effects: inout [Effect]) {
+    package mutating func advance(toMilliseconds now: Int64, into effects: inout [Effect]) {
         clockMilliseconds = now
         while let delivery = underWay.pop(dueBy: now) { arrive(delivery, now) }
         guard let limit = rules.idleMilliseconds, !rules.idleIsAnswered else { return }
@@ -90,10 +90,10 @@ public struct SimulatedAPNs: Sendable {
     }
 
     /// When the next delivery arrives, milliseconds since 1970; nil when nothing is under way.
-    public var nextArrivalMilliseconds: Int64? { underWay.nextDue }
+    package var nextArrivalMilliseconds: Int64? { underWay.nextDue }
 
     /// Resets the counters. Devices keep their shown states and their memory of past alerts.
-    public mutating func resetCounters() {
+    package mutating func resetCounters() {
         counters = Counters()
         for index in activities.indices { activities[index].resetCounters() }
     }

@@ -4,13 +4,13 @@
 ///
 /// `bytes` is always a complete frame: a header followed by `messageCount` whole messages. It never exceeds
 /// `MeshFrame.bytesMax` or `MeshFrame.messagesMax`, and exceeds `bytesWanted` only if it has a single message.
-public struct DataFrameWriter: Sendable {
+package struct DataFrameWriter: Sendable {
     /// The size in bytes at which a frame counts as full. It is small because encrypting a frame delays other traffic,
     /// and equals two of `MeshPort`'s ZeroMQ frames. A frame with a single message may be larger.
-    public static let bytesWanted = 2 * 65_280
+    package static let bytesWanted = 2 * 65_280
 
     /// The result of `append`.
-    public enum AppendResult: Sendable, Equatable {
+    package enum AppendResult: Sendable, Equatable {
         /// The message is in the frame.
         case taken
         /// The frame has messages and no room for this one: send it, `reset`, append again.
@@ -20,20 +20,20 @@ public struct DataFrameWriter: Sendable {
     }
 
     /// The encoded frame: its header and the messages appended so far.
-    public private(set) var bytes: [UInt8] = []
+    package private(set) var bytes: [UInt8] = []
     /// The number of messages in the frame.
-    public private(set) var messageCount = 0
+    package private(set) var messageCount = 0
     private var headerBytes = 0
     private var minor: UInt8 = MeshHeader.minor
 
     /// Begins a frame.
-    public init(_ header: MeshHeader) { reset(header) }
+    package init(_ header: MeshHeader) { reset(header) }
 
     /// Whether there is nothing to be sent.
-    public var isEmpty: Bool { messageCount == 0 }
+    package var isEmpty: Bool { messageCount == 0 }
 
     /// Begins the next frame in the same memory.
-    public mutating func reset(_ header: MeshHeader) {
+    package mutating func reset(_ header: MeshHeader) {
         bytes.removeAll(keepingCapacity: true)
         messageCount = 0
         minor = header.minor
@@ -42,7 +42,7 @@ public struct DataFrameWriter: Sendable {
     }
 
     /// Adds a message.
-    public mutating func append(_ message: DataMessage) -> AppendResult {
+    package mutating func append(_ message: DataMessage) -> AppendResult {
         // A message that fits into the buffer's spare capacity is written at once. For others, this only measures the
         // size.
         let room =
