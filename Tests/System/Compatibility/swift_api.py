@@ -1,4 +1,4 @@
-"""The Swift API of the library products, read from compiled modules, and the changes that would break its users."""
+"""The Swift API that the manual shows, read from compiled modules, and the changes that would break its users."""
 
 import json
 import re
@@ -11,8 +11,11 @@ from typing import Any
 
 from harness import ROOT
 
-PRODUCTS = ["CarillonClient", "LiveActivity"]
-DEPENDENCIES = ["Wire", "Codes", "Messaging"]
+PRODUCTS = ["CarillonClient"]
+# Only what the products lead to counts here. The other types are public so that the server's modules can inline them.
+DEPENDENCIES = ["LiveActivity", "Wire", "Codes", "Messaging"]
+# The manual of 0.10 names these types, which no product leads to.
+NAMED = ["RequestHeaders"]
 IMPLICIT = {"Swift.Copyable", "Swift.Escapable", "Swift.SendableMetatype", "Swift.BitwiseCopyable"}
 
 
@@ -69,6 +72,7 @@ def read(modules: Path, names: list[str] = PRODUCTS, dependencies: list[str] = D
                 facts[link["source"]].append(f"conforms to {name}")
     products = [graph for graph in graphs if graph["module"]["name"] in names]
     pending = [symbol["identifier"]["precise"] for graph in products for symbol in graph["symbols"]]
+    pending += [identifier for identifier, symbol in symbols.items() if symbol["pathComponents"][0] in NAMED]
     lines = set()
     while pending:
         identifier = pending.pop()
