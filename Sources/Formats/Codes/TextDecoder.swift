@@ -40,9 +40,10 @@ package struct TextDecoder {
     /// A whole text in UTF-8, without its byte order mark. Broken UTF-16 is kept, for the parser to reject.
     package static func utf8(_ saved: [UInt8], isDeclared: Bool = false) -> [UInt8] {
         var decoder = TextDecoder(start: saved, isDeclared: isDeclared)
-        guard var text = decoder.convert(saved), decoder.isComplete else { return saved }
-        while text.starts(with: mark) { text.removeFirst(mark.count) }
-        return text
+        guard let text = decoder.convert(saved), decoder.isComplete else { return saved }
+        var rest: ArraySlice<UInt8> = text[...]
+        while rest.starts(with: mark) { rest = rest.dropFirst(mark.count) }
+        return rest.count == text.count ? text : Array(rest)
     }
 
     /// Whether `start` looks like UTF-16 without a byte order mark: every other byte is zero.

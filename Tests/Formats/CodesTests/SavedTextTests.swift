@@ -14,6 +14,11 @@ struct SavedTextTests {
         #expect([little, big].allSatisfy { TextDecoder.lacksMark($0) == mark.isEmpty })
     }
 
+    @Test func manyMarksAreDroppedInOnePass() {
+        let marks = Array(repeatElement(TextDecoder.mark, count: 500_000).joined())
+        #expect(TextDecoder.utf8(marks + [0x61]) == [0x61])
+    }
+
     @Test func aPieceMayEndInsideACharacter() {
         let saved: [UInt8] = "\u{FEFF}é🔔".utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
         var decoder = TextDecoder(start: saved)

@@ -50,7 +50,7 @@ extension LintRule {
 
         `--kind` is the destination: an update token (`device`), a push-to-start token (`start`) or a channel
         (`broadcast`). Use `--publish` for payloads that Carillon sends. It skips the `timestamp-*` rules, because
-        the node sets `aps.timestamp`, and it reads files with a byte order mark or in UTF-16. Findings are printed
+        the node sets `aps.timestamp`, and it reads UTF-8 or UTF-16 with a byte order mark. Findings are printed
         as `file:line:column: severity: message`.
 
         On a Mac, use the container or a node:
