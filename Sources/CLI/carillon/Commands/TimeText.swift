@@ -10,9 +10,9 @@ enum TimeText {
     static func seconds(_ text: String) -> Int64? {
         if let number = Int64(text) { return (0..<100_000_000_000).contains(number) ? number : nil }
         if let number = Double(text) { return (1e9..<1e11).contains(number) ? Int64(number) : nil }
-        // Foundation would ignore text after the zone, and take 24 for an hour.
+        // Foundation would ignore text after the zone, and carry 61 minutes over into the next hour.
         let form: Regex<(Substring, Substring, Substring)> =
-            #/([\d-]{10}T(?:[01]\d|2[0-3])[\d:]{6})(?:\.\d+)?(Z|[+-]\d\d:[0-5]\d)/#
+            #/(\d{4}-\d\d-\d\dT(?:[01]\d|2[0-3]):[0-5]\d:(?:[0-5]\d|60))(?:\.\d+)?(Z|[+-]\d\d:[0-5]\d)/#
         guard let match = text.wholeMatch(of: form),
             let date = try? Date.ISO8601FormatStyle().parse(String(match.1 + match.2))
         else { return nil }

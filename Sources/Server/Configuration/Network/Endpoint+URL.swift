@@ -8,6 +8,8 @@ extension Endpoint {
         guard let url = URLComponents(string: text), let defaultPort = defaultPorts[url.scheme?.lowercased() ?? ""],
             let host = url.host, !host.isEmpty, (1...65_535).contains(url.port ?? defaultPort)
         else { return nil }
+        // A port that overflows is reported as absent.
+        guard url.port != nil || url.rangeOfPort?.isEmpty != false else { return nil }
         self.init(host: host.lowercased(), port: url.port ?? defaultPort)
     }
 }

@@ -13,6 +13,7 @@ import Testing
 
     @Test(arguments: [
         "", "a.test:80", "ftp://a.test", "http://", "http:/a", "http://a:0", "http://a:65536", "http://a:x",
+        "http://a:99999999999999999999/",
     ])
     func otherTextIsRefused(url: String) {
         #expect(Endpoint(httpURL: url) == nil)
