@@ -26,6 +26,12 @@ struct SecretTests {
         return String(decoding: pem, as: UTF8.self)
     }
 
+    @Test func aDamagedBlockAfterAnIntactOneIsNamed() {
+        let bundle = Self.pem + Self.pem.replacing("-----", with: "—–")
+        let fault = #expect(throws: Fault.self) { try read(bundle.utf8) }
+        #expect(fault?.detail.contains("typographic dash") == true)
+    }
+
     @Test func everyFormIsReadRecognizedAndRedacted() throws {
         #expect(try read(Self.der) == Self.pem)
         for form in Self.forms {

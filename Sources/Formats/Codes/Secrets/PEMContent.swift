@@ -34,6 +34,11 @@ package enum PEMContent: String, Sendable {
         }
         // PEM on one line has only its dashes between the parts, which is why OpenSSL cannot read it.
         let parts: [ArraySlice<UInt8>] = Self.unescaped(input).split(separator: UInt8(ascii: "-"))
+        // A block whose dashes were replaced would be skipped, and leave a bundle incomplete.
+        for part in parts where !part.starts(with: "BEGIN".utf8) {
+            let text = String(decoding: part, as: UTF8.self)
+            if text.contains("BEGIN \(rawValue)"), let cause = damage(in: text) { throw Problem(cause: cause) }
+        }
         var pem: [UInt8] = []
         for (index, part) in parts.enumerated() where part.starts(with: "BEGIN".utf8) {
             let words: [ArraySlice<UInt8>] = part.dropFirst(5).split { $0 <= 0x20 }
