@@ -21,6 +21,8 @@ printf 'Creator: Tool: dpkg-query\nCreated: %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ
 
 package carillon carillon "$version" Apache-2.0 NOASSERTION
 package swift swift-runtime "$swift" Apache-2.0 NOASSERTION
+package foundation swift-foundation "$swift" 'Apache-2.0 AND BSD-3-Clause' NOASSERTION
+echo 'Relationship: SPDXRef-carillon STATIC_LINK SPDXRef-foundation'
 echo 'Relationship: SPDXRef-DOCUMENT DESCRIBES SPDXRef-carillon'
 echo 'Relationship: SPDXRef-carillon STATIC_LINK SPDXRef-swift'
 

@@ -35,6 +35,9 @@ Files: *
 Copyright: The Carillon authors
 License: Apache-2.0
  The full text is in /usr/share/common-licenses/Apache-2.0.
+Comment: The program is linked with swift-foundation, which is under Apache-2.0
+ too. Its UUID functions are Copyright (c) 2004 Apple Computer, Inc., under the
+ three-clause BSD license; see /usr/share/common-licenses/BSD.
 EOF
     gzip -9n >"$1/changelog.gz" <<EOF
 carillon ($version) unstable; urgency=medium
