@@ -23,6 +23,8 @@ class Transcript:
         self.steps: list[tuple[str, Any]] = []
         # What stands for the names that are particular to this play.
         self.aliases: dict[str, str] = {}
+        # Fields that the release after the old one has changed on purpose, for what this story does.
+        self.excused: set[str] = set()
         self._began_s: float = began_s
 
     def add(self, step: str, value: Any) -> None:
@@ -37,7 +39,7 @@ class Transcript:
 
     def _reduced(self, value: Any) -> Any:
         if isinstance(value, dict):
-            dropped = PROSE if value.keys() & {"code", "rule"} else set()
+            dropped = self.excused | (PROSE if value.keys() & {"code", "rule"} else set())
             if value.get("created_at_ms") == 0:
                 dropped = dropped | CHANNEL_CONSTANTS
             return {name: self._reduced_field(name, member) for name, member in value.items() if name not in dropped}
