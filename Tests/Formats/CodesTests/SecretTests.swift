@@ -26,10 +26,11 @@ struct SecretTests {
         return String(decoding: pem, as: UTF8.self)
     }
 
-    @Test func aDamagedBlockAfterAnIntactOneIsNamed() {
-        let bundle = Self.pem + Self.pem.replacing("-----", with: "—–")
+    @Test(arguments: [("-----", "—–", "typographic dash"), ("BEGIN ", "BEGIN\u{A0}", "non-breaking space")])
+    func aDamagedBlockAfterAnIntactOneIsNamed(intact: String, damaged: String, cause: String) {
+        let bundle = Self.pem + Self.pem.replacing(intact, with: damaged)
         let fault = #expect(throws: Fault.self) { try read(bundle.utf8) }
-        #expect(fault?.detail.contains("typographic dash") == true)
+        #expect(fault?.detail.contains(cause) == true)
     }
 
     @Test func everyFormIsReadRecognizedAndRedacted() throws {

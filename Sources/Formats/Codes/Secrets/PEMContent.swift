@@ -34,10 +34,12 @@ package enum PEMContent: String, Sendable {
         }
         // PEM on one line has only its dashes between the parts, which is why OpenSSL cannot read it.
         let parts: [ArraySlice<UInt8>] = Self.unescaped(input).split(separator: UInt8(ascii: "-"))
-        // A block whose dashes were replaced would be skipped, and leave a bundle incomplete.
-        for part in parts where !part.starts(with: "BEGIN".utf8) {
+        // A block whose BEGIN line is damaged would be skipped, here or by OpenSSL, and leave a bundle incomplete.
+        let lastWord: Substring = rawValue.split(separator: " ").last ?? ""
+        for part in parts {
             let text = String(decoding: part, as: UTF8.self)
-            if text.contains("BEGIN \(rawValue)"), let cause = damage(in: text) { throw Problem(cause: cause) }
+            guard text.contains("BEGIN"), text.contains(lastWord), !text.contains("<html") else { continue }
+            if let cause = damage(in: text) { throw Problem(cause: cause) }
         }
         var pem: [UInt8] = []
         for (index, part) in parts.enumerated() where part.starts(with: "BEGIN".utf8) {
