@@ -16,6 +16,10 @@ enum TimeText {
         guard let match = text.wholeMatch(of: form),
             let date = try? Date.ISO8601FormatStyle().parse(String(match.1 + match.2))
         else { return nil }
+        // It would also read February 30 as a day in March.
+        let day: Substring = match.1.prefix(10)
+        let midnight: Date? = try? Date.ISO8601FormatStyle().parse("\(day)T00:00:00Z")
+        guard midnight.map(Date.ISO8601FormatStyle().format)?.hasPrefix(day) == true else { return nil }
         return date.timeIntervalSince1970 < 0 ? nil : Int64(date.timeIntervalSince1970)
     }
 
