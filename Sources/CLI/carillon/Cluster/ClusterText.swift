@@ -47,8 +47,10 @@ struct ClusterText {
     /// A line with the feature level and the members that hold it back; empty if no node reports a level.
     private var levelLines: [String] {
         guard let view = levelView, let level = view.featureLevel else { return [] }
-        let holders: String = (view.levelHolders ?? []).joined(separator: ", ")
-        return ["Feature level: \(level)" + (holders.isEmpty ? "." : ", held back by \(holders).")]
+        let holders: String = (view.levelHolders ?? []).sorted().joined(separator: ", ")
+        guard !holders.isEmpty else { return ["Feature level: \(level)."] }
+        let remedy: String = #"Upgrade them, without mesh_protocol = "previous"."#
+        return ["Feature level: \(level), held back by \(holders). \(remedy)"]
     }
 
     /// The headline, what is wrong and what to do, and who may be stopped.
