@@ -63,7 +63,7 @@ struct RivalMessage {
     var respondedAt: WallTime?
     var apps: [String] = []
     var questions: [Question] = []
-    /// Contains the tokens of all questions, because an array for each would cost a third of the whole exchange.
+    /// Contains the tokens of all questions, so that a question needs no allocation.
     var addresses: [UInt8] = []
     var findings: [Finding] = []
 
