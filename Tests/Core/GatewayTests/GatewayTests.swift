@@ -432,6 +432,13 @@ import Wire
         #expect(node.responses() == ["1/2 channel-failed"])
     }
 
+    @Test func eventsForNewChannelsAreAnsweredInTheOrderOfTheirArrival() throws {
+        let node = nodeThatWaitsForChannels()
+        for number in 2...20 { _ = node.submit(try event(Int64(number), "match/\(number)", kind: .channel)) }
+        node.turn(milliseconds: NewChannels.timeoutMilliseconds)
+        #expect(node.responses() == (2...20).map { "1/\($0) channel-failed" })
+    }
+
     /// The holder of a node's key cannot answer requests that were not forwarded to that node.
     @Test func anotherNodeRespondsToWhatItWasAsked() throws {
         let node = LoneNode()

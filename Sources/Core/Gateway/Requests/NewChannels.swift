@@ -27,6 +27,8 @@ struct NewChannels {
     private struct Channel {
         var events: [Waiting] = []
         let until: BootTime
+        /// Its place among the channels by their first event, since a dictionary's order differs between processes.
+        let arrival: UInt64
         /// Whether the coordinator has confirmed the channel, which it does once the name's owner knows it.
         var isConfirmed: Bool = false
         /// Why the channel could not be created.
@@ -34,6 +36,7 @@ struct NewChannels {
     }
 
     private var channels: [Key: Channel] = [:]
+    private var arrivals: UInt64 = 0
     private var count = 0
     private var countsByUser: [[UInt8]: Int] = [:]
 
@@ -50,7 +53,8 @@ struct NewChannels {
     mutating func add(_ event: Waiting, for key: Key, now: BootTime) {
         countsByUser[event.call.user, default: 0] += event.weight
         count += event.weight
-        channels[key, default: Channel(until: now + Self.timeoutMilliseconds)].events.append(event)
+        arrivals += 1
+        channels[key, default: Channel(until: now + Self.timeoutMilliseconds, arrival: arrivals)].events.append(event)
     }
 
     /// Handles the response to the request that creates a channel, and stores it if it is a refusal. After a success,
@@ -67,9 +71,11 @@ struct NewChannels {
     /// Removes and returns the events whose wait is over. `refusal` is nil if their channel now exists.
     mutating func takeDone(now: BootTime, _ isMade: (Key) -> Bool) -> [(events: [Waiting], refusal: Nack?)] {
         var done: [(events: [Waiting], refusal: Nack?)] = []
-        for (key, channel) in channels {
+        let over: [Key: Channel] = channels.filter { key, channel in
+            channel.isConfirmed && isMade(key) || channel.refusal != nil || channel.until <= now
+        }
+        for (key, channel) in over.sorted(by: { $0.value.arrival < $1.value.arrival }) {
             let isThere = channel.isConfirmed && isMade(key)
-            guard isThere || channel.refusal != nil || channel.until <= now else { continue }
             channels[key] = nil
             for event in channel.events {
                 count -= event.weight
