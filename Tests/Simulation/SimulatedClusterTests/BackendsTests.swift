@@ -30,6 +30,21 @@ import Testing
         #expect(report.shardsRecovered > 0 && report.usedFeatures.contains(.forget))
     }
 
+    /// The backends have repaired one loss when a further disk fails, and the operator accepts a second loss.
+    @Test func backendsRepairASecondAcceptedLoss() {
+        var options = SimulationOptions()
+        options.nodes = 5
+        options.plan = .losses
+        options.features = FeatureSet([
+            .put, .topics, .batch, .forget, .identifyCards, .renewal, .defaultDates, .idleEnds, .priorityLimit,
+            .repeatPriority5, .reserveChannels, .makesChannels, .ios17, .ios18,
+        ])
+        var world = World(seed: 179_946_280_615_367, options: options)
+        let report = world.live()
+        #expect(report.violations.map(\.text) == [])
+        #expect(report.shardsRecovered > world.scheme.lostShards.count)
+    }
+
     /// An owner records its starts while it hears no replica, and then loses the shard.
     @Test func aFailoverWithoutACrashMayLoseTheStartsOfUnidentifiedCards() {
         var options = SimulationOptions()

@@ -60,6 +60,8 @@ extension World {
         guard !stuck.isEmpty, isHealed || scheme.stuckShards.isSuperset(of: stuck) else { return }
         trace(leader, "the operator accepts the loss of \(stuck)")
         report.shardsRecovered += stuck.count
+        // Each acceptance closes the open starts, so the backends repair after a second one too.
+        story?.backends?.sufferLoss()
         for item in found {
             let missing = item.missing.compactMap { node(withID: $0)?.index }
             checks.replicas.forget(item.shard, above: bestSurviving(item, leader), missing: missing)
