@@ -138,6 +138,11 @@ class Phone:
     def end(self, card: int, *, dismiss_after_s: int = 0, alert: Alert | None = None, has_state: bool = True) -> None:
         if card in self._running:
             state = self._state(is_over=True) if has_state else None
+            if not has_state:
+                # Carillon gives an end the latest state, unless that has expired.
+                expiry = datetime.now(UTC) + timedelta(seconds=2)
+                self._carillon.update(self._name(card), self._state(), expires_at=expiry)
+                time.sleep(3)
             self._carillon.end(self._name(card), state, alert=alert, dismiss_after_s=dismiss_after_s)
         self._running.discard(card)
 

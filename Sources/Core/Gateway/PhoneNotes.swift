@@ -5,10 +5,11 @@ import Wire
 enum PhoneNotes {
     static func findings(of publish: Publish, _ report: PayloadReport) -> [WireFinding] {
         let isPlainUpdate: Bool = report.event == .update && report.layout?.hasAlert != true
-        var doubts: [PhoneDoubt] = isPlainUpdate ? [] : PhoneDoubt.all(in: publish.payload)
+        // An end without a state takes the latest one, so only the owner knows whether it lacks one.
+        var doubts: [PhoneDoubt] =
+            isPlainUpdate ? [] : PhoneDoubt.all(in: publish.payload).filter { $0 != .endWithoutState }
         var notes: [WireFinding] = doubts.map { WireFinding(note: $0) }
         for (index, entry) in (publish.timeline ?? []).enumerated() {
-            // An entry without a state takes the latest one.
             for doubt in PhoneDoubt.all(in: entry.payload) where doubt != .endWithoutState && !doubts.contains(doubt) {
                 doubts.append(doubt)
                 notes.append(WireFinding(note: doubt, at: TimelineEntry.path(index, doubt.path)))

@@ -79,12 +79,9 @@ struct PutReview {
         return warnings
     }
 
-    /// The start's alert is completed, and an `end` takes the latest state, so neither is in doubt.
+    /// The start's alert is completed, and so is not in doubt.
     var notes: [WireFinding] {
-        let found: [WireFinding] = PhoneNotes.findings(of: publish, event.report).filter {
-            $0.rule != PhoneDoubt.endWithoutState.rawValue
-        }
-        return found.map(Self.reworded).filter { !isUsual($0) }
+        PhoneNotes.findings(of: publish, event.report).map(Self.reworded).filter { !isUsual($0) }
     }
 
     /// A poller states its whole plan in every call, past entries and a past stale date too, and an unset alert is

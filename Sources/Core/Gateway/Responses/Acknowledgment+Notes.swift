@@ -7,6 +7,7 @@ extension Acknowledgment {
     var notes: [WireFinding] {
         var notes: [WireFinding] = followsIdleEnd ? [Self.reopenedAfterIdleEnd] : []
         if let loweredPriority { notes.append(Self.priorityLowered(loweredPriority)) }
+        if let omission { notes.append(omission.note) }
         return notes
     }
 
@@ -29,5 +30,13 @@ extension Acknowledgment {
             "A locked iPhone may show it minutes late. Pass `priority` 10 only for the changes that matter."
         return WireFinding(
             rule: "priority-lowered", severity: .info, path: "priority", text: "\(fact) \(advice)", line: 0, column: 0)
+    }
+}
+
+extension Omission {
+    fileprivate var note: WireFinding {
+        switch self {
+        case .stateOfEnd: WireFinding(note: .endWithoutState)
+        }
     }
 }

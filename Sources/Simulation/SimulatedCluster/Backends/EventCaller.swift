@@ -74,7 +74,7 @@ final class EventCaller: BackendCaller {
             if kind == .start { instancesByStart[number] = ack.instance }
             instance = kind == .end ? nil : ack.instance
             openedRun = reading.run
-            acknowledgedNumber = reading.number
+            if !Self.isBare(kind, number: number) { acknowledgedNumber = reading.number }
         }
     }
 
@@ -99,8 +99,12 @@ final class EventCaller: BackendCaller {
         return request
     }
 
+    /// Every other end leaves its state to the cluster.
+    private static func isBare(_ kind: EventKind, number: Int) -> Bool { kind == .end && number % 2 == 0 }
+
     private func payload(_ kind: EventKind, _ reading: Feed.Reading, alert: Int?) -> [UInt8] {
-        var fields: String = #""event":"\#(kind.name)","content-state":\#(context.state(reading.number))"#
+        var fields: String = #""event":"\#(kind.name)""#
+        if !Self.isBare(kind, number: count) { fields += #","content-state":\#(context.state(reading.number))"# }
         if let alert { fields += #","alert":{"title":"at \#(reading.number)","body":"\#(alert)"}"# }
         if kind == .start { fields += #","attributes-type":"Score","attributes":{"start":\#(count)}"# }
         return Array(#"{"aps":{\#(fields)}}"#.utf8)

@@ -157,6 +157,11 @@ final class PhoneCards {
         let reading: Feed.Reading? = reading(of: push)
         let reached: [Card] = running.filter { $0.address == push.address && push.timestamp >= $0.timestamp }
         for card in reached {
+            if push.isEnd, !push.isRemoval, reading == nil, card.run >= activity.firstRun, !activity.isDamaged,
+                card.number != nil
+            {
+                return "gets an end without a state, which an iPhone may ignore"
+            }
             if let reading, isPromised(reading), let text = problem(with: reading, on: card) {
                 return text
             }

@@ -77,6 +77,7 @@ package struct Acknowledgment: Hashable, Sendable {
     /// Whether the event is an update that has reopened an activity after its built-in idle time.
     package var followsIdleEnd: Bool = false
     package var loweredPriority: LoweredPriority?
+    package var omission: Omission?
     /// The event's outcome so far. It is `accepted` unless `isRepeated` is true.
     package var outcome: EventOutcome
 

@@ -140,10 +140,12 @@ extension KeyState {
 
     package func postponeCheckOfStarts(now: Moment) { runs?.startsCheckedAt = now.boot }
 
-    /// Gives an admitted end without a state the latest one, because it may replace that update before it is sent.
+    /// Gives an admitted end without a state the latest one. An iPhone may ignore it otherwise, and it may replace that
+    /// update before it is sent.
     package func addShownState(to end: inout PublishInput, now: Moment) {
-        guard let shown = current, shown.isDue(now: now), !shown.isExpired(now: now),
-            let full = TimelinePayload(entry: end.payload, newest: Array(shown.record.payload), kind: .device),
+        let kind: RequestKind = isChannel ? .broadcast : .device
+        guard let shown = current, shown.isDue(now: now), !shown.isExpired(now: now), isForAllCards(shown),
+            let full = TimelinePayload(entry: end.payload, newest: Array(shown.record.payload), kind: kind),
             !full.droppedAlert, full.bytes != end.payload
         else { return }
         // A retry is recognized by the payload as its caller wrote it.
@@ -153,6 +155,9 @@ extension KeyState {
         end.layout = full.layout
         end.storedLifecycle = end.storedLifecycle ?? lifecycle
     }
+
+    /// Until the first update, each start's cards show that start's own state, which other users must not get.
+    func isForAllCards(_ state: StoredEvent) -> Bool { !state.isPushToStart || state.sequence == lastSequence }
 
     // MARK: Tokens that name their run
 

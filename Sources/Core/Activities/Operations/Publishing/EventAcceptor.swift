@@ -55,6 +55,7 @@ final class EventAcceptor {
         response.dropsScheduledEvent = dropsSchedule
         response.hasUselessFallback = cards.hasUselessFallback(event, in: keyState)
         response.followsIdleEnd = change == .resumes && event.event == .update
+        if event.event == .end, !TimelinePayload.Summary(event.payload).hasState { response.omission = .stateOfEnd }
         if event.priority == 10, event.event == .update, !event.waits(now) {
             response.loweredPriority = events.repeats.loweredPriority(ofNewestIn: keyState)
         }

@@ -26,12 +26,18 @@ final class PublishCheck {
 
     private var now: Moment { context.now }
 
-    /// Checks an event, applies its lifecycle settings to it, and returns its instance.
+    /// Checks an event, completes it with its lifecycle settings and an end's state, and returns its instance.
     func admit(_ event: inout PublishInput, _ key: Key, _ keyState: KeyState?) -> Result<UInt32, Fault> {
         if event.isAdminEnd, context.pauses.isPaused(event.app) {
             return .failure(Fault(.badField, "this ID marks an admin's end; use another", at: "id"))
         }
-        return checkWithTimeline(event, key, keyState).flatMap { applyLifecycle(to: &event, keyState, instance: $0) }
+        let result: Result<UInt32, Fault> = checkWithTimeline(event, key, keyState).flatMap {
+            applyLifecycle(to: &event, keyState, instance: $0)
+        }
+        if event.event == .end, let keyState, case .success(keyState.instance) = result {
+            keyState.addShownState(to: &event, now: now)
+        }
+        return result
     }
 
     /// Checks a start that is to follow an admitted update in the same turn, and applies its lifecycle settings to it.

@@ -168,6 +168,8 @@ package final class PutHandler {
         stored.hasUselessFallback = [plan.event, plan.start].contains { event in
             event.map { cards.hasUselessFallback($0, in: keyState) } ?? false
         }
+        // A run that is cancelled before its first `put` has no state, and usually no card.
+        if known?.tokenCount ?? 0 == 0 { stored.omission = nil }
         var ack: PutResponse = response(to: input, stored, plan.result, keyState)
         ack.warnings += disputes(planner, keyState).record(plan)
         // `PutPlanner` lowers a refresh by itself.
@@ -192,7 +194,6 @@ package final class PutHandler {
         let revision: Int64? = event.revision.take()
         let instance: UInt32 = try publisher.checks.admit(&event, event.key.base, keyState).get()
         event.revision = revision
-        if event.event == .end { keyState?.addShownState(to: &event, now: context.now) }
         if plan.event != nil { plan.event = event }
         if var start = plan.start {
             if let fault = publisher.checks.admit(following: &start, keyState, instance: instance) { throw fault }
