@@ -59,7 +59,7 @@ import Wire
         #expect(stadium.started == ["ann"])
     }
 
-    @Test mutating func anAdminsEndIsSentWithoutTheHeldState() {
+    @Test mutating func anAdminsEndLeavesNoHeldStateOnTheScreen() {
         stadium.reportToken(of: "ann")
         setPaused(true)
         stadium.deliver(Stadium.event("held"))
@@ -69,7 +69,7 @@ import Wire
         stadium.run()
         #expect(stadium.arrived.first?.item.event == .end)
         setPaused(false)
-        #expect(stadium.receivers(of: "state-held").isEmpty)
+        #expect(stadium.arrived.map { $0.has("dismissal-date") } == [true])
     }
 
     @Test mutating func anotherAppsPauseHoldsNothing() {

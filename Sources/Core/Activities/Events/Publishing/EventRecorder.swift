@@ -28,6 +28,7 @@ package final class EventRecorder {
         let isNext = instance != keyState.instance && keyState.newest != nil
         scheduler.holds.endHold(of: keyState)
         settler.settleWhatIsOver(keyState)
+        if context.isAppPaused(keyState) { keyState.keepStateBeforePause(now: now) }
         let protected = keyState.protected.flatMap(ifUrgent)
         let newest = keyState.newest.flatMap(ifUrgent)
         let rule: KeyTimestamps.Rule = conflation.makeWay(keyState, for: event)

@@ -32,13 +32,11 @@ package struct DismissalPayload {
         bytes = body + Array("}}".utf8)
     }
 
-    /// An end with the dismissal date of `end`, for the cards of another run. They must not get that end's state. A
-    /// removal has their own, from the payload `state`, and cards that stay on the screen keep what they show.
-    package init(like end: [UInt8], forRunOf state: [UInt8], nowSeconds: Int64) {
+    /// The `dismiss_after_s` that gives the dismissal date of the payload `end`.
+    package static func seconds(untilDismissalIn end: [UInt8], nowSeconds: Int64) -> Int32 {
         let date: Int64? = RawObject(RawObject(end)?["aps"] ?? [])?["dismissal-date"].flatMap {
             Int64(String(decoding: $0, as: UTF8.self))
         }
-        let seconds: Int32 = date.map { Int32(clamping: max(0, $0 - nowSeconds)) } ?? -1
-        self.init(state: seconds == 0 ? state : nil, nowSeconds: nowSeconds, afterSeconds: seconds)
+        return date.map { Int32(clamping: max($0, nowSeconds) - nowSeconds) } ?? -1
     }
 }

@@ -143,6 +143,7 @@ extension KeyState {
         var lacking = audience(of: event)
         if !lacking.allSatisfy({ $0.lacks(event) }) { lacking.removeAll { !$0.lacks(event) } }
         offerCount += 1
+        stateBeforePause = nil
         event.markReleased(as: offerCount, to: lacking.count)
         if event === newest { releasedAtMilliseconds = now.wall }
         return protected == nil ? lacking : lacking.filter { next(for: $0, now: now) === event }

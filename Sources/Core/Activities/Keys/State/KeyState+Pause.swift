@@ -5,6 +5,17 @@ package import CarillonRows
 import LiveActivity
 import Wire
 
+/// What an instance's cards show while a pause holds back its newer events. It is not stored.
+final class StateBeforePause {
+    let instance: UInt32
+    let payload: [UInt8]
+
+    init(_ record: EventRecord) {
+        instance = record.instance
+        payload = Array(record.payload)
+    }
+}
+
 /// An admin's end of an activity, which is the only event that is sent while its app is paused.
 extension KeyState {
     fileprivate static let adminEndID: [UInt8] = Array("carillon-admin-end".utf8)
@@ -22,8 +33,10 @@ extension KeyState {
     package func overrideHeldEnd(now: Moment) -> Bool {
         guard let held = protected, held.isEnd, !held.isAdminEnd, let admin = newest?.record else { return false }
         var fields: EventRecordFields = held.record.fields
-        let end = DismissalPayload(
-            like: admin.payloadCopy, forRunOf: held.record.payloadCopy, nowSeconds: now.wallSeconds)
+        let end: DismissalPayload = adminPayload(
+            shown: payloadBeforePause(of: held.record.instance), held: held,
+            afterSeconds: DismissalPayload.seconds(untilDismissalIn: admin.payloadCopy, nowSeconds: now.wallSeconds),
+            now: now)
         fields.payload = end.bytes
         fields.layout = end.layout
         held.record.fields = fields
@@ -36,16 +49,56 @@ extension KeyState {
         return !newest.isReleased || !pendingSubscribers.isEmpty || share?.others.unsentSeconds != nil
     }
 
-    /// `dismissAfterSeconds` is the app's `dismiss_after_s`. Cards that stay get no state that has been held back.
-    package func makeAdminEnd(_ input: AdminEndInput, dismissAfterSeconds: Int32, now: Moment) -> PublishInput {
-        let state: StoredEvent? = current.flatMap { $0.isDue(now: now) && !$0.isExpired(now: now) ? $0 : nil }
-        let mayShowState: Bool = input.removesCards || state?.isReleased == true && pendingSubscribers.isEmpty
-        let payload = DismissalPayload(
-            state: mayShowState ? state.map { Array($0.record.payload) } : nil, nowSeconds: now.wallSeconds,
-            afterSeconds: input.removesCards ? 0 : dismissAfterSeconds)
+    /// `dismissAfterSeconds` is the app's `dismiss_after_s`.
+    package func makeAdminEnd(_ input: AdminEndInput, dismissAfterSeconds: Int32, isAppPaused: Bool, now: Moment)
+        -> PublishInput
+    {
+        let state: StoredEvent? = current.flatMap { $0.isDue(now: now) ? $0 : nil }
+        let mayShowState: Bool =
+            state.map { !$0.isExpired(now: now) && isForAllCards($0) && (!isAppPaused || isOnAllCards($0)) } ?? false
+        // If only the previous instance has cards, its end takes this one's dismissal, which must not be a removal.
+        let isCardless: Bool = protected.map(isApart) == true && wholeTokenCount(of: instance) == 0
+        let payload: DismissalPayload = adminPayload(
+            shown: mayShowState ? state?.record.payloadCopy : payloadBeforePause(of: instance),
+            held: isCardless && !input.removesCards ? nil : state,
+            afterSeconds: input.removesCards ? 0 : dismissAfterSeconds, now: now)
         return PublishInput(
             ownEnd: Self.adminEndID, payload: payload.bytes, layout: payload.layout, producer: input.admin,
             app: account.app, key: key)
+    }
+
+    /// An iPhone may ignore an end without a state, but a state that was held back or has expired must not stay on the
+    /// screen. So if nobody knows what the cards show, they are removed.
+    private func adminPayload(shown: [UInt8]?, held: StoredEvent?, afterSeconds: Int32, now: Moment) -> DismissalPayload
+    {
+        guard shown == nil, let held else {
+            return DismissalPayload(state: shown, nowSeconds: now.wallSeconds, afterSeconds: afterSeconds)
+        }
+        return DismissalPayload(state: held.record.payloadCopy, nowSeconds: now.wallSeconds)
+    }
+
+    // MARK: The state before a pause
+
+    /// Call it during a pause, before an event replaces the current one.
+    package func keepStateBeforePause(now: Moment) {
+        guard let current, current.isReleased else { return }
+        guard isForAllCards(current) else { return stateBeforePause = nil }
+        // A start counts as released even while it is held.
+        let isHeldStart: Bool = current.isPushToStart && !current.isSettled
+        let isShown: Bool = isOnAllCards(current) && !isHeldStart && !current.isExpired(now: now)
+        stateBeforePause = isShown ? StateBeforePause(current.record) : nil
+    }
+
+    /// Call it when the next run takes over the instance, whose new cards must not get the former run's state.
+    package func forgetStateBeforePause() { stateBeforePause = nil }
+
+    private func payloadBeforePause(of asked: UInt32) -> [UInt8]? {
+        stateBeforePause.flatMap { $0.instance == asked ? $0.payload : nil }
+    }
+
+    /// A pause may have stopped the event halfway through its audience.
+    private func isOnAllCards(_ event: StoredEvent) -> Bool {
+        event.isReleased && (event.isSettled || pendingSubscribers.isEmpty)
     }
 }
 

@@ -40,6 +40,7 @@ package final class KeyState {
         var formerRun: FormerRun?
         var lastCallAt: WallTime?
         var closedCards: ClosedCards?
+        var stateBeforePause: StateBeforePause?
     }
 
     /// The key's app, kind and name. Once there is a newest record, they share the bytes of its row.
@@ -185,6 +186,7 @@ package final class KeyState {
         runs = nil
         unsentSinceMilliseconds = nil
         formerRun = nil
+        stateBeforePause = nil
     }
 
     // MARK: What few keys have
@@ -221,6 +223,11 @@ package final class KeyState {
     var formerRun: FormerRun? {
         get { rare?.formerRun }
         set { (newValue == nil ? rare : madeRare())?.formerRun = newValue }
+    }
+
+    var stateBeforePause: StateBeforePause? {
+        get { rare?.stateBeforePause }
+        set { (newValue == nil ? rare : madeRare())?.stateBeforePause = newValue }
     }
 
     /// Nil until a `put` or an `end` has been unusual. It is not stored.

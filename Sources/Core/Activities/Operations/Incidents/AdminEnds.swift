@@ -72,7 +72,8 @@ package struct AdminEnds {
 
     private func end(_ keyState: KeyState, _ input: AdminEndInput) throws(Fault) {
         let seconds: Int32 = context.settings.lifecycles[keyState.account.app]?.dismissAfterSeconds ?? -1
-        let end: PublishInput = keyState.makeAdminEnd(input, dismissAfterSeconds: seconds, now: context.now)
+        let end: PublishInput = keyState.makeAdminEnd(
+            input, dismissAfterSeconds: seconds, isAppPaused: context.isAppPaused(keyState), now: context.now)
         let instance: UInt32 = try publisher.checks.check(end, end.key, keyState).get()
         let former: RunMemory = keyState.runMemory
         var memory: RunMemory = former

@@ -27,7 +27,8 @@ package struct ChannelRepairs {
                 throw context.outbox.keyLimit
             }
             let seconds: Int32 = context.settings.lifecycles[app]?.dismissAfterSeconds ?? -1
-            let end: PublishInput = keyState.makeAdminEnd(input, dismissAfterSeconds: seconds, now: context.now)
+            let end: PublishInput = keyState.makeAdminEnd(
+                input, dismissAfterSeconds: seconds, isAppPaused: context.isAppPaused(keyState), now: context.now)
             let instance: UInt32 = try publisher.checks.check(end, end.key, keyState).get()
             _ = publisher.acceptor.accept(end, in: keyState, instance: instance)
         }

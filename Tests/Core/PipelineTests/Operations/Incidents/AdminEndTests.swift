@@ -16,7 +16,7 @@ import Wire
         if hasEnded { try poller.end(Poller.alert("Over")) }
         #expect(try poller.endAll() == #"{"devices":\#(isSplit ? 21 : 1)}"#)
         #expect(poller.node.pushes.allSatisfy { $0.item.passesPause })
-        #expect(poller.pushes().sorted() == ((isSplit ? 1 : 21)...21).map { "\($0) end" }.sorted())
+        #expect(poller.pushes().sorted() == ((isSplit ? 1 : 21)...21).map { "\($0) end 1" }.sorted())
         #expect(try poller.endAll().contains("ended"))
         try poller.resume()
         #expect(poller.pushes() == [])
@@ -51,7 +51,7 @@ import Wire
         try poller.put(3, #""run":"b""#)
         try poller.endAll()
         poller.wait(seconds: 2)
-        #expect(poller.pushes() == ["1 end"])
+        #expect(poller.pushes() == ["1 end 1"])
     }
 
     @Test func aRemovalGivesNoCardTheStateOfAnotherRun() throws {

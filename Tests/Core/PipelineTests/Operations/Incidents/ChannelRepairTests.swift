@@ -50,7 +50,7 @@ import Wire
         #expect(try poller.list(#""channels":true"#).map(\.isHeld) == [true])
         #expect(try admin("end-all") == #"{"devices":0}"#)
         #expect(poller.node.pushes.allSatisfy { $0.item.passesPause })
-        #expect(broadcasts() == ["channel end"])
+        #expect(broadcasts() == ["channel end 1"])
         #expect(try admin("end-all") == "ended" && publish(3) == "ended")
         try poller.resume()
         #expect(broadcasts() == [])
