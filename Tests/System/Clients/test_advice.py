@@ -306,7 +306,7 @@ class Advice(Case):
     @each()
     def test_conflicting_events(self, variant):
         client, name = variant.connect(), f"conflict/{variant.name}"
-        client.update(name, {"step": 1}, id="1")
+        client.update(name, {"step": 1}, id="1", revision=3)
         self.advised("superseded", "at least the current revision", client.update, name, {"step": 2}, revision=2)
         client.update(name, {"step": 2}, revision=client.state(name).revision)
         self.advised("reused-id", "a unique ID", client.update, name, {"step": 3}, id="1")

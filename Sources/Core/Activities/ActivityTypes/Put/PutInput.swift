@@ -5,8 +5,11 @@ package import Wire
 
 /// A `put` or an `end`, in the form that `OwnerCore` receives.
 package struct PutInput: Sendable {
+    /// A clock that is ahead by no more than this is taken as it is, so that its own calls keep their order.
+    private static let clockErrorMilliseconds: Int64 = 2_000
+
     /// The update or end, with the call's alert whether or not that is new.
-    package let event: PublishInput
+    package private(set) var event: PublishInput
     /// The priority that the caller asked for. Without one, it depends on whether the alert is sent.
     package let priority: UInt8?
     package let audience: StartTargets?
@@ -19,6 +22,16 @@ package struct PutInput: Sendable {
         self.audience = audience
         self.wantsFallback = wantsFallback
         self.call = call
+    }
+
+    /// The call as it is stored. A host whose clock is ahead of `time` must not get other hosts' calls refused.
+    package func limitingClockRevision(to time: WallTime) -> PutInput {
+        guard call.digest.hasClockRevision, let revision = event.revision,
+            revision > (time + Self.clockErrorMilliseconds).milliseconds * 1_000
+        else { return self }
+        var limited: PutInput = self
+        limited.event.revision = time.milliseconds * 1_000
+        return limited
     }
 
     /// The event without its alert.

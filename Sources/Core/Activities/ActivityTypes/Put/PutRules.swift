@@ -144,7 +144,7 @@ package struct PutRules {
     }
 
     private var revisionFault: Fault? {
-        guard let revision, let highest = memory.revision else { return nil }
+        guard let revision, let highest = memory.revisions.highest(like: revision) else { return nil }
         if phase.isOver, revision <= highest {
             let cause: String = "revision \(revision) is not above the ended run's revision \(highest)"
             return Fault(.superseded, "\(cause); to number from the start again, give a new `run`")

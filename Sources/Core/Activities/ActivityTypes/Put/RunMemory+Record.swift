@@ -29,7 +29,7 @@ extension RunMemory {
         attributes = record.attributes
         attributesType = record.attributesType
         notifiesUsers = record.notifiesUsers
-        revision = record.revision
+        revisions = Revisions(record.revision)
         grownAt = WallTime(milliseconds: record.grownAt)
         recentAlerts = record.recentAlerts
         alertIDs = record.alertIDs
@@ -61,7 +61,7 @@ extension RunMemory {
         record.attributes = attributes
         record.attributesType = attributesType
         record.notifiesUsers = notifiesUsers
-        record.revision = revision
+        record.revision = revisions.stored
         record.grownAt = grownAt.milliseconds
         record.recentAlerts = recentAlerts
         record.alertIDs = alertIDs

@@ -22,7 +22,7 @@ extension RunMemory {
     package func forResumedRun(in instance: UInt32) -> RunMemory {
         var next = RunMemory(instance: instance)
         next.run = run
-        next.revision = revision
+        next.revisions = revisions
         next.pastRuns = pastRuns
         next.replacedRuns = replacedRuns
         next.alert = alert
@@ -44,7 +44,7 @@ extension RunMemory {
     /// the earlier runs that their backend has ended stay refused.
     package mutating func reset(hasEnded: Bool, keepsEndedRuns: Bool) {
         pastRuns = keepsEndedRuns ? pastRuns.filter { !replacedRuns.contains($0) } : []
-        revision = nil
+        revisions = Revisions()
         replacedRuns = []
         guard hasEnded else { return }
         if run != 0 {
@@ -68,9 +68,7 @@ extension RunMemory {
         pastRuns = (pastRuns + [run]).suffix(RunRecord.pastRunsMax)
     }
 
-    package mutating func raiseRevision(to other: Int64?) {
-        if let other { revision = max(revision ?? other, other) }
-    }
+    package mutating func raiseRevision(to other: Int64?) { revisions.raise(to: other) }
 
     // MARK: Alerts
 

@@ -26,8 +26,8 @@ package struct RunMemory: Hashable, Sendable {
     package var attributesType: UInt64 = 0
     /// Whether the audience has users who get notifications, but no cards.
     package var notifiesUsers: Bool = false
-    /// The run's highest revision, which may be that of a call that changed nothing.
-    package internal(set) var revision: Int64?
+    /// They may be those of calls that changed nothing.
+    package internal(set) var revisions = Revisions()
     /// When the run opened, or its audience last grew.
     package var grownAt: WallTime = .zero
     /// The alerts of the last minute, oldest first.

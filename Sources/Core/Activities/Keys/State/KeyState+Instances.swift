@@ -79,7 +79,8 @@ extension KeyState {
     }
 
     private func refusal(ofRevision revision: Int64?) -> InstanceChoice? {
-        guard let revision, let highest = newest?.record.revision, revision < highest else { return nil }
+        guard let revision, let highest = Revisions(newest?.record.revision).highest(like: revision), revision < highest
+        else { return nil }
         return .refused(Fault(.superseded, "revision \(revision) is lower than the stored revision \(highest)"))
     }
 

@@ -48,7 +48,8 @@ package final class PutHandler {
             call: input.call.digest, revision: input.event.revision, memory: memory,
             phase: keyState?.runPhase(memory, now: context.now) ?? .unused, now: context.now.wall)
         let planner = PutPlanner(
-            context: context, events: events, cards: cards, input: input, keyState: keyState, rules: rules)
+            context: context, events: events, cards: cards,
+            input: input.limitingClockRevision(to: context.arrival.wall), keyState: keyState, rules: rules)
         do throws(PutRefusal) {
             if let keyState, let fault = splits.refusal(toChange: keyState) { throw PutRefusal(fault, nil) }
             if let keyState, let retries = PutRetries(input, keyState, rules, publisher.deduplication) {
@@ -120,7 +121,8 @@ package final class PutHandler {
         // A name that is still polled is not forgotten.
         if !keyState.hasEnded { retention.noteUse(keyState) }
         var known: RunMemory = planner.rules.memory
-        if input.call.digest.hasClockRevision, let revision = plan.memory.revision {
+        let highest: Int64? = input.event.revision.flatMap(plan.memory.revisions.highest)
+        if input.call.digest.hasClockRevision, let revision = highest {
             keyState.raiseClockRevision(to: revision)
             known.raiseRevision(to: revision)
         }

@@ -32,7 +32,7 @@ package struct KeyHistory: Sendable {
             cards.starts(of: keyState).count, keyState.tokenCount, tokens.quarantine.destinations(of: keyState).count,
         ]
         hasMoreDevices = keyState.share != nil || counts.contains { $0 > Self.devicesMax }
-        revision = keyState.runMemory.revision
+        revision = keyState.runMemory.revisions.stored
     }
 
     package var attributesType: String? {
