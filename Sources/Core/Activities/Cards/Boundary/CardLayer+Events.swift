@@ -114,6 +114,16 @@ extension CardLayer {
         records[keyState].map { channels.needsEnd(of: $0) || eventFallbacks.needs($0) } ?? false
     }
 
+    /// Whether the newest instance has reached no phone, as when it began and ended during a pause or an outage.
+    package func hasNoCards(_ keyState: KeyState) -> Bool {
+        // A token that comes later is ended as that of a `FormerStart`, but a card on a channel has only the end.
+        if keyState.subscribers.count(of: keyState.instance) == 0, context.isAppPaused(keyState) { return true }
+        guard keyState.tokenCount == 0, let plan = records[keyState], plan.instance == keyState.instance,
+            plan.hasAllRecords, plan.attempts.isEmpty
+        else { return false }
+        return plan.ledger.totals.allSatisfy { $0.status.phase == .waiting || $0.status.state.hasFailed }
+    }
+
     package func hasScheduledStart(_ keyState: KeyState) -> Bool { schedules.count(of: keyState) > 0 }
 
     /// The key's newest event or, if that is a cancelled start, the latest start that has been neither cancelled nor

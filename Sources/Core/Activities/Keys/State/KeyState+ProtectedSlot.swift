@@ -119,15 +119,14 @@ extension KeyState {
     /// Why the event must be refused for now; nil if it can be accepted.
     ///
     /// It is refused if it would displace a newest record that must be kept, while `protected` holds another that must
-    /// be too.
-    package func protectedSlotConflict(for event: PublishInput, beginsInstance: Bool, isAppPaused: Bool, now: Moment)
-        -> String?
-    {
+    /// be too. `hasNoCards` means that no phone can have a card of the newest instance, which so needs no end.
+    package func protectedSlotConflict(
+        for event: PublishInput, beginsInstance: Bool, hasNoCards: @autoclosure () -> Bool, now: Moment
+    ) -> String? {
         guard let protected, !protected.yieldsProtectedSlot, let newest else { return nil }
         if beginsInstance {
-            // A run that began and ended during a pause has no card to end, unless the app has started one.
-            if isAppPaused, subscribers.count(of: instance) == 0 { return nil }
-            return holdsEnd(now: now) && isAwaited(newest) ? "the ends of two instances are still being sent" : nil
+            guard holdsEnd(now: now), isAwaited(newest), !hasNoCards() else { return nil }
+            return "the ends of two instances are still being sent"
         }
         let newestNeedsSlot: Bool = event.waits(now) && newest.record.event == .update && newest.isDue(now: now)
         guard newestNeedsSlot, !protected.stands else { return nil }

@@ -149,6 +149,8 @@ final class PublishCheck {
         case .startedAlready:
             return cards.refusal(toAdd: event, to: keyState).map { .failure($0) } ?? .success(keyState.instance)
         case .first(let instance): return .success(instance)
+        // The replaced run ends even if its successor must wait, since the backend may never call for it again.
+        case .next(let instance) where event.replaces && keyState.needsEnd(now: now): return .success(instance)
         case .next(let instance), .running(let instance):
             return reasonToWait(event, keyState, instance: instance).map { .failure($0) } ?? .success(instance)
         }
@@ -161,7 +163,7 @@ final class PublishCheck {
             isNext && cards.isStillEnding(keyState)
             ? "the previous instance is still ending; retry in a second"
             : keyState.protectedSlotConflict(
-                for: event, beginsInstance: isNext, isAppPaused: context.isAppPaused(keyState), now: now)
+                for: event, beginsInstance: isNext, hasNoCards: cards.hasNoCards(keyState), now: now)
         return conflict.map { context.holdsEvents(of: keyState) ? .heldByPause : Fault(.overloaded, $0) }
     }
 }

@@ -86,7 +86,7 @@ final class PublishPlanner {
         return rules.decide(
             isStillEnding: cards.isStillEnding(keyState),
             displacesEvent: keyState.protectedSlotConflict(
-                for: event, beginsInstance: instance > keyState.instance, isAppPaused: context.isAppPaused(keyState),
+                for: event, beginsInstance: instance > keyState.instance, hasNoCards: cards.hasNoCards(keyState),
                 now: now) != nil)
     }
 
