@@ -248,7 +248,7 @@ final class PhoneCards {
         return activity.interruptions.hasChangedOwner(from: card.startedAt, to: card.registeredAt ?? now)
     }
 
-    /// After a reset, the late token of a finished run looks like an early one, and is removed only after an hour.
+    /// After a reset, the late token of a finished run looks like an early one, and is removed only after hours.
     func isLeftWaiting(_ card: Card) -> Bool {
         card.awaitsRun && card.run < activity.feed.readings.last?.run ?? 0 && activity.interruptions.wasReset
     }

@@ -160,10 +160,10 @@ import Wire
         var card = RegisterInput(origin: 1, key: CoreDriver.activity(), destination: CoreDriver.token("waiting"))
         card.run = run
         stadium.send(.register(card))
-        stadium.driver.now.wall = stadium.driver.now.wall + 2 * 3_600_000
+        stadium.driver.now.wall = stadium.driver.now.wall + 9 * 3_600_000
         stadium.run()
         #expect(!stadium.arrived.contains { $0.address == "waiting" })
-        stadium.run(after: 3_600_000)
+        stadium.run(after: (run == nil ? 1 : 8) * 3_600_000)
         #expect(stadium.arrived.contains { $0.address == "waiting" && $0.item.event == .end })
     }
 }

@@ -33,9 +33,9 @@ package struct TokenRunRules {
         case awaited
     }
 
-    /// For how long a token waits for its run. No other run can take it, and a card that ends late does less harm than
-    /// one that ends before its first `put`, so this is longer than the wait of `WaitingCardTimes`.
-    package static let waitMilliseconds: Int64 = 3_600_000
+    /// For how long a token waits for its run: as long as iOS lets its card live. No other run can take it, and there
+    /// is no state for its end, without which an iPhone may keep the card anyway.
+    package static let waitMilliseconds: Int64 = 8 * 3_600_000
 
     private let runs: KnownRuns
     private let instance: UInt32

@@ -230,10 +230,10 @@ import Wire
         #expect(pushes() == ["51 update 1"])
     }
 
-    @Test(arguments: [false, true], [false, true]) func aTokenWaitsForAnHour(isSplit: Bool, moves: Bool) throws {
+    @Test(arguments: [false, true], [false, true]) func aTokenWaitsForEightHours(isSplit: Bool, moves: Bool) throws {
         try open(isSplit: isSplit)
         try forward(51, Self.b)
-        poller.wait(seconds: 3_500)
+        poller.wait(seconds: 28_700)
         if moves { poller.cluster.moveAll() }
         #expect(pushes() == [])
         poller.wait(seconds: 100)
