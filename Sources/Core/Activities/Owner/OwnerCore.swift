@@ -88,8 +88,8 @@ package final class OwnerCore {
         putHandler = PutHandler(
             context: context, events: events, cards: cards, retention: retention, splits: splits, publisher: publisher,
             waitingTokens: waitingTokens)
-        waitingCards = WaitingCards(context: context, events: events, signOuts: signOuts)
-        adminEnds = AdminEnds(context: context, keys: events.keys, cards: cards, splits: splits, publisher: publisher)
+        waitingCards = WaitingCards(context: context, events: events, cards: cards, signOuts: signOuts)
+        adminEnds = AdminEnds(context: context, events: events, cards: cards, splits: splits, publisher: publisher)
         channelRepairs = ChannelRepairs(context: context, keys: events.keys, publisher: publisher)
         resumer = Resumer(context: context, events: events, cards: cards)
         partitions = PartitionLayer(
@@ -165,7 +165,7 @@ package final class OwnerCore {
         case .listActivities(let origin, let app, let listing, let scope): lister.serve(origin, app, listing, scope)
         case .forget(let origin, let key): partitions.activities.forget(origin, key.base)
         case .channelChanged(let key, let entry): channels.setChannel(key.base, entry)
-        case .cards(let request): if !waitingCards.serves(request) { cards.requests.serve(request) }
+        case .cards(let request): waitingCards.serve(request)
         case .schedule(let request): partitions.activities.serve(request)
         case .adminEnd(let request) where request.key.kind == .channel: channelRepairs.end(request)
         case .reset(let request, let skipsEnded) where request.key.kind == .channel:

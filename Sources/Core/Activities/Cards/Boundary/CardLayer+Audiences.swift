@@ -79,6 +79,11 @@ extension CardLayer {
         return (cards, hasPendingStarts || hasScheduledStart(keyState))
     }
 
+    /// An upper bound on the cards that an admin's removal reaches, in any run.
+    package func removableCount(of keyState: KeyState) -> Int {
+        census(of: keyState).cards + keyState.endingTokenCount + keyState.waitingTokens.count
+    }
+
     /// How many cards were restarted or renewed and have no token yet. Their predecessors may have lost theirs.
     package func successorCount(of keyState: KeyState) -> Int { records[keyState]?.ledger.successorCount ?? 0 }
 

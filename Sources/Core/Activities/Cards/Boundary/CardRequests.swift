@@ -18,17 +18,19 @@ package struct CardRequests {
     let editor: CardEditor
     let limits: StartLimits
 
-    package func serve(_ input: CardInput) {
+    /// `alsoChanged` are the devices whose cards the caller has dealt with, and that the response counts too.
+    package func serve(_ input: CardInput, alsoChanged: Set<DeviceName> = []) {
         guard let shard = context.writableShard(of: input.key, input.origin) else { return }
         guard context.knowsDevices else { return context.outbox.refuseMoved(input.origin) }
         do throws(Fault) {
-            context.buffer.respondAfterWrites(shard, input.origin, .cards(try respond(to: input)))
+            let response: CardResponse = try respond(to: input, alsoChanged: alsoChanged)
+            context.buffer.respondAfterWrites(shard, input.origin, .cards(response))
         } catch {
             context.outbox.refuseWithoutRetry(input.origin, error)
         }
     }
 
-    private func respond(to input: CardInput) throws(Fault) -> CardResponse {
+    private func respond(to input: CardInput, alsoChanged: Set<DeviceName>) throws(Fault) -> CardResponse {
         guard input.key.kind == .activity, input.name.isShort, input.name.isNamed || !input.name.user.isEmpty else {
             throw Fault(.badField, "name an activity, and a user or a device", at: "device")
         }
@@ -46,16 +48,16 @@ package struct CardRequests {
         else { throw keyState.refusal(ofEnded: input.instance ?? keyState.instance) }
         let plan: StartPlan = records.plan(of: keyState)
         defer { records.flush(plan) }
-        guard plan.instance == keyState.instance else { return .changed(devices: 0) }
+        guard plan.instance == keyState.instance else { return .changed(devices: alsoChanged.count) }
         let all: [CardFacts] = devices(matching: input.name, in: plan).map { collector.facts(of: $0, in: plan) }
         guard limits.hasRoom(in: plan) || all.allSatisfy({ plan.ledger.ordinal(of: $0.name) != nil }) else {
             throw Fault(.producerLimit, "the activity has its maximum of start records")
         }
-        return .changed(
-            devices: all.count { facts in
-                let isChanged: Bool = input.operation == .end ? end(facts, input, plan) : restart(facts, input, plan)
-                return isChanged && isServed(facts, plan)
-            })
+        let changed: [CardFacts] = all.filter { facts in
+            let isChanged: Bool = input.operation == .end ? end(facts, input, plan) : restart(facts, input, plan)
+            return isChanged && isServed(facts, plan)
+        }
+        return .changed(devices: alsoChanged.union(changed.map(\.name)).count)
     }
 
     /// One device of each user whose cards a producer has ended.

@@ -81,8 +81,8 @@ package final class CardRemovals {
     }
 
     /// Begins sending the end to a token that was just removed from its activity. While the app is paused, only that
-    /// of a sign-out is sent.
-    package func begin(for token: TokenEntry, isSignOut: Bool = false) {
+    /// of a sign-out or an admin is to be sent.
+    package func begin(for token: TokenEntry, passesPause: Bool = false) {
         let keyState = token.keyState
         // A scheduled state must not show before its time.
         let state = [keyState.newest, keyState.protected].compactMap { $0 }.first {
@@ -99,7 +99,7 @@ package final class CardRemovals {
             important: true, quiet: false, priority: 10, expirationSeconds: expiry,
             expiresAtMilliseconds: WallTime(seconds: expiry), payload: payload.bytes, layout: payload.layout)
         item.registrant = token.registrant
-        item.passesPause = isSignOut
+        item.passesPause = passesPause
         item.envelope = CardAddress(token.destination).map {
             CardEnvelope(envelopes.content(of: $0, instance: token.row.instance, in: keyState))
         }

@@ -62,9 +62,11 @@ extension KeyState {
             shown: mayShowState ? state?.record.payloadCopy : payloadBeforePause(of: instance),
             held: isCardless && !input.removesCards ? nil : state,
             afterSeconds: input.removesCards ? 0 : dismissAfterSeconds, now: now)
-        return PublishInput(
+        var end = PublishInput(
             ownEnd: Self.adminEndID, payload: payload.bytes, layout: payload.layout, producer: input.admin,
             app: account.app, key: key)
+        end.important = input.removesCards
+        return end
     }
 
     /// An iPhone may ignore an end without a state, but a state that was held back or has expired must not stay on the
@@ -112,6 +114,10 @@ extension StoredEvent {
 
 extension PublishInput {
     package var isAdminEnd: Bool { event == .end && eventID == KeyState.adminEndID }
+
+    /// Whether the admin has passed `remove`. Every end is treated as important, so that field is free to tell the
+    /// partitions.
+    package var isAdminRemoval: Bool { isAdminEnd && important }
 }
 
 extension OwnerContext {

@@ -200,6 +200,18 @@ extension KeyState {
 
     private var keepsCardsForNextRun: Bool { hasEnded && instance < .max && (usesPut || hasProvisionalEnd) }
 
+    /// The tokens of this key that wait for a run, whether they name it or take the next.
+    package var waitingTokens: [TokenEntry] {
+        let next: [Subscriber] = hasEnded && instance < .max ? subscribers.tokens(of: instance + 1) : []
+        return (subscribers.awaitingRuns + next).compactMap { $0 as? TokenEntry }
+    }
+
+    /// How many cards of the previous instance still lack its end.
+    package var endingTokenCount: Int {
+        guard let protected, protected.isEnd, isApart(protected), !protected.isSettled else { return 0 }
+        return subscribers.tokenCount(of: protected.record.instance)
+    }
+
     /// The cards that wait for the next run, with those that partitions have reported; nil if there are none.
     package var waitingCards: WaitingCardTimes? {
         guard keepsCardsForNextRun else { return nil }

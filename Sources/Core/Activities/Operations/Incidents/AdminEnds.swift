@@ -1,7 +1,8 @@
 package import CarillonActivityTypes
 package import CarillonCards
 import CarillonDelivery
-package import CarillonKeys
+package import CarillonEvents
+import CarillonKeys
 import CarillonPrimitives
 package import CarillonRows
 import Codes
@@ -10,19 +11,22 @@ import Wire
 /// Serves `carillon activity end` and `carillon activity reset`.
 package struct AdminEnds {
     private let context: OwnerContext
-    private let keys: KeyStore
+    private let events: EventLayer
     private let cards: CardLayer
     private let splits: SplitActivities
     private let publisher: Publisher
 
-    package init(context: OwnerContext, keys: KeyStore, cards: CardLayer, splits: SplitActivities, publisher: Publisher)
-    {
+    package init(
+        context: OwnerContext, events: EventLayer, cards: CardLayer, splits: SplitActivities, publisher: Publisher
+    ) {
         self.context = context
-        self.keys = keys
+        self.events = events
         self.cards = cards
         self.splits = splits
         self.publisher = publisher
     }
+
+    private var keys: KeyStore { events.keys }
 
     /// Responds with the number of cards, or refuses as `ended` if the activity's end has been sent already.
     package func serve(_ input: AdminEndInput) {
@@ -45,6 +49,7 @@ package struct AdminEnds {
             }
             if input.removesCards {
                 do throws(Fault) { try end(keyState, input) } catch { guard error.code == .ended else { throw error } }
+                events.removeWaitingCards(of: keyState, context: context)
             }
             var memory: RunMemory = keyState.runMemory
             let hasEnded: Bool = input.removesCards || keyState.runPhase(memory, now: context.now).isOver
@@ -58,7 +63,7 @@ package struct AdminEnds {
     private func respond(to input: AdminEndInput, after change: (KeyState) throws(Fault) -> Void) {
         guard let shard = context.writableShard(of: input.key, input.origin) else { return }
         guard let keyState = keys.states[input.key] else { return context.outbox.refuse(input.origin, .unknownKey) }
-        let count: Int = cards.census(of: keyState).cards
+        let count: Int = cards.removableCount(of: keyState)
         do throws(Fault) {
             if let fault = splits.refusal(toChange: keyState) { throw fault }
             try change(keyState)

@@ -87,7 +87,7 @@ final class EventAcceptor {
         let endsDispute: Bool = stored.isEnd || keyState.isChannel && !event.isEntry
         if endsDispute, keyState.dispute != nil { keyState.changeCalls { $0.record(nil, now: now.wall) } }
         if context.isAppPaused(keyState) { cards.passAlertToHeldStarts(of: stored, keyState) }
-        if stored.isAdminEnd { clearWayForAdminEnd(keyState) }
+        if stored.isAdminEnd { follow(adminEnd: event, in: keyState) }
         if let lifecycle = event.storedLifecycle {
             scheduleIdleEnd(of: keyState, after: lifecycle, isScheduled: event.waits(now))
         }
@@ -126,8 +126,9 @@ final class EventAcceptor {
         events.writer.write(runs: memory, of: keyState)
     }
 
-    /// The producer's protected event would otherwise be sent before that end.
-    private func clearWayForAdminEnd(_ keyState: KeyState) {
+    /// Extends an admin's end to the cards of other runs, and drops a protected update that would be sent before it.
+    private func follow(adminEnd end: PublishInput, in keyState: KeyState) {
+        if end.isAdminRemoval { events.removeWaitingCards(of: keyState, context: context) }
         if context.isAppPaused(keyState), keyState.overrideHeldEnd(now: now) { events.writer.writeProtected(keyState) }
         guard keyState.protected?.record.event == .update else { return }
         events.settler.dropProtected(keyState)

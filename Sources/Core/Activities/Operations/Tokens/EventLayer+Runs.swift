@@ -4,7 +4,7 @@ import CarillonEvents
 import CarillonKeys
 import CarillonRows
 
-/// What happens to the update tokens that name a run when the next run takes over its instance.
+/// Ends the cards that no event of their activity will reach.
 extension EventLayer {
     /// Silently ends the newest instance's tokens that name a run. Call it before the next run's first update is
     /// accepted, so that the ends carry the state of their own run.
@@ -12,14 +12,23 @@ extension EventLayer {
         keyState.keepLastStateOfRun(now: context.now)
         let own: [Subscriber] = keyState.subscribers.tokens(of: keyState.instance)
         let named: [TokenEntry] = own.compactMap { $0 as? TokenEntry }.filter { $0.row.run != nil }
-        for token in named {
+        removeCards(of: named, in: keyState, passesPause: false, context: context)
+        markEventsAsOfFormerRun(in: keyState)
+    }
+
+    /// Removes the cards that wait for a run, which an admin's end of the newest instance does not reach.
+    func removeWaitingCards(of keyState: KeyState, context: OwnerContext) {
+        removeCards(of: keyState.waitingTokens, in: keyState, passesPause: true, context: context)
+    }
+
+    private func removeCards(of ended: [TokenEntry], in keyState: KeyState, passesPause: Bool, context: OwnerContext) {
+        for token in ended {
             token.markReplaced()
             context.buffer.recall(from: token, of: keyState)
             tokens.remove(token.destination)
-            cardRemovals.begin(for: token)
+            cardRemovals.begin(for: token, passesPause: passesPause)
         }
-        if !named.isEmpty { settler.review(keyState) }
-        markEventsAsOfFormerRun(in: keyState)
+        if !ended.isEmpty { settler.review(keyState) }
     }
 
     /// Keeps the instance's events from the tokens that name a later run. Those that name none still get them.

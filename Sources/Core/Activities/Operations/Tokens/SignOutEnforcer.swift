@@ -66,8 +66,8 @@ package final class SignOutEnforcer {
         context.buffer.recall(from: token, of: token.keyState)
         events.tokens.remove(token.destination)
         if sendsEnd {
-            events.cardRemovals.begin(
-                for: token, isSignOut: !token.row.isReplaced && events.tokens.departure(of: token, token.row) != nil)
+            let isSignOut: Bool = !token.row.isReplaced && events.tokens.departure(of: token, token.row) != nil
+            events.cardRemovals.begin(for: token, passesPause: isSignOut)
             if !token.row.isReplaced { cards.reports.noteSignOutEnd(of: token.owner) }
         }
         events.settler.review(token.keyState)
@@ -77,7 +77,7 @@ package final class SignOutEnforcer {
     package func stop(erased token: TokenEntry) {
         context.buffer.recall(from: token, of: token.keyState)
         events.tokens.remove(token.destination)
-        events.cardRemovals.begin(for: token, isSignOut: true)
+        events.cardRemovals.begin(for: token, passesPause: true)
         events.settler.review(token.keyState)
     }
 }

@@ -128,7 +128,7 @@ package final class ActivityLister {
         entry.scheduledCount = cards.schedules.count(of: keyState)
         entry.scheduled = cards.schedules.views(of: keyState)
         entry.endsAtMilliseconds = keyState.scheduledEnd(now: context.now)?.milliseconds
-        entry.cardCount = cards.census(of: keyState).cards
+        entry.cardCount = cards.removableCount(of: keyState)
         entry.isCancelled = cards.isCancelled(keyState)
         entry.isHeld = hasHeldEvent(keyState)
         entry.heldStartCount = heldStartCount(of: keyState)
