@@ -169,10 +169,10 @@ package final class KeyRecovery {
     }
 
     /// After data loss, expires the protected event of a key whose newest event is scheduled and so is kept. An update
-    /// stays in the slot, because renewed cards would otherwise show an even older state; any other event is dropped.
+    /// stays in the slot, because renewed cards would otherwise show an even older state.
     private func retireProtected(_ keyState: KeyState) {
         guard let older = keyState.protected, older.record.event == .update else {
-            return clearLoadedProtected(keyState)
+            return dropProtectedAfterLoss(keyState)
         }
         older.apply(.closed)
         keys.writer.writeProtected(keyState)
@@ -183,10 +183,16 @@ package final class KeyRecovery {
 
     /// Settles a pending newest event as `unknown` instead of sending it again.
     private func giveUpLoaded(_ keyState: KeyState) {
-        clearLoadedProtected(keyState)
+        dropProtectedAfterLoss(keyState)
         guard let sequence = keyState.newest?.sequence, keyState.recent.isPending(sequence) else { return }
         keyState.correctOutcome(of: sequence, .unknown)
         keys.writer.touchSettlement(keyState)
+    }
+
+    /// An earlier run's end stays. Nothing can have followed it on its cards, and no later call can reach them.
+    private func dropProtectedAfterLoss(_ keyState: KeyState) {
+        if let end = keyState.protected, end.isEnd, keyState.isApart(end) { return }
+        clearLoadedProtected(keyState)
     }
 
     private func clearLoadedProtected(_ keyState: KeyState) {

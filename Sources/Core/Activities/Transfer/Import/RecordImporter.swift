@@ -156,6 +156,10 @@ struct RecordImporter {
         var previous = try ImportedEvent(event, of: state.key, epoch: epoch)
         // An end that got a fresh timestamp may have a higher version than the next instance's first event.
         previous.fields.originalSequence = min(previous.sequence, newest.sequence - 1)
+        // Nothing can have followed an earlier run's end on its cards, and no later call can reach them.
+        let endsEarlierRun: Bool =
+            state.key.kind == .activity && previous.fields.event == .end && event.instance < state.newest.instance
+        if endsEarlierRun { return [previous, newest] }
         if !options.resumes { previous.close(by: .closed) }
         return isAlive && previous.fields.event != .start ? [previous, newest] : [newest]
     }
