@@ -124,7 +124,7 @@ struct CardLedgerTests {
         row("so is another name", [.add("b0"), .token("b0")] + live, "running running running")
         row("a missing card replaces nothing", [second, .running(["a1"]), keep], "running running")
         row("a missing card may have been swiped", [second, .running(["a2"]), keep], "running running")
-        row("an earlier instance's result stays", [end, .add("a2", instance: 2), keep], "replaced running")
+        row("an earlier instance's result goes", [end, .add("a2", instance: 2), keep], "replaced! running")
         row("its running card goes", [.add("a2", instance: 2), keep], "replaced! running")
     }
 

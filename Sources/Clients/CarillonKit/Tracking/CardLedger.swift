@@ -203,8 +203,8 @@ struct CardLedger: Codable, Equatable {
         }
     }
 
-    /// The final state of an earlier instance is no duplicate, and stays until its dismissal date. A missing card is
-    /// left to `reconcile`, because it may have been swiped away.
+    /// A name has one card, so its ended cards go too, which no push can remove any more. A missing card is left to
+    /// `reconcile`, because it may have been swiped away.
     mutating func removeDuplicates(of kept: Entry, sparingOldest: Bool, now: Date) {
         guard kept.isMissing != true else { return }
         let oldest = entries.first {
@@ -216,7 +216,7 @@ struct CardLedger: Codable, Equatable {
             let mayTakeOver: Bool = kept.isUnreachable && $0.card.generation == 0 && $0.status == .running
             let isSpared: Bool = sparingOldest && $0.id == oldest?.id || mayTakeOver
             return $0.id != kept.id && !isSpared && $0.card.activity == kept.card.activity
-                && ($0.status == .running ? $0.isMissing != true : $0.card.instance == kept.card.instance)
+                && ($0.status != .running || $0.isMissing != true)
         }
     }
 

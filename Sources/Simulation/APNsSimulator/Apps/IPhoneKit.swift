@@ -141,10 +141,9 @@ struct IPhoneKit {
         }
     }
 
-    /// The final state of an earlier instance is no duplicate.
+    /// A name has one card, so its ended cards go too.
     private mutating func removeDuplicates(of kept: AppLedger.Entry, _ world: inout SimulatedAPNs, now: Int64) {
         for other in ledger.entries where other.index != kept.index && other.card.activity == kept.card.activity {
-            guard other.status == .running || other.card.instance == kept.card.instance else { continue }
             remove(other.index, as: .replaced, &world, now: now)
         }
     }
