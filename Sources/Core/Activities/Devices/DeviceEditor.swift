@@ -63,15 +63,15 @@ final class DeviceEditor {
         }
 
         try checkSize(of: profile, tokens: wanted.count)
-        let evicted: DeviceName? = own.isNew ? try deviceToEvict(for: own.name, leaving: holders) : nil
+        let evicted: DeviceRecord? = own.isNew ? try deviceToEvict(for: own.name, leaving: holders, by: caller) : nil
         let carried: [DeviceToken] = holders.flatMap(\.tokens).filter { token in
             wanted.contains { $0.destination == token.destination } && !update.names(token.destination)
         }
-        let freed: Int = holders.reduce(evicted == nil ? 0 : 1) { $0 + $1.load } - carried.count
+        let freed: Int = holders.reduce(evicted?.load ?? 0) { $0 + $1.load } - carried.count
         try checkRoom(for: max(1, wanted.count) - carried.count - own.load, freed: freed, by: caller)
         try checkMemory(from: merged, to: profile, tokens: wanted.count, isMove: !holders.isEmpty, by: caller)
 
-        if let evicted { registry.removeProfile(of: evicted) }
+        if let evicted { evict(evicted) }
         for holder in holders { release(holder, to: update) }
         // Tokens that move here from the phone's previous name, without being named in the update, keep their times and
         // faults.
@@ -264,21 +264,31 @@ final class DeviceEditor {
 
     // MARK: Limits
 
-    /// The device to remove to make room for the new device `name`; nil if its user is below `devicesPerUserMax`. It is
-    /// the oldest one without tokens, as reinstalls leave behind. Throws if all have tokens.
-    private func deviceToEvict(for name: DeviceName, leaving: [DeviceRecord]) throws(Fault) -> DeviceName? {
+    /// The device to remove to make room for the new device `name`; nil if its user is below `devicesPerUserMax`.
+    /// Each reinstall can leave a device behind, and APNs may accept its tokens for months.
+    private func deviceToEvict(for name: DeviceName, leaving: [DeviceRecord], by caller: Caller) throws(Fault)
+        -> DeviceRecord?
+    {
         let slots: [Int] = table.slots(ofUser: name.user, app: name.app)
         let most: Int = DeviceTable.devicesPerUserMax
         guard slots.count >= most, !leaving.contains(where: { $0.name.user == name.user }) else {
             return nil
         }
-        let unused: [(time: WallTime, slot: Int)] = slots.filter { table.tokens(at: $0).isEmpty }.map {
-            (table.profileWithoutTopics(at: $0)?.updatedAtMilliseconds ?? .zero, $0)
+        // A file says nothing about which devices are still in use.
+        let names: [DeviceName] = caller.isImport ? [] : slots.compactMap { table.name(at: $0) }
+        let idle: [DeviceRecord] = names.map { DeviceRecord(of: $0, in: table) }.filter {
+            !$0.listsRunningCard(now: context.now.wall)
         }
-        guard let oldest = unused.min(by: <) else {
+        guard let evicted = idle.min(by: DeviceRecord.isLessUsed) else {
             throw Fault(.badField, "the user has the maximum of \(most) devices; unregister one", at: "device")
         }
-        return table.name(at: oldest.slot)
+        return evicted
+    }
+
+    /// This is no sign-out, so a card that Carillon does not know of keeps getting its updates.
+    private func evict(_ device: DeviceRecord) {
+        registry.removeProfile(of: device.name)
+        for token in device.tokens { registry.removeDeviceToken(token.destination) }
     }
 
     private func checkAndroid(_ app: UInt16) throws(Fault) {

@@ -6,6 +6,8 @@ import Wire
 /// The profile and tokens that the device registry has under one `DeviceName`. Two records merge when a token shows
 /// that they are the same phone.
 struct DeviceRecord {
+    private static let cardLifetimeMilliseconds: Int64 = 8 * 3_600_000
+
     let name: DeviceName
     let isNew: Bool
     private(set) var profile: DeviceProfile?
@@ -21,6 +23,28 @@ struct DeviceRecord {
 
     /// How much the device adds to `DeviceTable.load`: its number of tokens, but at least 1. 0 for a new device.
     var load: Int { isNew ? 0 : max(1, tokens.count) }
+
+    /// Whether the device's last list has a card that may still run.
+    func listsRunningCard(now: WallTime) -> Bool {
+        guard let profile, profile.cards.contains(where: { $0.status == nil || $0.status == .running }) else {
+            return false
+        }
+        let hasTimeLimit: Bool = tokens.first?.destination.provider.limitsCardLifetime ?? true
+        return !hasTimeLimit || now - profile.cardsReportedAt < Self.cardLifetimeMilliseconds
+    }
+
+    /// Orders the devices that no push can reach first, and then those that were heard from least recently.
+    static func isLessUsed(_ left: DeviceRecord, _ right: DeviceRecord) -> Bool {
+        left.isReachable == right.isReachable ? left.heardAt < right.heardAt : right.isReachable
+    }
+
+    private var isReachable: Bool { tokens.contains { $0.fault != .dead } }
+
+    /// A token's time counts only without a profile, because a push that APNs accepts renews it too.
+    private var heardAt: WallTime {
+        guard let profile else { return tokens.map(\.registeredAtMilliseconds).max() ?? .zero }
+        return max(profile.updatedAtMilliseconds, profile.cardsReportedAt)
+    }
 
     /// Clears the stored OS version if the update turns an Android device into an iPhone, because it would be read as
     /// an iOS version.

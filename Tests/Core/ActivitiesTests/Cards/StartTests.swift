@@ -373,7 +373,7 @@ import Wire
         let one = DeviceTokenInput(
             origin: 1, name: CoreDriver.name("more"), destination: CoreDriver.startToken("m"),
             attributesType: CoreDriver.type)
-        #expect(driver.registerDevice(one).refusals == ["bad-field"])
+        #expect(driver.registerDevice(one).refusals == [] && driver.core.status.deviceTokenCount == 64)
         // Devices without a user are nobody's.
         for number in 0..<100 {
             let name = DeviceName(app: 0, user: [], device: Array("n\(number)".utf8))

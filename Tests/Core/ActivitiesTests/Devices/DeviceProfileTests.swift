@@ -130,7 +130,18 @@ import Wire
         }
         #expect(topics("u/oldest") == nil && topics("u/older") == [])
         let more = ["a", "b", "c", "s2"].map { (id: String) in DeviceUpdate("u/\(id)", token: id) }
-        #expect(refusals(.updating(more)) == ["2 bad-field"])
+        #expect(refusals(.updating(more)) == [])
+    }
+
+    @Test mutating func theDeviceThatWasHeardFromLongestAgoMakesRoomUnlessItHasACard() {
+        for number in 0..<DeviceTable.devicesPerUserMax {
+            var update = DeviceUpdate("v/d\(number)", token: "t\(number)", topics: ["a"])
+            if number == 0 { update.cards = [ReportedCard(activity: [97], instance: 1, generation: 1)] }
+            send(.updating([update]))
+            owner.wait(milliseconds: 1_000)
+        }
+        #expect(refusals(.updating([DeviceUpdate("v/new", token: "new", topics: ["a"])])) == [])
+        #expect(["d0", "d1", "d2", "new"].map { topics("v/" + $0) != nil } == [true, false, true, true])
     }
 
     @Test mutating func mutedAndEndedTopicsAreBounded() {
