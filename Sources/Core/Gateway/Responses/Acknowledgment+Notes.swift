@@ -37,6 +37,25 @@ extension Omission {
     fileprivate var note: WireFinding {
         switch self {
         case .stateOfEnd: WireFinding(note: .endWithoutState)
+        case .repeatedAlert:
+            Self.finding(
+                "alert-repeated", at: "alert",
+                "The alert was not sent, because it equals the previous call's or one of the last minute. If it is "
+                    + "news, give each alert its own `alert_id`.")
+        case .changedEnd:
+            Self.finding(
+                "end-repeated", at: "state",
+                "The cards keep the state and dismissal of the run's first end, because an ended card takes no more "
+                    + "pushes. If a result may still change, `put` it with a later end in its `timeline` instead.")
+        case .cancelledStart:
+            Self.finding(
+                "start-cancelled", at: "id",
+                "Nothing was scheduled, because the start with this ID was cancelled or replaced. To bring it back, "
+                    + "publish it with a new ID.")
         }
+    }
+
+    private static func finding(_ rule: String, at path: String, _ text: String) -> WireFinding {
+        WireFinding(rule: rule, severity: .info, path: path, text: text, line: 0, column: 0)
     }
 }

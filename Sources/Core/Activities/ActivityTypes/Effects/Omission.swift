@@ -2,4 +2,10 @@
 package enum Omission: Hashable, Sendable {
     /// The end has no state, and the key has none to give it.
     case stateOfEnd
+    /// The call has changed the cards, but its alert counts as a repeat.
+    case repeatedAlert
+    /// The run had ended already, with another state or dismissal.
+    case changedEnd
+    /// The start counts as a retry of one that was cancelled, or replaced by another schedule.
+    case cancelledStart
 }

@@ -88,7 +88,7 @@ extension CardLayer {
 
     /// The running instance's earlier start with the same event ID, for detecting a retry; nil if there is none.
     package func earlierStart(withIDOf event: PublishInput, _ keyState: KeyState) -> (
-        entry: RecentEvents.Entry, targets: StartTargets
+        entry: RecentEvents.Entry, targets: StartTargets, isCancelled: Bool
     )? {
         guard let plan = records[keyState], event.fits(instance: keyState.instance),
             !keyState.mayReuseIDs(event, now: context.now) || plan.isJoined(by: event, now: context.now),
@@ -98,7 +98,7 @@ extension CardLayer {
         let entry = RecentEvents.Entry(
             sequence: record.version.sequence, instance: record.instance, outcome: start.outcome,
             content: record.publishedHash)
-        return (entry, start.targets)
+        return (entry, start.targets, start.isCancelled)
     }
 
     /// The start that began the key's newest instance; nil if it began otherwise.

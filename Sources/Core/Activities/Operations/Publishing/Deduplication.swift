@@ -59,6 +59,7 @@ final class Deduplication {
             eventID: event.eventID, version: Version(epoch: epoch, sequence: known.sequence),
             instance: known.instance, replicaCount: replicaCount, isRepeated: true, outcome: known.outcome)
         ack.matchesEarlierRun = event.instance == nil && known.instance < keyState.instance
+        if start?.isCancelled == true { ack.omission = .cancelledStart }
         return .success(ack)
     }
 

@@ -129,6 +129,7 @@ package final class PutHandler {
         if plan.memory != known { store(plan.memory, of: keyState) }
         guard let newest = newestEvent(of: keyState) else { return context.outbox.refuseMoved(input.event.origin) }
         var reply: PutResponse = response(to: input, newest, plan.result, keyState)
+        reply.event.omission = plan.omission
         reply.warnings += disputes(planner, keyState).record(plan)
         unwritten.append((input.event.origin, keyState, reply))
     }
@@ -173,6 +174,7 @@ package final class PutHandler {
         }
         // A run that is cancelled before its first `put` has no state, and usually no card.
         if known?.tokenCount ?? 0 == 0 { stored.omission = nil }
+        stored.omission = plan.omission ?? stored.omission
         var ack: PutResponse = response(to: input, stored, plan.result, keyState)
         ack.warnings += disputes(planner, keyState).record(plan)
         // `PutPlanner` lowers a refresh by itself.

@@ -19,6 +19,7 @@ struct PutPlan {
     /// Whether a new run takes the place of an open one, and keeps its cards.
     var keepsCards: Bool = false
     var warnings: [Fault] = []
+    var omission: Omission?
 }
 
 /// Turns the decision of `PutRules` about one call into a `PutPlan`. It changes no event or row.
@@ -130,9 +131,37 @@ struct PutPlanner {
             plan.memory.grownAt = now
             plan.memory.alert = alertOfNewestEvent
         }
-        plan.event = makeUpdate(remembering: &plan.memory)
-        try serveAudience(in: &plan)
+        let changesAlert: Bool = call.alert != plan.memory.alert
+        let update: PublishInput = makeUpdate(remembering: &plan.memory)
+        let isSilent: Bool = !update.layout.hasAlert
+        if changesAlert, isSilent, memory.content != 0, isShownAlready(update) {
+            plan = try planRepeat(plan.memory)
+        } else {
+            plan.event = update
+            try serveAudience(in: &plan)
+        }
+        // With an `alert_id`, the backend has said itself which alerts are the same.
+        if input.hasAlert, isSilent, call.alertID == 0 { plan.omission = .repeatedAlert }
         return plan
+    }
+
+    /// Whether a silent update would give the cards nothing that the newest event has not.
+    private func isShownAlready(_ update: PublishInput) -> Bool {
+        guard rules.phase == .open(isShown: true), update.timeline?.isEmpty != false, keyState?.timelineBytes == 0,
+            let newest = keyState?.newest?.record, newest.event == .update
+        else { return false }
+        // As of the newest event's time, the same settings give the same dates.
+        let policy = LifecyclePolicy(
+            defaults: context.settings.lifecycles[update.app] ?? LifecycleOptions(),
+            idle: IdlePolicy(for: update, context: context), now: newest.acceptedAtMilliseconds)
+        guard case .success(let dated) = policy.apply(to: update),
+            let shown = TimelinePayload(entry: newest.payloadCopy, newest: nil, kind: .device, keepsAlert: false)
+        else { return false }
+        let planned: StoredLifecycle? = dated.storedLifecycle
+        let stored: StoredLifecycle = newest.lifecycle ?? StoredLifecycle()
+        return planned?.idleEndSeconds == stored.idleEndSeconds
+            && planned?.dismissAfterSeconds == stored.dismissAfterSeconds
+            && StableHash.of(json: dated.payload) == StableHash.of(json: shown.bytes)
     }
 
     /// For the first `put` of a run that ordinary events have served so far, the newest of them is the previous call.
@@ -253,13 +282,27 @@ struct PutPlanner {
         var plan = PutPlan(result: .unchanged, memory: rules.memory(after: decision))
         switch decision {
         case .refuse(let refusal): throw refusal
-        case .retire, .confirm, .undoReset, .waive, .skip: break
+        case .retire, .confirm, .undoReset: break
+        case .waive, .skip: if differsFromStoredEnd { plan.omission = .changedEnd }
         case .close: plan.result = .ended
         case .end:
             plan.result = .ended
             plan.event = makeEvent(remembering: &plan.memory)
         }
         return plan
+    }
+
+    /// Whether the call states another final state or dismissal than the end that its run's cards have got.
+    private var differsFromStoredEnd: Bool {
+        guard !rules.memory.pastRuns.contains(call.run), let keyState, keyState.hasBackendsEnd,
+            let end = keyState.newest?.record
+        else { return false }
+        if let seconds = input.event.lifecycle.dismissAfterSeconds, seconds != end.lifecycle?.dismissAfterSeconds {
+            return true
+        }
+        func state(in payload: [UInt8]) -> [UInt8]? { RawObject(RawObject(payload)?["aps"] ?? [])?["content-state"] }
+        guard let stated = state(in: input.event.payload) else { return false }
+        return StableHash.of(json: stated) != StableHash.of(json: state(in: end.payloadCopy))
     }
 
     /// An ID that no other event of the key has had. It is never derived from the content, which may return.
