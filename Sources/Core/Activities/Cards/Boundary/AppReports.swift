@@ -81,6 +81,18 @@ package struct AppReports {
         editor.apply(.tokenSignedOut, at: ordinal, in: plan)
     }
 
+    /// Records that APNs has called a card's token dead. Only a later list can tell that from a swipe, so nothing is
+    /// written for a phone that sends none.
+    func noteDeadToken(of owner: TokenOwner) {
+        let device = DeviceName(app: owner.keyState.account.app, user: owner.user, device: owner.device)
+        guard owner.keyState.isUsed, context.shards.serves(owner.keyState.shard), !owner.keyState.hasEnded,
+            let plan = records[owner.keyState], plan.instance == owner.instance,
+            let ordinal = plan.ledger.ordinal(of: device),
+            registry.table.profileWithoutTopics(of: device)?.cardsReportedAt ?? .zero > .zero
+        else { return }
+        editor.apply(.tokenDied, at: ordinal, in: plan)
+    }
+
     private func counter(for end: ActivityEnd, of keyState: KeyState) -> WritableKeyPath<ClosedCards, Int32> {
         if end == .dismissed { return \.dismissedCount }
         let grownAt: WallTime = keyState.hasRunMemory ? keyState.runMemory.grownAt : .zero

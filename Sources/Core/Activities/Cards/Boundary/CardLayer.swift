@@ -169,6 +169,7 @@ package final class CardLayer {
             repeater.repeatDue()
             staleDates.sendDue()
         }
+        while let holder = events.tokens.takeNewlyDead() { reports.noteDeadToken(of: holder) }
         overdue.reportDue()
         frozen.sweep()
         limits.dropOldTimes()

@@ -24,7 +24,7 @@ struct Card: Hashable, Sendable {
         static let afterSignOut = Notes(rawValue: 16)
         /// The phone has listed this successor, which only its update token can confirm.
         static let listed = Notes(rawValue: 32)
-        /// The card's update token was signed out, or has passed to another user, at the record's time.
+        /// The card's update token was signed out, has passed to another user or has died, at the record's time.
         static let tokenLeft = Notes(rawValue: 64)
     }
 

@@ -38,6 +38,8 @@ enum CardEvent: Equatable {
     case subscribed
     case listedRunning(hasToken: Bool)
     case tokenOverdue
+    /// APNs has called the card's update token dead, which it also does after a swipe.
+    case tokenDied
 
     // The card leaves the phone.
 

@@ -74,6 +74,7 @@ struct CardRecord: Hashable {
             return confirmListed(hasToken, now: now)
         case .tokenOverdue where phase.isSent: return enter(.sent(.overdue), now: now)
 
+        case .tokenDied where phase == .showing(.token): return loseToken(now)
         // An app reports an unobserved swipe as an end, and does so again after a sign-in.
         case .reportedClosed(.ended) where phase == .closed(.dismissed): return []
         case .reportedClosed(let end): return enter(phase.isRevoked ? phase : .closed(end), now: now)
@@ -97,7 +98,7 @@ struct CardRecord: Hashable {
         case .clockCorrected where card != nil: return setCard(card?.redated(to: now))
         // Each of these is ignored in the phases that no case above names. A new event must be decided here.
         case .chosen, .blocked, .adopted, .inherited, .offered, .answerLost, .tokenRegistered, .successorRegistered,
-            .subscribed, .listedRunning, .tokenOverdue, .listedClosed, .withdrawn, .misdirected, .dropped,
+            .subscribed, .listedRunning, .tokenOverdue, .tokenDied, .listedClosed, .withdrawn, .misdirected, .dropped,
             .endedForSuccessor, .signedOut, .tokenSignedOut, .heirStarted, .clockCorrected, .labeled:
             return []
         }
@@ -162,6 +163,15 @@ struct CardRecord: Hashable {
     private mutating func signOutToken(_ now: WallTime) -> CardEffects {
         card?.notes.insert(.tokenLeft)
         return [enter(.signedOut, now: now), card == nil ? [] : [retire(as: .withdrawn, now), .review], .flush]
+    }
+
+    /// A predecessor's token is expected to die, and so is that of a card at its time limit.
+    private mutating func loseToken(_ now: WallTime) -> CardEffects {
+        guard var card, !card.isReplacing, now < card.sentAt + Tolerance.lifetime - Tolerance.lifetimeMargin else {
+            return []
+        }
+        card.notes.insert(.tokenLeft)
+        return [enter(phase, now: now), setCard(card), .flush]
     }
 
     private mutating func erase(_ now: WallTime) -> CardEffects {

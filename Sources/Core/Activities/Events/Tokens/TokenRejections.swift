@@ -256,6 +256,7 @@ package final class TokenRejections {
             let rejection = takeOut(destination, .dead)
         else { return settler.removeToken(destination) }
         guard rejection.tries == 0 else { return wait(for: destination, rejection) }
+        if destination.provider == .apns { tokens.newlyDead.append(entry.owner) }
         trials[destination.scope, default: TokenTrials()].died(destination, now: now.boot)
     }
 

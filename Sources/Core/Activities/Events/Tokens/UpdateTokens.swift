@@ -16,6 +16,8 @@ package final class UpdateTokens {
 
     /// Tokens that wait for their run, and that were added or loaded since `WaitingTokens` last looked.
     package private(set) var newlyWaiting = FIFO<TokenEntry>()
+    /// The holders of the tokens that APNs has called dead since `takeNewlyDead`.
+    var newlyDead = FIFO<TokenOwner>()
 
     package let gained = GainedTokens()
 
@@ -196,6 +198,8 @@ package final class UpdateTokens {
     package func takeSignedOut() -> TokenEntry? { signedOut.removeFirst() }
 
     package func takeNewlyWaiting() -> TokenEntry? { newlyWaiting.removeFirst() }
+
+    package func takeNewlyDead() -> TokenOwner? { newlyDead.removeFirst() }
 
     /// How many update tokens, in use or in quarantine, a producer has registered with this node. Tokens that were
     /// loaded from rows do not count.

@@ -40,6 +40,13 @@ struct PhoneState {
         return !seen.cards.contains { $0.isCurrent && $0.generation < card.generation }
     }
 
+    /// Whether the card still runs after APNs has called its token dead, so that nobody has swiped it away.
+    var hasOutlivedToken: Bool { hasDeadToken && presence == .running && seen.reportedAt > sent.since }
+
+    private var hasDeadToken: Bool {
+        sent.phase == .showing(.token) && !seen.hasToken && sent.card?.notes.contains(.tokenLeft) == true
+    }
+
     /// Whether there is evidence of the card. Without any, the user has probably removed it or never had it.
     var hasSignOfCard: Bool {
         guard let card = sent.card else { return false }
@@ -64,6 +71,7 @@ struct PhoneState {
         if sent.card?.isRenewing == true { return .renewing }
         if isPastTimeLimit { return .timeLimit }
         if awaitsSuccessorToken, getsUpdates { return .replacing }
+        if hasDeadToken { return .tokenLost }
         return seen.hasToken ? .shown : conditionWithoutToken
     }
 

@@ -84,7 +84,8 @@ extension CardRules {
 
     // MARK: Upkeep
 
-    /// Decides whether a card is started again. The first reason wins: a restart, a loss, a mute, and then its age.
+    /// Decides whether a card is started again. The first reason wins: a restart, a loss, a mute, a dead token, and
+    /// then its age.
     private func upkeep(on phone: PhoneState) -> CardDecision {
         if hasActivitiesOff { return .wait(.activitiesOff) }
         if lacksSubscriber, prefersSubscriptionToStart(phone.presence) { return CardDecision(.subscribe, .tokenLost) }
@@ -93,6 +94,7 @@ extension CardRules {
         if card.fate == .restarted { return restart(card) }
         if let decision = decideRepeat(of: card, on: phone) { return decision }
         if needsOtherChannel(card) { return start(.replacement, .replacing) }
+        if phone.hasOutlivedToken, !wanted.isStale { return start(.replacement, .tokenLost) }
         return decideRenewal(of: card, on: phone)
     }
 
