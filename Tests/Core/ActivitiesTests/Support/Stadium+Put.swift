@@ -15,6 +15,7 @@ extension Stadium {
         let publish = try PutBody.decode(Array(body.utf8), as: .update, for: target)
         var event = CoreDriver.event("unnamed")
         (event.payload, event.timeline) = (publish.payload, publish.timeline)
+        event.wantsFallback = publish.fallback
         event.layout = try #require(
             PayloadInspector().inspect(publish.payload.span, as: .device, nowMilliseconds: 0).layout)
         let audience = StartTargets(

@@ -11,6 +11,8 @@ final class OfferBuilder {
     /// How an event is sent to one subscriber. Subscribers with equal treatments share a `PushItem`.
     private struct Treatment: Hashable {
         var isQuiet: Bool
+        /// Whether the push gets the key's `LateAlert` in place of the event's own.
+        var hasLateAlert: Bool = false
         var counts: Bool
         /// Identifies the producer that registered the token, for as long as APNs has accepted no push for it. The
         /// lanes group unproven tokens by it, so one producer's bad tokens affect only its own new tokens.
@@ -26,7 +28,7 @@ final class OfferBuilder {
         /// The priority of the item. Apple's allowance does not apply to Android.
         func priority(of event: StoredEvent) -> UInt8 {
             // An end that release 0.10 has stored may have priority 5.
-            if isRepeat || event.isEnd { return 10 }
+            if isRepeat || event.isEnd || hasLateAlert { return 10 }
             return card != nil ? event.publishedPriority : isDemoted ? 5 : event.record.priority
         }
     }
@@ -108,7 +110,8 @@ final class OfferBuilder {
         if !event.isSettled { monitor.unmarkTokenless(keyState) }
         context.outbox.counters.offered += UInt64(subscribers.count)
         keyState.numberOffer()
-        let groups: Groups = assign(event, of: keyState, to: subscribers)
+        let late: TimelinePayload? = payloadWithLateAlert(event, of: keyState, for: subscribers)
+        let groups: Groups = assign(event, of: keyState, to: subscribers, hasLateAlert: late != nil)
         let isOpen = !event.isSettled || groups.all.contains { !$0.treatment.isQuiet }
         var batch = event.batch
         if event.needsIntent && isOpen || keyState.protected != nil, !keyState.hasIntent(for: event) {
@@ -140,12 +143,31 @@ final class OfferBuilder {
             item.expirationSeconds =
                 own.flatMap { $0 as? ChannelSubscriber }?.account.scope == .channelUnstored ? 0 : expiration
             item.offer = Offer(event: event.originalSequence, number: keyState.offerCount, counts: treatment.counts)
-            context.buffer.after(keyState.shard, batch, .offer(item, destinations))
+            if treatment.hasLateAlert, let late {
+                var alerting: PushItem = item
+                alerting.payload = late.bytes
+                alerting.layout = late.layout
+                context.buffer.after(keyState.shard, batch, .offer(alerting, destinations))
+            } else {
+                context.buffer.after(keyState.shard, batch, .offer(item, destinations))
+            }
         }
     }
 
+    /// Nil unless one of the subscribers has missed an alert that may still ring with this event.
+    private func payloadWithLateAlert(_ event: StoredEvent, of keyState: KeyState, for subscribers: [Subscriber])
+        -> TimelinePayload?
+    {
+        guard let alert = keyState.lateAlert, !event.isEnd, event.originalSequence >= alert.event.originalSequence,
+            alert.isFresh(in: event.record.instance, now: now), subscribers.contains(where: \.isOwedLateAlert)
+        else { return nil }
+        return alert.added(to: event)
+    }
+
     /// Records in each subscriber that it is offered the event, and groups those that can share a `PushItem`.
-    private func assign(_ event: StoredEvent, of keyState: KeyState, to subscribers: [Subscriber]) -> Groups {
+    private func assign(_ event: StoredEvent, of keyState: KeyState, to subscribers: [Subscriber], hasLateAlert: Bool)
+        -> Groups
+    {
         var groups = Groups()
         var flight: Subscriber.Flight?
         let excess: PriorityAllowance.Spending? = scheduler.priorities.excess(
@@ -157,17 +179,24 @@ final class OfferBuilder {
         let isSilenced: Bool = alerts && (context.isAppPaused(keyState) || context.silencesAlert(of: event, keyState))
         for subscriber in subscribers {
             let isRepeat: Bool = subscriber.needsRepeat(event)
-            let treatment = Treatment(
+            var treatment = Treatment(
                 isQuiet: isSilenced || subscriber.sent >= event.originalSequence
                     || alerts && mutes.isMuted(subscriber, topics: topics),
                 counts: !isRepeat && event.counts(subscriber),
                 registrant: subscriber.registrant, isChannel: subscriber.destination.kind == .channel,
                 isDemoted: isDemoted(event, for: subscriber, by: excess), isRepeat: isRepeat,
                 card: subscriber.destination.provider == .fcm ? CardAddress(subscriber.destination) : nil)
+            if hasLateAlert, subscriber.isOwedLateAlert, !alerts || treatment.isQuiet {
+                treatment.hasLateAlert = true
+                treatment.isQuiet = false
+                treatment.isDemoted = false
+            }
+            subscriber.noteLateAlert(isOffered: treatment.hasLateAlert)
             groups.add(subscriber.destination, treatment)
             if treatment.isDemoted, !isRepeat, !treatment.isChannel, treatment.card == nil { loweredCount += 1 }
             if treatment.counts { event.enterLanes(1) } else { event.noteSentToOthers() }
-            subscriber.notePriority(isLow: !isRepeat && (isLow || treatment.isDemoted), isRepeat: isRepeat)
+            let isUrgent: Bool = isRepeat || treatment.hasLateAlert
+            subscriber.notePriority(isLow: !isUrgent && (isLow || treatment.isDemoted), isRepeat: isRepeat)
             subscriber.noteOffer(of: event, number: keyState.offerCount, sharing: &flight)
         }
         if loweredCount > 0 { scheduler.countLowered(loweredCount, of: keyState) }

@@ -88,11 +88,8 @@ extension KeyState {
         // A start counts as released even while it is held.
         let isHeldStart: Bool = current.isPushToStart && !current.isSettled
         let isShown: Bool = isOnAllCards(current) && !isHeldStart && !current.isExpired(now: now)
-        stateBeforePause = isShown ? StateBeforePause(current.record) : nil
+        stateBeforePause = isShown && !current.isOfFormerRun ? StateBeforePause(current.record) : nil
     }
-
-    /// Call it when the next run takes over the instance, whose new cards must not get the former run's state.
-    package func forgetStateBeforePause() { stateBeforePause = nil }
 
     private func payloadBeforePause(of asked: UInt32) -> [UInt8]? {
         stateBeforePause.flatMap { $0.instance == asked ? $0.payload : nil }

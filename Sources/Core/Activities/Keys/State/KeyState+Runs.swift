@@ -184,6 +184,12 @@ extension KeyState {
         formerRun = FormerRun(run: run, payload: Array(newest.record.payload))
     }
 
+    /// Call it when the next run takes over the instance. Its cards must get nothing of the former run.
+    package func forgetFormerRunInPlace() {
+        stateBeforePause = nil
+        lateAlert = nil
+    }
+
     /// The last payload of the suspended or the previous run, if that certainly is `run`. A partition may have missed
     /// a run.
     package func lastPayload(ofFormerRun run: UInt64, now: Moment) -> [UInt8]? {

@@ -41,6 +41,7 @@ package final class KeyState {
         var lastCallAt: WallTime?
         var closedCards: ClosedCards?
         var stateBeforePause: StateBeforePause?
+        var lateAlert: LateAlert?
     }
 
     /// The key's app, kind and name. Once there is a newest record, they share the bytes of its row.
@@ -187,6 +188,7 @@ package final class KeyState {
         unsentSinceMilliseconds = nil
         formerRun = nil
         stateBeforePause = nil
+        lateAlert = nil
     }
 
     // MARK: What few keys have
@@ -228,6 +230,12 @@ package final class KeyState {
     var stateBeforePause: StateBeforePause? {
         get { rare?.stateBeforePause }
         set { (newValue == nil ? rare : madeRare())?.stateBeforePause = newValue }
+    }
+
+    /// The latest alert, if some cards had no token yet when it was released.
+    package var lateAlert: LateAlert? {
+        get { rare?.lateAlert }
+        set { (newValue == nil ? rare : madeRare())?.lateAlert = newValue }
     }
 
     /// Nil until a `put` or an `end` has been unusual. It is not stored.

@@ -39,6 +39,9 @@ package class Subscriber {
         static var hadLowPriority: Marks { Marks(rawValue: 2) }
         /// The event at `sent` was already delivered, and is pending or was last offered as a repeat (see `rewind`).
         static var repeats: Marks { Marks(rawValue: 4) }
+        static var owedLateAlert: Marks { Marks(rawValue: 8) }
+        /// The offer in `flight` has the late alert, which is owed again if that cannot have arrived.
+        static var offeredLateAlert: Marks { Marks(rawValue: 16) }
     }
 
     /// The token or channel that pushes go to. For a `TokenEntry` it must share the bytes of the token's row, and so is
@@ -106,6 +109,19 @@ package class Subscriber {
 
     package final func markForestallingStart() { marks.insert(.forestallsStart) }
 
+    // MARK: Late alerts
+
+    /// Whether the token's card has missed the key's `LateAlert`.
+    package final var isOwedLateAlert: Bool { marks.contains(.owedLateAlert) }
+
+    package final func oweLateAlert() { marks.insert(.owedLateAlert) }
+
+    /// Records whether an offer has the late alert. Call it for every offer, since only the first may have it.
+    package final func noteLateAlert(isOffered: Bool) {
+        marks.subtract([.owedLateAlert, .offeredLateAlert])
+        if isOffered { marks.insert(.offeredLateAlert) }
+    }
+
     // MARK: Repeats
 
     /// Whether the subscriber's latest offer had priority 5.
@@ -117,7 +133,7 @@ package class Subscriber {
 
     /// Records the priority of an offer and whether it is a repeat. Call it for every offer.
     package final func notePriority(isLow: Bool, isRepeat: Bool) {
-        marks.formIntersection(.forestallsStart)
+        marks.subtract([.hadLowPriority, .repeats])
         if isLow { marks.insert(.hadLowPriority) }
         if isRepeat { marks.insert(.repeats) }
     }
@@ -184,6 +200,8 @@ package class Subscriber {
     func finishOffer(mayHaveArrived: Bool) {
         giveWay()
         if !mayHaveArrived, let before = flight?.sentBefore { sent = before }
+        if !mayHaveArrived, marks.contains(.offeredLateAlert) { oweLateAlert() }
+        marks.remove(.offeredLateAlert)
         flight = nil
     }
 }

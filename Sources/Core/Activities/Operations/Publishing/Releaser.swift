@@ -55,6 +55,7 @@ package final class Releaser {
         if !event.isReleased {
             cards.withholdOpeningAlert(of: event, keyState)
             cards.noteBroadcast(of: event, keyState)
+            cards.keepAlertForLateTokens(of: event, keyState)
         }
         events.dispatcher.release(event, of: keyState, awaitsStart: cards.hasScheduledStart(keyState))
         if owesFallbacks { cards.beginFallbacks(of: event, keyState) }

@@ -158,7 +158,6 @@ package final class PutHandler {
                 events.timelines.clear(keyState)
             }
             stored = publisher.acceptor.accept(event, in: keyState, instance: instance)
-            if plan.keepsCards { keyState.forgetStateBeforePause() }
             if let callHash { keyState.identifyNewest(by: callHash) }
         }
         plan.memory.instance = instance

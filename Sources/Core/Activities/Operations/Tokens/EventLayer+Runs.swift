@@ -10,6 +10,7 @@ extension EventLayer {
     /// accepted, so that the ends carry the state of their own run.
     func endTokensOfOpenRun(of keyState: KeyState, context: OwnerContext) {
         keyState.keepLastStateOfRun(now: context.now)
+        keyState.forgetFormerRunInPlace()
         let own: [Subscriber] = keyState.subscribers.tokens(of: keyState.instance)
         let named: [TokenEntry] = own.compactMap { $0 as? TokenEntry }.filter { $0.row.run != nil }
         removeCards(of: named, in: keyState, passesPause: false, context: context)

@@ -47,6 +47,7 @@ final class TokenEditor {
         // Read before the token's former row goes.
         let environment: Destination.Environment? =
             destination.environment ?? events.tokens.environment(of: destination)
+        let mayLackAlert: Bool = keyState.lateAlert != nil && isFirstToken(destination, of: owner)
         detach(input, joining: keyState)
         let rules = DisplacementRules(
             role: new.role, mayBeLate: new.mayBeLate, isOfEarlierInstance: new.instance < keyState.instance,
@@ -58,10 +59,15 @@ final class TokenEditor {
         let token: TokenEntry = events.tokens.addToken(destination, keyState, row)
         guard !row.isReplaced else { return signOuts.stop(token, ends: true) }
         retention.noteUse(keyState)
+        if mayLackAlert, new.role == .ordinary { cards.passLateAlert(to: token) }
         if new.role != .givenUp { cards.reports.noteToken(token, of: new.instance, input) }
         context.buffer.write(keyState.shard, token.stored)
         events.settler.welcome(token)
         events.settler.settleWhatIsOver(keyState)
+    }
+
+    private func isFirstToken(_ destination: Destination, of owner: TokenOwner) -> Bool {
+        events.tokens.active[destination] == nil && events.tokens.active[owner] == nil
     }
 
     /// Takes the token from wherever it is now: an activity, quarantine, or the ends that are being sent.

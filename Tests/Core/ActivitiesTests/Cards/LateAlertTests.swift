@@ -1,0 +1,83 @@
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
+import CarillonPrimitives
+import LiveActivity
+import Testing
+import Wire
+
+/// An alert that is published between a card's start and its update token.
+@Suite struct LateAlertTests {
+    private var stadium = Stadium(renewAfter: 0, fans: ["ann", "ben"].map { Stadium.fan($0, os: "17.2") })
+
+    private static func call(_ state: Int, _ alert: String? = nil, users: String = #""ann""#, _ more: String = "")
+        -> String
+    {
+        let text = alert.map { #","alert":{"title":"\#($0)","body":"b"}"# } ?? ""
+        return #"{"state":{"n":\#(state)},"users":[\#(users)],"attributes_type":"Score"\#(text)\#(more)}"#
+    }
+
+    private var rings: [String] {
+        stadium.arrived.filter { $0.destination.kind == .token && !$0.item.quiet && $0.item.layout.hasAlert }.map {
+            push in "\(push.address) \(["Go", "Goal", "Red"].filter { push.has("\"\($0)\"") }.joined())"
+        }
+    }
+
+    private mutating func register(_ user: String) {
+        stadium.report(user, 1)
+        stadium.run()
+    }
+
+    @Test(arguments: [false, true]) mutating func ringsOnceWithTheNewestState(isFollowed: Bool) throws {
+        try stadium.put(Self.call(1, "Go"))
+        try stadium.put(Self.call(2, "Goal"))
+        if isFollowed { try stadium.put(Self.call(3)) }
+        register("ann")
+        let push = try #require(stadium.arrived.first { $0.destination.kind == .token })
+        #expect(push.has(isFollowed ? #""n":3"# : #""n":2"#) && push.item.priority == 10)
+        #expect(push.item.timestampSeconds > stadium.starts[0].item.timestampSeconds)
+        try stadium.put(Self.call(4))
+        stadium.crash()
+        register("ann")
+        #expect(rings == ["ann1 Goal"])
+    }
+
+    @Test mutating func theNewerAlertWins() throws {
+        for (state, alert) in ["Go", "Goal", "Red"].enumerated() { try stadium.put(Self.call(state, alert)) }
+        register("ann")
+        #expect(rings == ["ann1 Red"])
+    }
+
+    @Test mutating func aStartsOwnAlertDoesNotRingAgain() throws {
+        try stadium.put(Self.call(1, "Go"))
+        try stadium.put(Self.call(2, "Goal", users: #""ann","ben""#))
+        register("ann")
+        register("ben")
+        #expect(rings == ["ann1 Goal"])
+    }
+
+    @Test(arguments: ["old", "fallback", "failover"]) mutating func staysSilent(because cause: String) throws {
+        try stadium.put(Self.call(1, "Go"))
+        try stadium.put(Self.call(2, "Goal", cause == "fallback" ? #","fallback":true"# : ""))
+        if cause == "old" { stadium.wait(120_000) }
+        if cause == "failover" {
+            register("ann")
+            stadium.arrived = []
+            stadium.crash()
+        }
+        register("ann")
+        #expect(rings.isEmpty)
+    }
+
+    @Test mutating func anOfferThatWasGivenBackRingsLater() throws {
+        try stadium.put(Self.call(1, "Go"))
+        try stadium.put(Self.call(2, "Goal"))
+        stadium.report("ann", 1)
+        stadium.wait(1_500)
+        #expect(stadium.inLanes.count == 1)
+        stadium.respond(.stale)
+        stadium.run()
+        #expect(rings == ["ann1 Goal"])
+    }
+}
