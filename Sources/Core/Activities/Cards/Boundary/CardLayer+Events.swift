@@ -14,6 +14,8 @@ import Wire
 extension CardLayer {
     /// The most published starts that one activity may keep, because a failover loads them all in one turn.
     static let keptStartsMax: Int = 200_000
+    /// The longest that the next run waits for the notifications of a job that has ended at once.
+    private static let finishingMilliseconds: Int64 = 3_000
 
     // MARK: Checks
 
@@ -111,7 +113,16 @@ extension CardLayer {
 
     /// Whether phones would miss the end or its notification if the next instance began now.
     package func isStillEnding(_ keyState: KeyState) -> Bool {
-        records[keyState].map { channels.needsEnd(of: $0) || eventFallbacks.needs($0) } ?? false
+        records[keyState].map { channels.needsEnd(of: $0) || eventFallbacks.needs($0) || owesFallbacks($0) } ?? false
+    }
+
+    /// Whether the notifications of a job that has ended at once are about to leave. The wait is short, because the
+    /// start may also be stuck in an outage.
+    private func owesFallbacks(_ plan: StartPlan) -> Bool {
+        guard !plan.isPacked, let end = plan.keyState.newest, end.isEnd,
+            context.now.isWithin(Self.finishingMilliseconds, ofStored: end.record.dueAtMilliseconds)
+        else { return false }
+        return plan.someRequests().contains { $0.isFinishing && $0.closure == nil && $0.options.fallback }
     }
 
     /// Whether the newest instance has reached no phone, as when it began and ended during a pause or an outage.
@@ -167,7 +178,7 @@ extension CardLayer {
     package func noteEnd(of keyState: KeyState) {
         guard let plan = records[keyState] else { return }
         channels.noteEnd(of: keyState, at: keyState.newest?.dueAtMilliseconds ?? .distantPast)
-        if plan.hasEnded(now: context.now) { reconciler.close(plan) }
+        if plan.hasEnded(now: context.now) { reconciler.end(plan) }
     }
 
     /// Keeps the alert of the update that opens a run off the run's channels. All their cards come from later starts,

@@ -72,6 +72,7 @@ final class FactCollector {
         wanted.loadedAt = request.loadedAt ?? .zero
         wanted.isClosed = request.closure != nil || request.storedEvent.isExpired(now: context.now)
         wanted.hasFallback = request.options.fallback
+        if request.isFinishing { wanted.finish = Wanted.Finish(followsOwnChannel: request.options.followsChannel) }
         wanted.choosesChannel = request.wantsChannel
         if let policy = wanted.policy { wanted.lacksRoomForLabel = !request.hasRoomForLabel(under: policy) }
         return wanted
@@ -179,6 +180,7 @@ final class FactCollector {
         var wanted: Wanted = common
         var seen = Seen()
         wanted.activitiesEnabled = device?.activitiesEnabled
+        wanted.finish?.hasOrdinaryToken = table.token(of: name, .ordinaryToken, []) != nil
         if wanted.isFirstPass, let time = request?.lateSplitAt, let profile = table.profileWithoutTopics(of: name) {
             wanted.joinedDuringSplit = profile.updatedAtMilliseconds > time - Tolerance.splitLag
         }

@@ -7,7 +7,7 @@ import Wire
 /// The `carillon` object in a start's attributes, by which the app knows what a card belongs to.
 struct CardLabel {
     /// The alert of a silent start, because ActivityKit requires an alert in every start.
-    private static let emptyAlert: [UInt8] = Array(#"{"title":"","body":""}"#.utf8)
+    static let emptyAlert: [UInt8] = Array(#"{"title":"","body":""}"#.utf8)
     /// A placeholder with the length of a real APNs channel ID, for checking the size of a start.
     private static let sampleChannel = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
     /// An upper bound on the bytes that Carillon adds to a start: the label without its activity and attribute names,

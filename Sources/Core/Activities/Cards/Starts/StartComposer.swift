@@ -69,9 +69,10 @@ struct StartComposer {
         self.update = update
         self.storedSeconds = storedSeconds
         func channel(isMuted: Bool) -> [UInt8]? {
-            guard request.wantsChannel, let own = keyState.channel(of: keyState.instance, isMuted: isMuted) else {
-                return nil
-            }
+            // The broadcast of a finished job's end may have left already.
+            guard request.wantsChannel, !request.isFinishing,
+                let own = keyState.channel(of: keyState.instance, isMuted: isMuted)
+            else { return nil }
             // An older event still due on the channel would revert the phone's state, so the phone uses a token.
             let carried: UInt64 = update?.originalSequence ?? 0
             let isBehind: Bool = keyState.protected.map { $0.originalSequence < carried && own.lacks($0) } ?? false
@@ -233,6 +234,11 @@ struct StartComposer {
         if let seconds = record.lifecycle?.startExpirationSeconds, seconds > 0, item.expirationSeconds > 0 {
             let latest: Int64 = record.expiresAtMilliseconds == nil ? .max : item.expirationSeconds
             item.expirationSeconds = min(latest, now.wallSeconds + Int64(seconds))
+        }
+        if request.isFinishing {
+            let newsUntil: WallTime = request.dueAt + Tolerance.alertFreshness
+            item.expirationSeconds = min(item.expirationSeconds, newsUntil.secondsRoundedUp)
+            item.expiresAtMilliseconds = min(item.expiresAtMilliseconds ?? newsUntil, newsUntil)
         }
         return item
     }

@@ -6,6 +6,7 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 import Codes
+import LiveActivity
 import Wire
 
 /// Decides whether a published start (`StartRequest`) may send now, has to wait, or is over.
@@ -23,6 +24,8 @@ final class StartConditions {
     private static let idleMillisecondsMax: Int64 = 72 * 3_600_000
     private static let prepareAgainMilliseconds: Int64 = 15_000
     private static let keptRequestsMax: Int = 100_000
+    /// A larger audience takes seconds to start, so its end may be meant to stop that.
+    private static let finishingAudienceMax: Int = 10_000
 
     private(set) var withheldStarts: [ObjectIdentifier: KeyHolds.Hold] = [:]
     /// The longest that a start waits for the broadcast of an update with the same alert.
@@ -52,7 +55,7 @@ final class StartConditions {
     }
 
     func verdict(on request: StartRequest, for provider: PushProvider = .apns) -> Verdict {
-        if request.plan.hasEnded(now: now) { return .close(.superseded) }
+        if request.plan.hasEnded(now: now), !mayFinish(request) { return .close(.superseded) }
         if request.storedEvent.isExpired(now: now) { return .close(.expired) }
         if request.outcome.isFinal, !request.hasTopics, closingTime(of: request) <= now.wall,
             !keeps(request)
@@ -80,6 +83,27 @@ final class StartConditions {
         if request.options.isLasting, awaitsUpdateWithSameAlert(request) { return .wait(.turn) }
         if provider.hasChannels, awaitsFormerBroadcast(request) { return .wait(.turn) }
         return awaitsDevices(request) ? .wait(.devices) : .send
+    }
+
+    /// Whether a start's first pass goes on although its run has ended. A job that ends at once would otherwise alert
+    /// nobody.
+    func mayFinish(_ request: StartRequest) -> Bool {
+        let keyState: KeyState = request.keyState
+        guard request.plan.isCurrent, request.closure == nil, !request.outcome.isFinal, keyState.hasFinishedJob,
+            let end = keyState.newest, !end.isExpired(now: now), request.hasAlert
+        else { return false }
+        let mayReachSomebody: Bool =
+            request.options.fallback || request.plan.policy(context.settings) != nil || registry.table.hasAndroid
+        // The end's own notification is the newer alert.
+        let isOvertaken: Bool = end.record.flags.contains(.fallback) && end.record.layout.hasAlert
+        let scheduledAt: WallTime = request.storedEvent.record.notBeforeMilliseconds ?? .distantPast
+        guard mayReachSomebody, !isOvertaken, scheduledAt <= end.record.dueAtMilliseconds,
+            audienceSize(of: request) < Self.finishingAudienceMax
+        else { return false }
+        let wasPaused: Bool =
+            context.isAppPaused(keyState)
+            || context.pauses.wasResumed(keyState.account.app, within: now.wall - request.dueAt + 1, now: now.wall)
+        return !wasPaused && now.wall - request.dueAt < Tolerance.alertFreshness
     }
 
     /// Whether a timeline entry may have come due during a pause, and has yet to be published. It can be the end.
@@ -215,13 +239,16 @@ final class StartConditions {
     }
 
     private func channelNeed(of request: StartRequest) -> ChannelNeed? {
-        guard request.wantsChannel, request.keyState.share?.isEmpty != true else { return nil }
+        guard request.wantsChannel, !request.isFinishing, request.keyState.share?.isEmpty != true else { return nil }
+        let isDue: Bool = request.storedEvent.record.notBeforeMilliseconds ?? .distantPast <= now.wall
+        return ChannelNeed(followers: audienceSize(of: request), isDue: isDue)
+    }
+
+    private func audienceSize(of request: StartRequest) -> Int {
         let app: UInt16 = request.keyState.account.app
-        let followers: Int = request.targets.topics.reduce(0) {
+        return request.targets.topics.reduce(request.targets.recipients.count) {
             $0 + registry.table.slots(following: $1, app: app).count
         }
-        let isDue: Bool = request.storedEvent.record.notBeforeMilliseconds ?? .distantPast <= now.wall
-        return ChannelNeed(followers: followers + request.targets.recipients.count, isDue: isDue)
     }
 
     /// Whether a settled start must be kept while its activity runs, because repeats and renewals may need its

@@ -88,6 +88,19 @@ final class StartReconciler {
         plan.packSoon()
     }
 
+    /// Closes the starts of an instance that has ended, except those that still have an alert to deliver. Their pushes
+    /// are recalled too, so that each device is decided anew.
+    func end(_ plan: StartPlan) {
+        let open: [StartRequest] = plan.requests.all.map(\.value).filter { $0.closure == nil }
+        let finishing: [StartRequest] = open.filter(conditions.mayFinish)
+        let over: [StartRequest] = open.filter { !conditions.mayFinish($0) }
+        guard !finishing.isEmpty else { return close(plan) }
+        guard !over.isEmpty || finishing.contains(where: { !$0.isFinishing }) else { return }
+        for request in over { close(request, as: .superseded) }
+        for request in finishing { request.isFinishing = true }
+        sender.recall(plan)
+    }
+
     /// Closes a published start to further devices, without settling it. `closure` records why.
     func stop(_ request: StartRequest, as closure: EventOutcome) {
         guard request.closure == nil else { return }
@@ -234,6 +247,8 @@ final class StartReconciler {
     private func maySend(_ request: StartRequest, _ provider: PushProvider) -> Bool {
         guard request.closure == nil, !context.shards[request.keyState.shard].isPaused else { return false }
         timetable.beginIfDue(request)
+        // A new owner learns it only here.
+        if request.plan.hasEnded(now: context.now) { request.isFinishing = true }
         switch conditions.verdict(on: request, for: provider) {
         case .send: return true
         case .close(let outcome):
@@ -305,6 +320,10 @@ final class StartReconciler {
         guard request.storedEvent.inLanes == 0, !request.outcome.isFinal,
             request.closure != nil || !request.isInPass && !queue.holdsFirstPass(of: request)
         else { return }
+        if request.isFinishing {
+            stop(request, as: .superseded)
+            request.plan.packSoon()
+        }
         outcomes.conclude(request)
         scheduleClosing(request)
         if request.plan.isCurrent, request.targets.recipients.isEmpty, !request.hasTopics { discard(request) }

@@ -54,6 +54,8 @@ final class StartRequest {
     var mayCrossBroadcast: Bool = false
     var wait: Wait = .idle
     var isWatched: Bool = false
+    /// Whether its run has ended before its first pass, which goes on only to deliver the alert (`mayFinish`).
+    var isFinishing: Bool = false
     var lastProvider: PushProvider = .apns
     var outcome: EventOutcome = .accepted
     /// Why no further device is started; nil while the start still takes new devices.
@@ -157,6 +159,9 @@ final class StartRequest {
         fitsLabel = hasRoom
         return hasRoom
     }
+
+    /// Whether it has an alert that shows something, unlike the start of a `put` without one.
+    var hasAlert: Bool { storedEvent.alert.map { $0 != CardLabel.emptyAlert } ?? false }
 
     /// When the start is due to be sent.
     var dueAt: WallTime { storedEvent.record.dueAtMilliseconds }

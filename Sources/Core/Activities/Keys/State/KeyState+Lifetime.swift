@@ -33,6 +33,9 @@ extension KeyState {
     /// Whether the newest event is an end that a producer has published or planned, and not Carillon or an admin.
     package var hasBackendsEnd: Bool { hasEnded && !wasEndedForIdleness && newest?.isAdminEnd == false }
 
+    /// Whether the backend has ended the newest instance as a finished job, instead of replacing it.
+    package var hasFinishedJob: Bool { hasBackendsEnd && newest?.record.eventID != Self.replacedEndID }
+
     /// The detail of the fault for an event that comes after the end. It explains an automatic end, and is empty for
     /// any other.
     var endedDetail: String {

@@ -118,6 +118,8 @@ extension KeyState {
         for case let event? in [protected, newest] where event.record.timestampSeconds <= timestamp && !event.isStart {
             if recent.isPending(event.sequence) { event.isTooOld = true }
         }
+        // The start of a job that ended at once can follow its end, which must still take effect on that card.
+        if let newest, newest.isEnd, time >= newest.record.dueAtMilliseconds { newest.isTooOld = true }
     }
 
     /// Whether the intent to send the record was written, so that its alert may have been delivered.

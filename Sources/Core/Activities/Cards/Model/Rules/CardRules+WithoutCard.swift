@@ -7,6 +7,7 @@ extension CardRules {
         guard wanted.audience.isMember else { return .wait(isSignedOut ? .signedOut : wanted.audience.reason) }
         if isSignedOut { return .wait(hasActivitiesOff ? .activitiesOff : .signedOut) }
         if wanted.stage == .scheduled { return .wait(.scheduled, until: wanted.dueAt) }
+        if let finish = wanted.finish, wanted.stage == .running { return decideAlert(after: finish) }
         // A withdrawn or restarted card is started again even after `late_start_ms`, or if its start takes no new
         // devices.
         if sent.isRetired { return firstStart }
@@ -14,6 +15,20 @@ extension CardRules {
         if hasOwnCard { return CardDecision(.adopt, .shown) }
         if let obstacle, isWorthRecording(obstacle) { return CardDecision(.fail(obstacle), obstacle.reason) }
         return firstStart
+    }
+
+    /// Decides how the alert of a job that has already ended reaches the phone. An iPhone gets a card for it only if it
+    /// lists its cards, since another might never register the token that the end needs.
+    private func decideAlert(after finish: Wanted.Finish) -> CardDecision {
+        guard wanted.isOriginalMember, !sent.isRetired, takesDevice, mayTryAgain, !wanted.isMuted, deservesAlert,
+            !hasOwnCard
+        else { return .wait(.activityEnded) }
+        if wanted.hasFallback, finish.hasOrdinaryToken, !seen.phone.subscribesAtStart {
+            return CardDecision(.fail(.refused(reason: "ended")), .activityEnded)
+        }
+        let canBeEnded: Bool = seen.phone.subscribesAtStart || seen.listsCards && !finish.followsOwnChannel
+        guard canBeEnded, obstacle == nil, seen.room != .full else { return .wait(.activityEnded) }
+        return CardDecision(.start(.first, isQuiet: false), .starting)
     }
 
     /// Whether a sign-out has removed the card, and the user has not returned.

@@ -36,6 +36,12 @@ struct Wanted {
         case paused
     }
 
+    struct Finish {
+        /// Whether the card would follow the producer's own channel, on which Carillon cannot end it.
+        var followsOwnChannel: Bool
+        var hasOrdinaryToken: Bool = false
+    }
+
     struct StartToken {
         var registeredAt: WallTime
         var fault: TokenFault?
@@ -60,6 +66,8 @@ struct Wanted {
     /// Whether the start that includes the device takes no further devices.
     var isClosed: Bool = false
     var hasFallback: Bool = false
+    /// Nil unless the run has ended, and its start goes on only to deliver the alert.
+    var finish: Finish?
     /// Whether Carillon, not the producer, chooses the card's channel, and so can put it on the muted one.
     var choosesChannel: Bool = false
     /// Whether a producer has ended the cards of the device's user.
