@@ -10,6 +10,8 @@
         var lostCount: Int
         /// Whether a list came so shortly before the provider took it that the server may have sent it first.
         let mayPrecedeList: Bool
+        /// When a first start expires, after which it is repeated if no token has shown that it arrived.
+        var overdueAt: Int64?
         var arrivedAt: Int64 = 0
     }
 
@@ -204,10 +206,10 @@
         if isKnownFull(among: matches) {
             referee.fail("is sent a start of \(match.name), although it is listed as full")
         }
-        checkNeed(of: match)
+        checkNeed(of: match, overdueAt: generation == 1 && screen is Handset ? push.expiresAt : nil)
     }
 
-    private func checkNeed(of match: Match) {
+    private func checkNeed(of match: Match, overdueAt: Int64?) {
         let last = latest[match.number]
         let isRenewal = last.map { renews(match, after: $0) } ?? false
         let isRepeat = last.map {
@@ -216,8 +218,11 @@
         latest[match.number] = Start(
             at: timeline.now, isRenewal: isRenewal || isRepeat == true && last?.isRenewal == true,
             lostCount: (last?.lostCount ?? 0) + 1,
-            mayPrecedeList: listedAt > 0 && timeline.now < listedAt + Time.second)
-        guard !isRenewal, isRepeat != true else { return }
+            mayPrecedeList: listedAt > 0 && timeline.now < listedAt + Time.second, overdueAt: overdueAt)
+        let isOverdue =
+            last?.overdueAt.map { timeline.now >= $0 } == true
+            && screen.runningCards(of: match).allSatisfy { $0.link == .missing }
+        guard !isRenewal, isRepeat != true, !isOverdue else { return }
         let cause = causes.firstIndex { $0.match ?? match.number == match.number && !$0.usedBy.contains(match.number) }
         if let cause {
             causes[cause].usedBy.insert(match.number)

@@ -75,6 +75,9 @@ struct LifecycleChecks {
         // A start leaves out a date that has passed by the cluster's clock, which may have jumped ahead.
         if push.isStart, push.date == nil, event.ownDate ?? .max <= push.timestamp { return nil }
         guard event.ownDate == nil, after != 0 else { return push.date == event.ownDate ? nil : wrongDate }
+        // The repeat of an expired start is stored for hours, and must not arrive stale.
+        let isOverdue: Bool = push.generation == 2 && push.expirationSeconds > Story.seconds(story.now) + 3_600
+        if push.isStart, isOverdue { return push.date ?? .max > push.expirationSeconds ? nil : wrongDate }
         // A start gets its stale date when it leaves.
         if push.isStart { return isDate(push.date, after, after: event.sentAt...story.now) ? nil : wrongDate }
         guard let date = push.date, isDate(date, after, after: event.sentAt...(event.acknowledgedAt ?? story.now))

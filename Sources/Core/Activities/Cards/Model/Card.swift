@@ -79,6 +79,12 @@ struct Card: Hashable, Sendable {
     var isStartedByApp: Bool { generation == 0 }
     var isConfirmed: Bool { confirmed == generation }
     var isFirstOrItsRepeat: Bool { generation <= UInt16(repeats) + 1 }
+    /// When APNs gives up on a first start that nothing has confirmed. Nil if no token will show that it has arrived.
+    var unconfirmedUntil: WallTime? {
+        guard generation == 1, !isConfirmed, !isOnChannel, !isRetired, expiresAt > sentAt else { return nil }
+        // An online phone needs time to register its token, however soon the start expires.
+        return max(expiresAt, sentAt + Tolerance.lateArrival)
+    }
     var hasGenerationsLeft: Bool { generation < .max - 1 }
     /// Whether updates go to the card's predecessor until its own update token arrives.
     var awaitsOwnToken: Bool { isReplacing && !isOnChannel }
@@ -120,11 +126,11 @@ struct Card: Hashable, Sendable {
         card.floor = former.floor
         card.confirmed = former.isReplacing ? former.confirmed : former.generation
         if case .renewal(let attempt) = purpose { card.attempts = attempt } else { card.hasPredecessor = true }
-        if purpose == .repeated {
+        if purpose.isRepeat {
             card.repeats = min(former.repeats, .max - 1) + 1
             card.attempts = min(former.attempts, 1)
         }
-        let triesAgain: Bool = purpose == .repeated || card.attempts > 1
+        let triesAgain: Bool = purpose.isRepeat || card.attempts > 1
         if let old = triesAgain ? former.predecessor : (Int(former.generation), former.sentAt) {
             card.predecessorDistance = UInt8(clamping: Int(generation) - old.generation)
             card.predecessorAge = UInt16(clamping: (sentAt - old.sentAt) / Self.predecessorAgeUnit)

@@ -151,12 +151,16 @@ struct StartComposer {
         return Push(item: item, state: carried.originalSequence, isOnChannel: isOnChannel, isPostdated: isPostdated)
     }
 
-    /// For how many seconds APNs is to store a renewal, or another push of a published start that has expired. Nil for
-    /// other pushes, which use the published expiry.
+    /// For how many seconds APNs is to store a renewal, an overdue start, or another push of a published start that has
+    /// expired. Nil for other pushes, which use the published expiry.
     private func storedSeconds(of variant: Variant) -> Int64? {
         let own = Int64(request.storedEvent.record.lifecycle?.startExpirationSeconds ?? 0)
         let usual: Int64 = own > 0 ? own : storedSeconds
         if case .renewal = variant.purpose { return usual }
+        if variant.purpose == .overdue {
+            let lifeEnds: WallTime = now.wall + Tolerance.lifetime
+            return min(lifeEnds, request.storedEvent.record.expiresAtMilliseconds ?? lifeEnds).seconds - now.wallSeconds
+        }
         return request.storedEvent.isExpired(now: now) ? usual : nil
     }
 

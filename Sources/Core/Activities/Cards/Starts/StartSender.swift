@@ -149,7 +149,7 @@ final class StartSender {
             editor.apply(.offered(new, variant.purpose), at: choice.ordinal, in: request.plan)
         }
         if isOnChannel { editor.label(group, as: variant, in: request.plan) }
-        if variant.purpose == .repeated { context.outbox.counters.startsRepeated += UInt64(group.count) }
+        if variant.purpose.isRepeat { context.outbox.counters.startsRepeated += UInt64(group.count) }
         if case .renewal = variant.purpose { context.outbox.counters.renewals += UInt64(group.count) }
     }
 

@@ -142,10 +142,13 @@ final class StartRecords {
         tokenWaits.append(TimeLine.Entry(item: (plan, ordinal, status.since, attributesType), time: time))
     }
 
-    /// Schedules the renewal check at least a second ahead, so that starts which the lanes give back cannot loop.
-    /// Every card gets it, because its device may list its cards by then.
+    /// Schedules the check for a renewal or an overdue start. It is at least a second ahead, so that starts which the
+    /// lanes give back cannot loop. Every card gets it, because its device may list its cards by then.
     func scheduleRenewal(at ordinal: Int, in plan: StartPlan) {
-        guard let card = plan.ledger.card(at: ordinal), let time = policy(of: plan)?.renewing.renewalTime(of: card)
+        guard let card = plan.ledger.card(at: ordinal), let policy = policy(of: plan),
+            case let time = min(
+                policy.renewing.renewalTime(of: card) ?? .distantFuture, card.unconfirmedUntil ?? .distantFuture),
+            time < .distantFuture
         else { return }
         let soon: WallTime = context.now.wall + 1_000
         schedule.check(ordinal, in: plan, at: context.now.isFarBefore(stored: card.sentAt) ? soon : max(time, soon))

@@ -39,6 +39,11 @@ enum StartPurpose: Hashable {
     case first
     /// The previous start is sent again, because the phone's list lacks its card or it did not subscribe the device.
     case repeated
+    /// The first start is sent once more, because it has expired without a sign of its card. The phone is probably
+    /// offline, so APNs stores it for long.
+    case overdue
     case replacement
     case renewal(attempt: UInt8)
+
+    var isRepeat: Bool { self == .repeated || self == .overdue }
 }

@@ -25,6 +25,20 @@ extension CardRules {
         }
     }
 
+    /// Repeats a start that has expired without a sign of its card, or waits to; nil if `other` comes first. An app
+    /// that lists its cards removes a second card, and reports the token of any.
+    func decideOverdue(_ card: Card, on phone: PhoneState, insteadOf other: CardDecision) -> CardDecision? {
+        guard let time = card.unconfirmedUntil, seen.listsCards, !seen.phone.subscribesAtStart, sent.phase.isSent,
+            sent.neverHadToken, !seen.hasToken, phone.presence == .unknown || phone.presence.isMissing,
+            !wanted.isClosed, !wanted.isStale, !wanted.isUnstored, now < card.sentAt + Tolerance.lifetime,
+            case .wait(let otherTime) = other.action
+        else { return nil }
+        guard time <= now else { return .wait(other.reason, until: min(time, otherTime ?? time)) }
+        // If the first start has arrived after all, a second card must not take another activity's place.
+        guard !seen.room.isScarce, obstacle == nil || obstacle == .limited else { return nil }
+        return start(.overdue, .startLost)
+    }
+
     /// When to repeat a start whose card the phone's list lacks; nil if the list is no reason to repeat it.
     func repeatTime(of card: Card, _ presence: Presence) -> WallTime? {
         guard case .missing(let certainty) = presence, certainty != .outdated, mayRepeat(card) else { return nil }

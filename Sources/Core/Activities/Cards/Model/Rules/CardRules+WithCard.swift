@@ -95,7 +95,8 @@ extension CardRules {
         if let decision = decideRepeat(of: card, on: phone) { return decision }
         if needsOtherChannel(card) { return start(.replacement, .replacing) }
         if phone.hasOutlivedToken, !wanted.isStale { return start(.replacement, .tokenLost) }
-        return decideRenewal(of: card, on: phone)
+        let renewal: CardDecision = decideRenewal(of: card, on: phone)
+        return decideOverdue(card, on: phone, insteadOf: renewal) ?? renewal
     }
 
     /// An update creates an Android card too, and a card that runs needs no start.

@@ -66,6 +66,8 @@ struct Wanted {
     /// Whether the start that includes the device takes no further devices.
     var isClosed: Bool = false
     var hasFallback: Bool = false
+    /// Whether the start has `no_store`.
+    var isUnstored: Bool = false
     /// Nil unless the run has ended, and its start goes on only to deliver the alert.
     var finish: Finish?
     /// Whether Carillon, not the producer, chooses the card's channel, and so can put it on the muted one.
