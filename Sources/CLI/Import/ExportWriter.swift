@@ -16,13 +16,15 @@ package enum ExportWriter {
         var trailer = TransferRecord.Trailer()
         var cursor = ExportCursor()
         header.exportedAt = Clock.wallMilliseconds()
-        var unwritten: [UInt8] = TransferRecord.header(header).line + [0x0A]
+        var isFirstPage: Bool = true
         var leftovers: Set<String> = []
         while cursor.phase != .finished {
             let page: ExportPage = try await client.exportPage(at: cursor)
-            try locally { () throws(Fault) in try output.write(unwritten + page.lines) }
+            if isFirstPage { header.pausedApps = page.pausedApps.map { Array($0.utf8) } }
+            let lines: [UInt8] = isFirstPage ? TransferRecord.header(header).line + [0x0A] + page.lines : page.lines
+            try locally { () throws(Fault) in try output.write(lines) }
             cursor = page.next
-            unwritten = []
+            isFirstPage = false
             trailer.records += page.count
             leftovers.formUnion(page.skipped.apps)
             progress.show(trailer.records)
@@ -30,6 +32,9 @@ package enum ExportWriter {
         try locally { () throws(Fault) in
             try output.write(TransferRecord.trailer(trailer).line + [0x0A])
             try output.finish()
+        }
+        for app in header.pausedApps {
+            progress.say("\(String(decoding: app, as: UTF8.self)) is paused. An import of this file pauses it too.")
         }
         for app in leftovers.sorted() {
             progress.say("warning: the export leaves out stored data of the app \(app), which is no longer configured")

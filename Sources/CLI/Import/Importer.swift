@@ -13,6 +13,8 @@ package final class Importer {
 
     /// Each channel is looked up at APNs, so several are in flight.
     private static let channelsAtOnce: Int = 32
+    /// A pause holds on all nodes after this time (guarantee 14).
+    private static let pauseDelay: Duration = .seconds(2)
 
     private(set) var result = BulkResult()
     package private(set) var plans = PlanList()
@@ -38,6 +40,7 @@ package final class Importer {
     package func addAll(from reader: inout ExportReader) async throws(Refusal) -> BulkResult {
         defer { progress.clear() }
         do throws(Refusal) {
+            try await pause(reader.header.pausedApps.map { String(decoding: $0, as: UTF8.self) })
             while let (line, number) = try locally({ () throws(Fault) in try reader.next() }) {
                 try await add(line, number: number)
             }
@@ -51,6 +54,29 @@ package final class Importer {
             }
             throw error
         }
+    }
+
+    /// Pauses the apps whose held events the file has, before any of those is stored.
+    private func pause(_ apps: [String]) async throws(Refusal) {
+        for app in apps {
+            guard !options.isDryRun else {
+                progress.say("\(app) was paused at the export, so the import would pause it.")
+                continue
+            }
+            do throws(Refusal) {
+                _ = try await client.requestDocument { sequence in
+                    var request = PlacementRequest(.pauseApp, app: app)
+                    request.sequence = sequence
+                    return .placement(request)
+                }
+                progress.say("\(app) is paused, as at the export. To send its events, run: carillon app resume \(app)")
+            } catch {
+                // The app's lines are refused too, each with that cause.
+                guard error.fault.code == .unknownApp else { throw error }
+            }
+        }
+        guard !apps.isEmpty, !options.isDryRun else { return }
+        do { try await Task.sleep(for: Self.pauseDelay) } catch { throw Refusal(Fault(.clientClosed)) }
     }
 
     /// Takes any line but the header and the trailer.

@@ -3,7 +3,7 @@ package import Wire
 /// The requests of `carillon export` and `carillon import`.
 extension CarillonProducer {
     package func exportPage(at cursor: ExportCursor) async throws(Refusal) -> ExportPage {
-        let response: GatewayMessage = try await transfer(.export(cursor, namesLeftovers: true))
+        let response: GatewayMessage = try await transfer(.export(cursor, namesLeftovers: true, namesPauses: true))
         guard case .devices(_, let document) = response, let page = ExportPage(document: document) else {
             throw unexpected(response)
         }

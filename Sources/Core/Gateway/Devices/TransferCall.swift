@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCluster
+import CarillonCoordination
 import CarillonCoreTypes
 import CarillonDelivery
 import CarillonPrimitives
@@ -12,13 +13,15 @@ final class TransferCall {
     private let node: String
     /// The apps that another member has, and this node lacks.
     private let missingApps: [String]
+    private let pausedApps: [String]
     /// The import lines that were not passed to the core, because they are invalid or belong to another node.
     private var withheld = ImportResult()
 
-    init(_ request: TransferRequest, node: String, missingApps: [String]) {
+    init(_ request: TransferRequest, node: String, missingApps: [String], pausedApps: [String]) {
         self.request = request
         self.node = node
         self.missingApps = missingApps
+        self.pausedApps = pausedApps
     }
 
     var isReadOnly: Bool { request.lines == nil }
@@ -26,7 +29,7 @@ final class TransferCall {
     /// Builds the core's operation. An import keeps only the records whose key `isLocal`. Call it once, on the owner.
     func operation(isLocal: (Key?) -> Bool) -> TransferInput.Operation {
         switch request {
-        case .export(let cursor, _): return .export(cursor)
+        case .export(let cursor, _, _): return .export(cursor)
         case .restore(let lines, let options):
             var records: [(line: Int, record: TransferRecord)] = []
             for line in 1...lines.count {
@@ -59,7 +62,8 @@ final class TransferCall {
             if let fault = page.skipped.refusal(node: node, missingApps: missingApps) {
                 return .nack(Nack(fault.code, sequence: sequence, detail: fault.detail))
             }
-            if case .export(_, namesLeftovers: false) = request { page.skipped = SkippedRows() }
+            if case .export(_, namesLeftovers: false, _) = request { page.skipped = SkippedRows() }
+            if case .export(_, _, namesPauses: true) = request { page.pausedApps = pausedApps }
             return .devices(sequence: sequence, document: page.document)
         case .restored(var result):
             result.remaining += withheld.remaining
@@ -73,10 +77,12 @@ extension Gateway {
     mutating func carry(
         _ transfer: TransferRequest, in request: DeviceRequest, _ call: Call, _ core: NodeCore, now: Moment
     ) {
-        let state = TransferCall(transfer, node: settings.node, missingApps: core.missingApps)
+        let state = TransferCall(
+            transfer, node: settings.node, missingApps: core.missingApps,
+            pausedApps: core.state.appPauses.filter(\.isPaused).map(\.app))
         let shard: UInt16 = transfer.shard(by: core.shard)
         let way: Routing =
-            if case .export(let cursor, _) = transfer { core.routeExport(at: cursor, now: now) } else {
+            if case .export(let cursor, _, _) = transfer { core.routeExport(at: cursor, now: now) } else {
                 core.route(shard: shard, now: now)
             }
         direct(.devices(request), .transfer(state), call, way, core, now: now) { origin in

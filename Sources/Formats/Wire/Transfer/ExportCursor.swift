@@ -81,12 +81,15 @@ package struct ExportCursor: Hashable, Sendable {
 
 /// The response to an export request: the next cursor on the first line, and then the records.
 package struct ExportPage: Hashable, Sendable {
+    private static let pausedPrefix: String = "paused="
+
     package var next: ExportCursor
     package private(set) var lines: [UInt8] = []
     package private(set) var count: Int = 0
 
     /// Only `apps` is part of the document.
     package var skipped = SkippedRows()
+    package var pausedApps: [String] = []
 
     package init(next: ExportCursor) { self.next = next }
 
@@ -94,14 +97,17 @@ package struct ExportPage: Hashable, Sendable {
         guard let end = document.firstIndex(of: 0x0A) else { return nil }
         let words: [String] = document[..<end].split(separator: 0x20).map { String(decoding: $0, as: UTF8.self) }
         guard let next = words.first.flatMap(ExportCursor.init) else { return nil }
-        skipped.apps = Set(words.dropFirst())
+        let paused: [String] = words.filter { $0.hasPrefix(Self.pausedPrefix) }
+        skipped.apps = Set(words.dropFirst()).subtracting(paused)
+        pausedApps = paused.map { String($0.dropFirst(Self.pausedPrefix.count)) }
         self.next = next
         lines = Array(document[(end + 1)...])
         count = lines.count { $0 == 0x0A }
     }
 
     package var document: [UInt8] {
-        Array(([next.text] + skipped.apps.sorted()).joined(separator: " ").utf8) + [0x0A] + lines
+        let words: [String] = [next.text] + skipped.apps.sorted() + pausedApps.map { Self.pausedPrefix + $0 }
+        return Array(words.joined(separator: " ").utf8) + [0x0A] + lines
     }
 
     /// Whether the page must end, at 2,000 records or half of `documentBytesMax`. That bounds the work of a core turn,

@@ -95,6 +95,7 @@ package enum TransferRecord: Hashable, Sendable {
 extension TransferRecord {
     package struct Header: LineCoded, Hashable, Sendable {
         package var exportedAt: Int64 = 0
+        package var pausedApps: [[UInt8]] = []
 
         package init() {}
 
@@ -108,6 +109,7 @@ extension TransferRecord {
                 version <= TransferRecord.version, "version",
                 "is \(version), but this release reads up to \(TransferRecord.version); upgrade Carillon")
             coder.time("exported_at_ms", &exportedAt)
+            coder.texts("paused_apps", &pausedApps, 1...Key.appBytesMax)
         }
     }
 

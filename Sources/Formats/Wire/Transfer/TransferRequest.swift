@@ -3,7 +3,8 @@ import LiveActivity
 /// One page of an export or one batch of an import. Admins only.
 package enum TransferRequest: Hashable, Sendable {
     /// With `namesLeftovers`, the page names the apps that it skipped, which a client before 0.8 cannot read.
-    case export(ExportCursor, namesLeftovers: Bool = false)
+    /// With `namesPauses`, it names the paused apps, which a client of 0.10 cannot read.
+    case export(ExportCursor, namesLeftovers: Bool = false, namesPauses: Bool = false)
     /// A batch of records to import. It goes to the owner of the first record's shard, which applies all the records
     /// whose shards it owns.
     case restore(JSONLines, ImportOptions)
@@ -12,7 +13,7 @@ package enum TransferRequest: Hashable, Sendable {
         let text: String = try header.text("cursor", limit: ExportCursor.textBytesMax)
         guard text.isEmpty else {
             guard let cursor = ExportCursor(text: text) else { throw header.fault("cursor", "is not of an export") }
-            self = .export(cursor, namesLeftovers: try header.flag("leftovers"))
+            self = .export(cursor, namesLeftovers: try header.flag("leftovers"), namesPauses: try header.flag("pauses"))
             return
         }
         var options = ImportOptions()
@@ -25,9 +26,10 @@ package enum TransferRequest: Hashable, Sendable {
 
     func write(_ header: inout HeaderWriter) {
         switch self {
-        case .export(let cursor, let namesLeftovers):
+        case .export(let cursor, let namesLeftovers, let namesPauses):
             header.string("cursor", cursor.text)
             header.flag("leftovers", namesLeftovers)
+            header.flag("pauses", namesPauses)
         case .restore(_, let options):
             header.flag("dry_run", options.isDryRun)
             header.flag("resume", options.resumes)
@@ -42,7 +44,7 @@ package enum TransferRequest: Hashable, Sendable {
     /// import. A record without a key, such as a device, gives `Shard.registry`.
     package func shard(by shardOfKey: (Key) -> UInt16?) -> UInt16 {
         switch self {
-        case .export(let cursor, _): cursor.shard
+        case .export(let cursor, _, _): cursor.shard
         case .restore(let lines, _): (try? TransferRecord(lines[0] ?? []))?.key.flatMap(shardOfKey) ?? Shard.registry
         }
     }

@@ -60,6 +60,25 @@ extension EndToEnd {
             await client.close()
         }
 
+        @Test(.timeLimit(.minutes(4))) func aMoveKeepsThePause() async throws {
+            defer {
+                for used in [cluster, old] {
+                    used.stop()
+                    used.remove()
+                }
+            }
+            _ = try cluster.startSimulator()
+            await (try startNodes()).close()
+            _ = try run(["app", "pause", match.name.app])
+            _ = try run(["export", file])
+            try replaceCluster()
+            await (try startNodes()).close()
+            _ = try run(["import", file, "--resume", "--dry-run"])
+            #expect(try !run(["export"]).output.contains("paused_apps"))
+            _ = try run(["import", file, "--resume"])
+            #expect(try run(["export"]).output.contains(#""paused_apps":["\#(match.name.app)"]"#))
+        }
+
         /// The new cluster sends to the old one's simulator.
         private func replaceCluster() throws {
             old.killNode()
