@@ -120,7 +120,6 @@ extension OwnerCore {
         cards.isRoutine(list) && !fullPhones.mustStore(list)
             && !registry.table.changesSeveralCards(list.cards, of: list.device)
     }
-    package var shardsWithStarts: [UInt16] { cards.queries.busyShards }
 
     /// Notes the apps whose pushes are waiting for the `SendBudget`, so that their keys report that as the reason for
     /// their delay.

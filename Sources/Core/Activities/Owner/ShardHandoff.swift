@@ -8,6 +8,7 @@ import CarillonOperations
 import CarillonPrimitives
 import CarillonRows
 import LiveActivity
+import Wire
 
 /// Pauses shards, saves their unsent records and alerts for the next owner, and drops them from memory.
 package final class ShardHandoff {
@@ -126,6 +127,12 @@ package final class ShardHandoff {
     package func hasSentAll(of shard: UInt16) -> Bool {
         context.shards.owns(shard)
             && events.keys.states(in: shard).allSatisfy { $0.pendingSubscribers.isEmpty && !$0.hasOffersUnderWay }
+    }
+
+    /// The shards that must be paused before the node stops, because their starts or alerts could be lost otherwise.
+    package var shardsWithStartsOrAlerts: [UInt16] {
+        let withAlerts: [UInt16] = (0...Shard.registry).filter(events.handoff.hasUnfinishedFragile)
+        return Set(withAlerts + cards.queries.busyShards).sorted()
     }
 
     /// Whether a handoff now could cut short an alert, an important event or the repeat of a lost start.

@@ -32,8 +32,11 @@ final class Drain {
 
     /// The drain in progress; nil until one begins.
     private var plan: Plan?
-    /// The shards with unfinished starts that are still here when the drain ends, and when to stop waiting for them.
+    /// The shards with unfinished starts or alerts that are still here when the drain ends, and when to stop waiting
+    /// for them.
     private var kept: (shards: [UInt16], until: BootTime)?
+    /// When to stop waiting for the rows of the alerts that those shards pass on; nil until they begin to.
+    private var passesOnUntil: BootTime?
     private var isDone: Bool = false
 
     init(
@@ -122,20 +125,29 @@ final class Drain {
         log.state.members[me].map { $0.member.isDraining || !$0.takesShards } ?? false
     }
 
-    /// Pauses the remaining shards that have deferred starts, so that the next run sends those starts. Returns whether
-    /// that is done or has timed out.
-    private func putStartsBack(now: Moment) -> Bool {
-        let kept = self.kept ?? (owner.shardsWithStarts, now.boot + settings.drainMilliseconds)
+    /// Hands the remaining shards' unsent starts and alerts to the node's next run, as `Handoff` does to another node.
+    /// Returns whether that is done or has timed out.
+    private func putUnsentBack(now: Moment) -> Bool {
+        let kept = self.kept ?? (owner.handoff.shardsWithStartsOrAlerts, now.boot + settings.drainMilliseconds)
         if self.kept == nil {
             self.kept = kept
             for shard in kept.shards { owner.handoff.pause(shard) }
             bridge.translateOwner(now: now)
         }
-        return kept.shards.allSatisfy { handoff.hasWaited(for: $0, until: kept.until, now: now) || handoff.isQuiet($0) }
+        let isOver: Bool = kept.shards.allSatisfy {
+            handoff.hasWaited(for: $0, until: kept.until, now: now) || handoff.isQuiet($0)
+        }
+        guard isOver else { return false }
+        if passesOnUntil == nil {
+            let passingCount: Int = kept.shards.count { owner.handoff.passOnAlerts(of: $0) }
+            passesOnUntil = now.boot + (passingCount > 0 ? settings.passOnMilliseconds : 0)
+            bridge.translateOwner(now: now)
+        }
+        return now.boot >= passesOnUntil ?? .distantPast
     }
 
     private func endDrain(now: Moment) {
-        guard !isDone, putStartsBack(now: now) else { return }
+        guard !isDone, putUnsentBack(now: now) else { return }
         isDone = true
         handoff.endDrain()
         log.consensus?.transfer(to: nil, now: now.boot)

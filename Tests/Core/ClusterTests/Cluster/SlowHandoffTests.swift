@@ -35,6 +35,30 @@ import Wire
         #expect(net.until(1_000) { $0.drained.contains("n1") })
     }
 
+    @Test(arguments: [1, 2]) func anAlertThatAPNsHasPutOffOutlastsTheStopOfASingleNode(tokenCount: Int) throws {
+        var net = NodeNet(["n1"], placedOnly: Set(0..<256).union([Shard.registry]))
+        try #require(net.until(30_000) { $0.key(ownedBy: "n1") != nil })
+        let key = try #require(net.key(ownedBy: "n1"))
+        let tokens = (0..<tokenCount).map { CoreDriver.token("phone\($0)") }
+        net.acceptsOffers = false
+        for token in tokens {
+            net.give("n1", .request(.register(RegisterInput(origin: 1, key: key, destination: token))))
+        }
+        net.give("n1", .request(.publish(CoreDriver.event("goal", key, alerts: true))))
+        try #require(net.until(1_000) { !$0.offers.isEmpty })
+        let goal = net.offers[0]
+        net.give("n1", .report(tokens.map { LaneReport(goal, to: $0, .deferred(reason: "503")) }))
+        net.give("n1", .drain(isFinal: false))
+        try #require(net.until(3_000) { $0.offers.last?.isRecall == true })
+        net.give("n1", .report(tokens.map { LaneReport(goal, to: $0, .superseded) }))
+        try #require(net.until(3_000) { $0.drained.contains("n1") })
+        net.kill("n1")
+        net.offers = []
+        net.start("n1")
+        try #require(net.until(30_000) { !$0.offers.isEmpty })
+        #expect(net.offers.map(\.quiet) == [false] && net.lastDestinations.count == tokenCount)
+    }
+
     @Test(arguments: [false, true]) func theNextOwnerResendsOnlyIfAResponseWasLost(wasLost: Bool) throws {
         var (net, key, goal) = try sendGoal(alerts: false)
         net.give("n1", .report([LaneReport(goal, to: phone, .accepted, mayHaveArrived: wasLost)]))

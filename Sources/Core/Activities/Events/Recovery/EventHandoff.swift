@@ -39,6 +39,12 @@ package final class EventHandoff {
             && keys.states(in: shard).contains { $0.isSendingFragile && !context.holdsEvents(of: $0) }
     }
 
+    /// Like `isSendingFragile`, but also if the event could be put back.
+    package func hasUnfinishedFragile(in shard: UInt16) -> Bool {
+        context.shards.owns(shard)
+            && keys.states(in: shard).contains { $0.isSendingFragile || $0.recordToPutBack != nil }
+    }
+
     /// Whether a lane has yet to give back an event of the shard that was recalled for a handoff. A lane does so at
     /// once, unless its request is in flight.
     package func awaitsRecalled(in shard: UInt16) -> Bool {
