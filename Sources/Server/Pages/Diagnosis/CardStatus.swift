@@ -141,7 +141,8 @@ struct CardStatus {
             return rejection
                 ?? DiagnosisFinding(
                     fact: "The card of \(key.link) gets no updates: its update token is no longer registered.",
-                    advice: "APNs retires the token when the card or the app is removed. \(restart)")
+                    advice: "APNs retires the token when the card or the app is removed, and sometimes earlier. "
+                        + "With the kit, a card that still runs is replaced when the app opens. \(restart)")
         default: return nil
         }
     }
