@@ -56,6 +56,8 @@ extension FeatureLevel {
         case formerStarts
         /// Storing an event's `IdleTime`, and telling a split activity of the cards that apps have started.
         case idleTimes
+        /// Storing the IDs of a run's alerts.
+        case knownAlerts
         /// Asking the other owners whether they have an update token too, so that it serves one activity.
         case tokenRivals
         /// Storing with an update token whether a phone has registered it, and when it was first registered.
@@ -73,7 +75,7 @@ extension FeatureLevel {
         /// The lowest feature level that supports the feature.
         package var level: FeatureLevel {
             switch self {
-            case .builtInDefaults, .formerStarts, .idleTimes, .tokenRivals, .tokenSources: .release011
+            case .builtInDefaults, .formerStarts, .idleTimes, .knownAlerts, .tokenRivals, .tokenSources: .release011
             case .incidentCommands: .release08
             case .placementCommands: .release03
             case .replacedMembers: .release010

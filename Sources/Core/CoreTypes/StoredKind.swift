@@ -36,12 +36,14 @@
     case split = 17
     /// A key's pending timeline entries, and what became of the earlier ones. Row key: `Key.nameBytes`.
     case timeline = 18
-    /// The events that began a key's latest instances (`InstanceOpening`). Row key: `Key.nameBytes`.
+    /// The events that began a key's latest instances (`Openings`). Row key: `Key.nameBytes`.
     case openings = 19
     /// The `ChannelEntry.createdAt` of the channel that a key's events were published to. Row key: `Key.nameBytes`.
     case channelOrigin = 20
     /// What a key remembers of its runs, its last `put` and its alerts (`RunRecord`). Row key: `Key.nameBytes`.
     case runs = 21
+    /// The IDs of the alerts of a key's run (`KnownAlerts`). Row key: `Key.nameBytes`.
+    case alerts = 22
 
     // Rows of the node itself, not of a shard.
 

@@ -96,7 +96,7 @@ package final class ShardLoader {
         var value: [UInt8] { stored.value ?? [] }
         switch kind {
         case .record: return restoreRecord(shard, stored) ? nil : Fault.unreadable(kind, value)
-        case .beside, .intent, .settlement, .timeline, .openings, .runs, .channelOrigin, .token, .behind:
+        case .beside, .intent, .settlement, .timeline, .openings, .alerts, .runs, .channelOrigin, .token, .behind:
             return staged.events.add(stored, kind, in: shard, apps: context.appIndex) ? nil : .unreadable(kind, value)
         case .start, .startTimes, .startPlan, .activityChannel:
             return staged.cards.addStartRow(stored, kind, in: shard, apps: context.appIndex)
@@ -226,7 +226,7 @@ package final class ShardLoader {
     private func isStagedForUnknownApp(_ kind: UInt8, _ key: [UInt8], _ value: [UInt8]) -> Bool {
         let name: [UInt8]?
         switch StoredKind(rawValue: kind) {
-        case .beside?, .intent?, .settlement?, .timeline?, .openings?, .runs?, .channelOrigin?: name = key
+        case .beside?, .intent?, .settlement?, .timeline?, .openings?, .alerts?, .runs?, .channelOrigin?: name = key
         case let other: name = other.flatMap { StagedCards.activity(of: $0, key, value) }
         }
         guard let name, let app = Key(nameBytes: name)?.app else { return false }

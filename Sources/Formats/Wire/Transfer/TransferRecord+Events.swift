@@ -14,7 +14,9 @@ extension TransferRecord {
         /// `previous`.
         package var recent: [RecentEvent] = []
         /// The events that began the latest instances, oldest first.
-        package var openings: [InstanceOpening] = []
+        package var openings: [RememberedEvent] = []
+        /// The alerts of the newest run, oldest first.
+        package var alerts: [RememberedEvent] = []
         package var timeline: StoredTimeline?
         package var runs: RunRecord?
 
@@ -25,7 +27,8 @@ extension TransferRecord {
             coder.object("newest", &newest)
             coder.optional("previous", &previous)
             coder.objects("recent", &recent, atMost: 32)
-            coder.objects("openings", &openings, atMost: InstanceOpening.countMax)
+            coder.objects("openings", &openings, atMost: RememberedEvent.openingsMax)
+            coder.objects("alerts", &alerts, atMost: RememberedEvent.alertsMax)
             coder.optional("timeline", &timeline)
             coder.optional("runs", &runs)
         }

@@ -4,8 +4,8 @@ import Wire
 
 /// The starts that began a key's instances.
 @Suite struct OpeningsTests {
-    private func opening(_ id: UInt8, instance: UInt32) -> InstanceOpening {
-        var opening = InstanceOpening()
+    private func opening(_ id: UInt8, instance: UInt32) -> RememberedEvent {
+        var opening = RememberedEvent()
         (opening.idHash, opening.instance) = (EventID.mark(of: [id]), instance)
         (opening.payloadHash, opening.version, opening.dueAt) = (7, 8, 9)
         return opening

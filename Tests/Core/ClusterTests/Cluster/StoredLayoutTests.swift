@@ -70,6 +70,7 @@ import Wire
         case .intent: SmallRows.decodeIntent(value) != nil
         case .timeline: StoredTimeline(stored: value[...])?.pending.count == 1
         case .openings: Openings(stored: value[...])?.all.count == 1
+        case .alerts: KnownAlerts(stored: value[...])?.all.count == 1
         case .runs: RunRecord(stored: value[...])?.instance == 2
         case .channelOrigin: SmallRows.decodeOrigin(value) == 1_000
         case .settlement: SmallRows.decodeSettlement(value) != nil

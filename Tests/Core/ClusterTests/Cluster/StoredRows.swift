@@ -149,7 +149,8 @@ enum StoredRows {
             ("sign-out", .signOut, signOut.key, signOut.value), ("erasure", .erasure, signOut.key, signOut.value),
             ("timeline", .timeline, name, timeline.stored), ("tombstone", .record, name + [0], nil),
             ("channel-origin", .channelOrigin, name, SmallRows.encodeOrigin(1_000)),
-            ("openings", .openings, name, Openings([InstanceOpening()]).stored),
+            ("openings", .openings, name, Openings([RememberedEvent()]).stored),
+            ("alerts", .alerts, name, KnownAlerts([RememberedEvent()]).stored),
             ("runs", .runs, name, RunMemory(instance: 2).record(newestDueAt: 0).stored),
         ]
         var table = ShardTable()

@@ -1,4 +1,3 @@
-import CarillonPrimitives
 package import Wire
 
 /// The starts that began a key's latest instances, oldest first. A key gets them with its second instance. They are
@@ -6,9 +5,9 @@ package import Wire
 package struct Openings: Equatable, Sendable {
     package static let layoutVersion: UInt8 = 1
 
-    package private(set) var all: [InstanceOpening]
+    package private(set) var all: [RememberedEvent]
 
-    package init(_ all: [InstanceOpening] = []) { self.all = all }
+    package init(_ all: [RememberedEvent] = []) { self.all = all }
 
     /// Decodes the value of a row; nil if it is malformed.
     package init?(stored value: ArraySlice<UInt8>) {
@@ -22,14 +21,14 @@ package struct Openings: Equatable, Sendable {
         return Coder.encode { openings.code(&$0) }
     }
 
-    /// Adds an event unless it is there already, and drops the oldest beyond `InstanceOpening.countMax`.
-    package mutating func add(_ opening: InstanceOpening) {
+    /// Adds an event unless it is there already, and drops the oldest beyond `RememberedEvent.openingsMax`.
+    package mutating func add(_ opening: RememberedEvent) {
         guard !all.contains(where: { $0.instance == opening.instance && $0.idHash == opening.idHash }) else { return }
-        all = (all + [opening]).suffix(InstanceOpening.countMax)
+        all = (all + [opening]).suffix(RememberedEvent.openingsMax)
     }
 
     /// The latest event with this ID. If `instance` is given, only events of that instance match.
-    package func find(id: [UInt8], instance: UInt32? = nil) -> InstanceOpening? {
+    package func find(id: [UInt8], instance: UInt32? = nil) -> RememberedEvent? {
         let mark: UInt64 = EventID.mark(of: id)
         return all.last { $0.idHash == mark && $0.instance == instance ?? $0.instance }
     }
@@ -43,23 +42,9 @@ package struct Openings: Equatable, Sendable {
 
     private mutating func code(_ coder: inout Coder) {
         coder.version(Self.layoutVersion)
-        coder.list(&all, limit: InstanceOpening.countMax, smallest: 30, prefix: .oneByte, blank: InstanceOpening()) {
-            $1.field(&$0.idHash)
-            $1.field(&$0.payloadHash)
-            $1.field(&$0.instance)
-            $1.field(&$0.version)
-            $1.time(&$0.dueAt)
-        }
-    }
-}
-
-extension InstanceOpening {
-    package init(_ record: EventRecord) {
-        self.init()
-        idHash = record.eventMark
-        payloadHash = record.publishedHash
-        instance = record.instance
-        version = record.version.sequence
-        dueAt = record.dueAtMilliseconds.milliseconds
+        coder.list(
+            &all, limit: RememberedEvent.openingsMax, smallest: RememberedEvent.storedBytes, prefix: .oneByte,
+            blank: RememberedEvent()
+        ) { $0.codeInRow(&$1) }
     }
 }

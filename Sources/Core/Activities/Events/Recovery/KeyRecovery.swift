@@ -41,7 +41,7 @@ package final class KeyRecovery {
 
     private var now: Moment { context.now }
 
-    /// Applies the loaded rows of outcomes, intents, protected events, timelines, openings and runs to their keys.
+    /// Applies the loaded rows of outcomes, intents, protected events, timelines, known IDs and runs to their keys.
     package func apply(_ rows: StagedRows) {
         sentLate = []
         for (shard, rowKey, outcomes) in rows.settlements {
@@ -63,6 +63,7 @@ package final class KeyRecovery {
         }
         for (shard, row) in rows.timelines { keys.keyState(stored: row.key, in: shard)?.restore(timeline: row) }
         for (shard, row) in rows.openings { keys.keyState(stored: row.key, in: shard)?.restore(openings: row) }
+        for (shard, row) in rows.alerts { keys.keyState(stored: row.key, in: shard)?.restore(alerts: row) }
         for (shard, row) in rows.runs { keys.keyState(stored: row.key, in: shard)?.restore(runs: row) }
         for (shard, key, time) in rows.origins { keys.keyState(stored: key, in: shard)?.channelOrigin = time }
     }

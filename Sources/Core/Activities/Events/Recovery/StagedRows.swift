@@ -14,6 +14,7 @@ package struct StagedRows: Sendable {
     /// Pass these to `Retention.forgetIfOfFormerChannel` once their keys are loaded.
     package private(set) var origins: [(shard: UInt16, key: [UInt8], time: WallTime)] = []
     var openings: [(shard: UInt16, row: RowContent)] = []
+    var alerts: [(shard: UInt16, row: RowContent)] = []
     var runs: [(shard: UInt16, row: RowContent)] = []
     var tokens: [(shard: UInt16, destination: Destination, row: TokenRow)] = []
     var behind: [(shard: UInt16, destination: Destination)] = []
@@ -44,6 +45,9 @@ package struct StagedRows: Sendable {
         case .openings:
             guard Openings(stored: value[...]) != nil else { return false }
             openings.append((shard, stored))
+        case .alerts:
+            guard KnownAlerts(stored: value[...]) != nil else { return false }
+            alerts.append((shard, stored))
         case .runs:
             guard RunRecord(stored: value[...]) != nil else { return false }
             runs.append((shard, stored))

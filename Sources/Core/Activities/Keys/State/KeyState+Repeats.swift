@@ -27,6 +27,32 @@ extension KeyState {
         if newest != nil { openingsRow = row.bytes }
     }
 
+    package var knownAlerts: KnownAlerts {
+        alertsRow.flatMap { KnownAlerts(stored: $0.dropFirst(stem.bytes.count)) } ?? KnownAlerts()
+    }
+
+    /// Replaces the key's known alerts. Returns the row or deletion to write; nil if the key neither had nor gets any.
+    func setKnownAlerts(_ alerts: KnownAlerts) -> RowContent? {
+        guard !alerts.all.isEmpty || alertsRow != nil else { return nil }
+        let row: RowContent = row(.alerts, alerts.all.isEmpty ? nil : alerts.stored)
+        alertsRow = alerts.all.isEmpty ? nil : row.bytes
+        return row
+    }
+
+    /// Loads the row of `KnownAlerts`, which must be well-formed. It is ignored if the key has no event.
+    package func restore(alerts row: RowContent) {
+        if newest != nil { alertsRow = row.bytes }
+    }
+
+    /// The run's alert that had the ID of `event`, if that is an update with an alert too. Its payload may differ.
+    package func earlierAlert(withIDOf event: PublishInput, now: Moment) -> RecentEvents.Entry? {
+        guard event.event == .update, event.layout.hasAlert, event.instance ?? instance == instance,
+            let alert = knownAlerts.find(id: event.eventID, now: now.wall)
+        else { return nil }
+        return RecentEvents.Entry(
+            sequence: alert.version, instance: alert.instance, outcome: .unknown, content: alert.payloadHash)
+    }
+
     /// The earlier event that has the ID of `event`; nil if there is none or the ID is free again.
     ///
     /// A later instance may use an ID for another payload, such as "goal-1" in the next match. Unless it began with a
@@ -36,6 +62,11 @@ extension KeyState {
         -> RecentEvents.Entry?
     {
         let known: RecentEvents.Entry? = recent.find(id: event.eventID, instance: event.instance)
+        if known == nil, let alert = earlierAlert(withIDOf: event, now: now), !mayReuseIDs(event, now: now) {
+            // With another payload, so old an ID is free again.
+            let hash: UInt16 = RecentEvents.content(of: event.payload, event.layout) ^ event.timelineHash
+            return alert.content == hash || alert.content == callHash ? alert : nil
+        }
         guard known != nil || event.event == .start, !mayReuseIDs(event, now: now) else { return nil }
         let namesItsRun: Bool = event.replaces || event.instance != nil
         if let known, namesItsRun || known.instance == instance || now.boot < formerRepeatsUntil {

@@ -31,6 +31,7 @@ package final class KeyState {
         var share: AudienceShare?
         var timelineRow: [UInt8]?
         var openingsRow: [UInt8]?
+        var alertsRow: [UInt8]?
         var runs: RunState?
         /// Empty or one. An array keeps it out of the many keys that have none.
         var calls: [CallHistory] = []
@@ -184,6 +185,7 @@ package final class KeyState {
         recent = RecentEvents()
         timelineRow = nil
         openingsRow = nil
+        alertsRow = nil
         runs = nil
         unsentSinceMilliseconds = nil
         formerRun = nil
@@ -215,6 +217,12 @@ package final class KeyState {
     var openingsRow: [UInt8]? {
         get { rare?.openingsRow }
         set { (newValue == nil ? rare : madeRare())?.openingsRow = newValue }
+    }
+
+    /// The key and value of the row of `KnownAlerts`, which the shard's table shares.
+    var alertsRow: [UInt8]? {
+        get { rare?.alertsRow }
+        set { (newValue == nil ? rare : madeRare())?.alertsRow = newValue }
     }
 
     var runs: RunState? {

@@ -67,6 +67,11 @@ package final class KeyWriter {
         if let row = keyState.setOpenings(openings) { context.buffer.write(keyState.shard, row) }
     }
 
+    package func write(_ alerts: KnownAlerts, of keyState: KeyState) {
+        guard alerts.all.isEmpty || context.featureLevel.supports(.knownAlerts) else { return }
+        if let row = keyState.setKnownAlerts(alerts) { context.buffer.write(keyState.shard, row) }
+    }
+
     /// Call it after accepting the end that the memory is about, because its closure is stored relative to that.
     package func write(runs memory: RunMemory, of keyState: KeyState) {
         write(runRecord: memory.record(newestDueAt: keyState.newestDueAt), of: keyState)

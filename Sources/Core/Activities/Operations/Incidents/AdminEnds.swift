@@ -55,6 +55,7 @@ package struct AdminEnds {
             let hasEnded: Bool = input.removesCards || keyState.runPhase(memory, now: context.now).isOver
             memory.reset(hasEnded: hasEnded, keepsEndedRuns: skipsEnded)
             keyState.forgetCalls()
+            keys.writer.write(KnownAlerts(), of: keyState)
             keys.writer.touchRecord(keyState)
             keys.writer.write(runs: memory, of: keyState)
         }

@@ -42,6 +42,7 @@ package struct ChannelRepairs {
             let hasEnded: Bool = keyState.isOver(keyState.instance, now: context.now)
             if skipsEnded, hasEnded && !keyState.isCutShort || keyState.hasUnappliedEnd { throw Fault(.ended) }
             keyState.forgetCalls()
+            keys.writer.write(KnownAlerts(), of: keyState)
             keys.writer.touchRecord(keyState)
             guard hasEnded else { return }
             var memory: RunMemory = keyState.runMemory

@@ -68,10 +68,10 @@ final class Deduplication {
     func openings(of keyState: KeyState, before event: PublishInput) -> Openings {
         var openings: Openings = keyState.openings
         if let start = cards.firstStart(of: keyState) {
-            openings.add(InstanceOpening(start))
+            openings.add(RememberedEvent(start))
         } else if openings.all.isEmpty, event.event == .start, let known = keyState.recent.find(id: event.eventID) {
             // Nothing says how a first instance without a start began, but this shows that its IDs are used again.
-            var opening = InstanceOpening()
+            var opening = RememberedEvent()
             opening.idHash = EventID.mark(of: event.eventID)
             opening.payloadHash = known.content
             opening.instance = known.instance
@@ -86,8 +86,20 @@ final class Deduplication {
     func noteOpening(_ record: EventRecord, after earlier: Openings, of keyState: KeyState) {
         guard !keyState.stem.isOfPartition else { return }
         var openings: Openings = earlier
-        if record.event == .start { openings.add(InstanceOpening(record)) }
+        if record.event == .start { openings.add(RememberedEvent(record)) }
         writer.write(openings, of: keyState)
+    }
+
+    /// Keeps the ID of the event that the key has just accepted for `event`, if that is an update with an alert.
+    func rememberAlert(_ event: PublishInput, of keyState: KeyState) {
+        guard event.event == .update, event.layout.hasAlert, let accepted = keyState.recent.last,
+            let newest = keyState.newest
+        else { return }
+        var alert = RememberedEvent(newest.record)
+        alert.payloadHash = accepted.content
+        var alerts: KnownAlerts = keyState.knownAlerts
+        alerts.add(alert, now: now.wall)
+        writer.write(alerts, of: keyState)
     }
 
     private func hasOutlivedID(_ start: PublishInput, _ keyState: KeyState) -> Bool {

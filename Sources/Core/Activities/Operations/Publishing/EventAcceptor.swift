@@ -101,6 +101,7 @@ final class EventAcceptor {
         if isNext {
             retention.forgetOldQuarantined(keyState)
             keyState.keepLastStateOfRun(now: now)
+            events.writer.write(KnownAlerts(), of: keyState)
         }
         if isNext || keyState.newest == nil { retention.forgetStarts(keyState, before: instance) }
         if keyState.newest?.isPushToStart == true { cards.preserveStart(of: keyState) }

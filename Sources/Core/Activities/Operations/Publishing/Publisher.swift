@@ -94,6 +94,7 @@ package final class Publisher {
         let isNext: Bool = instance != keyState.instance
         if isNext, keyState.isCutShort, !keyState.isResumed(by: event) { markRunReplaced(keyState) }
         let response: Acknowledgment = acceptor.accept(event, in: keyState, instance: instance)
+        deduplication.rememberAlert(event, of: keyState)
         acknowledge(event, of: keyState, with: response, beginsInstance: isNext)
     }
 
@@ -199,6 +200,7 @@ package final class Publisher {
             }
             if keyState.hasRunMemory, half.event.event != .end { forgetLastPut(of: keyState) }
             let response: Acknowledgment = acceptor.accept(half.event, in: keyState, instance: half.instance)
+            deduplication.rememberAlert(half.event, of: keyState)
             if half.event.key.kind == .channel { responses.insert(response, at: 0) } else { responses.append(response) }
         }
         guard responses.count == 2, let first = events.keys.states[channel.key],

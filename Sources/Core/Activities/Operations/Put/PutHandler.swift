@@ -52,7 +52,8 @@ package final class PutHandler {
             input: input.limitingClockRevision(to: context.arrival.wall), keyState: keyState, rules: rules)
         do throws(PutRefusal) {
             if let keyState, let fault = splits.refusal(toChange: keyState) { throw PutRefusal(fault, nil) }
-            if let keyState, let retries = PutRetries(input, keyState, rules, publisher.deduplication) {
+            if let keyState, let retries = PutRetries(input, keyState, rules, publisher.deduplication, now: context.now)
+            {
                 try serveKnownID(retries, planner)
             } else {
                 try carryOut(planner.plan(), of: planner)
@@ -156,9 +157,13 @@ package final class PutHandler {
                 keyState.changeCalls { $0.runBeganAt = keyState.lastSequence + 1 }
                 keyState.clearRevision()
                 events.timelines.clear(keyState)
+                events.writer.write(KnownAlerts(), of: keyState)
             }
             stored = publisher.acceptor.accept(event, in: keyState, instance: instance)
-            if let callHash { keyState.identifyNewest(by: callHash) }
+            if let callHash {
+                keyState.identifyNewest(by: callHash)
+                publisher.deduplication.rememberAlert(event, of: keyState)
+            }
         }
         plan.memory.instance = instance
         store(plan.memory, of: keyState)

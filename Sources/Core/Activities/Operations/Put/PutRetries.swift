@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonKeys
+import CarillonPrimitives
 import Codes
 import LiveActivity
 import Wire
@@ -14,8 +15,11 @@ struct PutRetries {
     let known: RecentEvents.Entry
 
     /// Nil if the call has no `id`, or a new one.
-    init?(_ input: PutInput, _ keyState: KeyState, _ rules: PutRules, _ deduplication: Deduplication) {
-        guard input.call.digest.hasID, let known = keyState.recent.find(id: input.event.eventID) else { return nil }
+    init?(_ input: PutInput, _ keyState: KeyState, _ rules: PutRules, _ deduplication: Deduplication, now: Moment) {
+        let event: PublishInput = input.event
+        guard input.call.digest.hasID,
+            let known = keyState.recent.find(id: event.eventID) ?? keyState.earlierAlert(withIDOf: event, now: now)
+        else { return nil }
         self.input = input
         self.keyState = keyState
         self.rules = rules

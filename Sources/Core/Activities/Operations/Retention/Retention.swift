@@ -186,6 +186,7 @@ package final class Retention {
         }
         events.timelines.set(nil, of: keyState)
         events.writer.write(Openings(), of: keyState)
+        events.writer.write(KnownAlerts(), of: keyState)
         events.writer.write(runRecord: nil, of: keyState)
         events.writer.write(channelOrigin: nil, of: keyState)
         events.keys.unlist(keyState)

@@ -19,6 +19,7 @@ extension StoredKind {
         case .startPlan: 1
         case .activityChannel, .split, .channelOrigin: 1
         case .openings: Openings.layoutVersion
+        case .alerts: KnownAlerts.layoutVersion
         case .runs: RunRecord.layoutVersion
         case .timeline: StoredTimeline.layoutVersion
         case .channel, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState: .max

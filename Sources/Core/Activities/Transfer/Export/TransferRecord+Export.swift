@@ -105,6 +105,7 @@ extension TransferRecord {
             return recent
         }
         record.openings = keyState.openings.all
+        record.alerts = keyState.knownAlerts.all
         record.timeline = keyState.timeline
         record.runs = keyState.runRecord
         self = .state(record)

@@ -123,6 +123,7 @@ struct RecordImporter {
         events.timelines.set(timeline, of: keyState)
         assert(!options.isDryRun, "a dry run changes nothing")
         events.writer.write(Openings(state.openings), of: keyState)
+        events.writer.write(KnownAlerts(state.alerts), of: keyState)
         events.writer.write(runRecord: state.runs, of: keyState)
         if imported.count > 1 {
             keyState.restoreProtected(EventRecord(imported[0].fields))

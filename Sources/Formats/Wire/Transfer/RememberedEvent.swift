@@ -1,7 +1,9 @@
-/// What is kept of the event that began an instance, usually a start, in order to recognize a late retry of it.
-package struct InstanceOpening: LineCoded, Hashable, Sendable {
-    /// For how many of its latest instances a key keeps one.
-    package static let countMax: Int = 16
+/// What is kept of an alert, or of the event that began an instance, in order to recognize a late retry of it.
+package struct RememberedEvent: LineCoded, Hashable, Sendable {
+    /// For how many of its latest instances a key keeps the event that began them.
+    package static let openingsMax: Int = 16
+    /// How many alerts of its run a key keeps.
+    package static let alertsMax: Int = 1_000
 
     /// The hash of the event's ID, from `EventID.mark(of:)`.
     package var idHash: UInt64 = 0
