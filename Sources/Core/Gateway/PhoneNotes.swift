@@ -5,17 +5,20 @@ import Wire
 enum PhoneNotes {
     static func findings(of publish: Publish, _ report: PayloadReport) -> [WireFinding] {
         let isPlainUpdate: Bool = report.event == .update && report.layout?.hasAlert != true
-        // An end without a state takes the latest one, so only the owner knows whether it lacks one.
-        var doubts: [PhoneDoubt] =
-            isPlainUpdate ? [] : PhoneDoubt.all(in: publish.payload).filter { $0 != .endWithoutState }
+        var doubts: [PhoneDoubt] = isPlainUpdate ? [] : Self.doubts(about: publish.payload)
         var notes: [WireFinding] = doubts.map { WireFinding(note: $0) }
         for (index, entry) in (publish.timeline ?? []).enumerated() {
-            for doubt in PhoneDoubt.all(in: entry.payload) where doubt != .endWithoutState && !doubts.contains(doubt) {
+            for doubt in Self.doubts(about: entry.payload) where !doubts.contains(doubt) {
                 doubts.append(doubt)
                 notes.append(WireFinding(note: doubt, at: TimelineEntry.path(index, doubt.path)))
             }
         }
         return notes
+    }
+
+    /// An end without a state takes the latest one, so only the owner knows whether it lacks one.
+    private static func doubts(about payload: [UInt8]) -> [PhoneDoubt] {
+        PhoneDoubt.remaining(in: payload).filter { $0 != .endWithoutState }
     }
 }
 

@@ -11,6 +11,7 @@ internal import LiveActivity
 /// - `waiting` was offered later than `current`, and is not sent until `current` has ended.
 /// - Once `current.mayHaveArrived` is set, it stays set. Further attempts then omit the alert, unless the provider's
 ///   devices drop duplicates themselves.
+/// - An end whose alert goes first stays `current` through both requests, and gets one report.
 /// - Between calls of the table, an idle lane has no item. A ready or resting lane may have lost its items to a
 ///   withdrawal or recall.
 final class Lane {
@@ -46,13 +47,17 @@ final class Lane {
         var unprocessed = 0
         /// Set when APNs refused the item for an unknown reason: the outcome to report if a newer item replaces it.
         var refusal: LaneReport.Outcome?
-        /// Whether the response to an attempt was lost. Later attempts to APNs then omit the alert.
+        /// Whether the response to an attempt was lost, or the item's `alertUpdate` was accepted. Later attempts to
+        /// APNs then omit the alert.
         var mayHaveArrived = false
         var sends = 0
         /// Whether this node has stopped owning the item's key. The request is then neither reported nor retried.
         var isWithdrawn = false
         /// Whether the core has taken the item back (`PushItem.isRecall`). It is still reported, but not sent again.
         var isRecalled = false
+
+        /// The update that must still ring before this end is sent.
+        var dueAlertUpdate: SharedItem? { mayHaveArrived ? nil : shared.alertUpdate }
     }
 
     /// Where the lane is in its cycle.
@@ -89,9 +94,13 @@ final class Lane {
         /// The Android device has reached its rate limit (`DevicePacer`). An urgent item ends the backoff, because part
         /// of that limit is reserved for such items.
         case paced
+        /// An end waits so that it does not overtake the update with its alert. It never ends early.
+        case ringing
 
         /// Whether a success of another lane of the same `LaneGroup` (group of lanes) can end the backoff.
-        var isShared: Bool { self != .replay && self != .asked && self != .silence && self != .paced }
+        var isShared: Bool {
+            self != .replay && self != .asked && self != .silence && self != .paced && self != .ringing
+        }
         /// Whether a newer item ends the backoff.
         var yieldsToNews: Bool { self == .replay || self == .losses || self == .unclear }
         /// Whether early retries use the longer `refusedTrialMilliseconds`, because repeating refused requests looks
@@ -309,6 +318,7 @@ final class Lane {
     private func depart() -> SharedItem? {
         hasWaitedItsTurn = false
         current?.sends += 1
+        if let update = current?.dueAlertUpdate { return update }
         guard let held = current, held.mayHaveArrived || held.inheritsPriority else { return current?.shared }
         var item: PushItem = held.item
         if held.mayHaveArrived, !destination.provider.deduplicates { item.quiet = true }
@@ -317,6 +327,15 @@ final class Lane {
     }
 
     // MARK: Outcomes
+
+    /// Records that APNs has accepted the request in flight. Returns whether that was only the alert of an end.
+    func acceptAlertUpdate() -> Bool {
+        guard current?.dueAlertUpdate != nil else { return false }
+        current?.mayHaveArrived = true
+        current?.sends = 0
+        failures = 0
+        return true
+    }
 
     /// Removes the current item and reports it with this outcome. A withdrawn item gets no report.
     func finish(_ outcome: LaneReport.Outcome, _ reports: inout [LaneReport]) {

@@ -59,6 +59,9 @@ public final class LaneTable {
     private var audit: (finalReports: Int, callsToSkip: Int) = (0, 0)
 
     private static let slotBits: UInt64 = 24
+    /// The time between an end's alert and the end. APNs does not keep the order of pushes that follow each other
+    /// closely, and a phone drops the update if the end comes first.
+    private static let ringingMilliseconds: Int64 = 1_000
 
     /// Makes an empty table; `seed` decides the jitter of its back-off.
     public init(settings: LaneSettings = LaneSettings(), seed: UInt64) {
@@ -196,7 +199,11 @@ public final class LaneTable {
         case _ where lane.key.isInOtherEnvironment && verdict.blamesEnvironment: abandon(lane)
         case _ where lane.isWithdrawn: endWithdrawn(lane, verdict, now)
         case .accepted:
-            conclude(lane, .accepted)
+            if lane.acceptAlertUpdate() {
+                sleep(lane, for: (Self.ringingMilliseconds, .ringing), now: now)
+            } else {
+                conclude(lane, .accepted)
+            }
             laneGroups.noteAccepted(lane, now: now)
             if laneGroups.endFailures(laneGroup, now: now) {
                 while let failing = laneGroups.firstFailing(laneGroup) { goOnAfterRest(failing, now) }

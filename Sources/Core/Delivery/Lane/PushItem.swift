@@ -3,6 +3,17 @@ public import LiveActivity
 
 /// One version of an event, ready to be sent to one or many destinations: all that a request needs but the destination.
 public struct PushItem: Sendable, Hashable {
+    /// Where the alert of an end travels. An iPhone may not ring for it on the end itself (Docs/APNs.md 4.10).
+    package enum EndAlert: UInt8, Sendable {
+        /// The item is sent as it is.
+        case unchanged
+        /// The lane first sends an update with the end's state and alert, and then the end without its alert. The core
+        /// has kept the timestamp below the end's free for that.
+        case goesFirst
+        /// The item is that update.
+        case isThisUpdate
+    }
+
     /// The *key handle*: a number by which the core identifies the item's activity or channel. Opaque here.
     public var keyHandle: UInt64
     /// Identifies the core's offer. Lanes copy it into every `LaneReport` on the item.
@@ -30,6 +41,7 @@ public struct PushItem: Sendable, Hashable {
     package var isHuge: Bool = false
     /// Whether the item is sent even while its app is paused.
     package var passesPause: Bool = false
+    package var endAlert: EndAlert = .unchanged
     /// `apns-priority`: 5 or 10.
     public var priority: UInt8
     /// `apns-expiration` in seconds since 1970; 0 is one attempt, not stored.

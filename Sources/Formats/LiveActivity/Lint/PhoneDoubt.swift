@@ -18,6 +18,14 @@ package enum PhoneDoubt: String, CaseIterable, Sendable {
             hasState: aps["content-state"]?.first == UInt8(ascii: "{"))
     }
 
+    /// The doubts about a payload that Carillon sends. It puts the alert of an end into an update.
+    package static func remaining(in payload: [UInt8]) -> [PhoneDoubt] {
+        let doubts: [PhoneDoubt] = all(in: payload)
+        guard doubts.contains(.alertOnEnd) else { return doubts }
+        let alert: [UInt8] = RawObject(RawObject(payload)?["aps"] ?? [])?["alert"] ?? []
+        return doubts.filter { $0 != .alertOnEnd } + all(isEnd: false, alert: alert, hasState: true)
+    }
+
     /// The doubts about a linted payload. A start is taken to be kept for half an hour, the default.
     package static func all(in payload: [UInt8], _ report: PayloadReport, nowMilliseconds: Int64) -> [PhoneDoubt] {
         guard report.isAcceptable else { return [] }
@@ -64,7 +72,8 @@ package enum PhoneDoubt: String, CaseIterable, Sendable {
         case .alertWithoutSound:
             "An iPhone may neither ring nor vibrate for an alert without a sound. Set its `sound` to `default`."
         case .alertOnEnd:
-            "An iPhone's card may not ring for the alert of an end. Send it in an update, and then end without it."
+            "An iPhone's card may not ring for the alert of an end. Carillon sends it in an update first, if the end "
+                + "has a state and does not expire within 15 s."
         case .staleStart:
             "An iPhone that was offline may drop a start that is stale when it arrives. "
                 + "Lower `start_expiration_s` so that the start expires before its stale date."

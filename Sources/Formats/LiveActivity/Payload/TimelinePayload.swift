@@ -58,6 +58,16 @@ package struct TimelinePayload: Hashable, Sendable {
         event = own.event
         droppedAlert = keepsAlert && own.layout.hasAlert && !push.layout.hasAlert
     }
+
+    /// The update with the state and alert of an end. Nil if the end has no state, or the alert would not fit.
+    package init?(updateFrom end: [UInt8]) {
+        guard var root = RawObject(end), var aps = RawObject(root["aps"] ?? []) else { return nil }
+        aps["event"] = Array(#""update""#.utf8)
+        aps["dismissal-date"] = nil
+        root["aps"] = aps.bytes
+        self.init(entry: root.bytes, newest: nil, kind: .device)
+        if droppedAlert { return nil }
+    }
 }
 
 /// A payload with the positions of the fields of `aps`.

@@ -48,7 +48,9 @@ struct RequestIdentifiers {
 
     /// The UUID for pushing this item to this destination, as its high and low 64 bits. It is the same for every retry.
     func halves(of item: PushItem, to destination: Destination) -> (UInt64, UInt64) {
-        var mixed = Self.mix(key ^ item.keyHandle, item.sequence ^ 0x9E37_79B9_7F4A_7C15)
+        // An end and the update with its alert have one version.
+        let push: UInt64 = item.endAlert == .isThisUpdate ? ~item.sequence : item.sequence
+        var mixed = Self.mix(key ^ item.keyHandle, push ^ 0x9E37_79B9_7F4A_7C15)
         mixed = Self.mix(mixed ^ UInt64(destination.app) << 8 ^ UInt64(destination.kind.rawValue), key)
         destination.withAddress { bytes in
             var rest = bytes

@@ -6,10 +6,13 @@ internal import LiveActivity
 /// an end.
 struct DeliveryChecks: Sendable {
     private struct Version: Sendable {
-        var sequence: UInt64
+        /// Twice the sequence, and one less for the update with an end's alert.
+        var position: UInt64
         var timestamp: Int64
         var mark: EventMark
         var event: EventKind
+
+        var sequence: UInt64 { (position + 1) / 2 }
     }
 
     static let leadSecondsMax: Int64 = 30
@@ -54,9 +57,12 @@ struct DeliveryChecks: Sendable {
         let name = Name(producer: mark.producer, instance: mark.instance, partition: partition)
         var known = versions.removeValue(forKey: name) ?? []
         defer { versions[name] = known }
-        let at = known.firstIndex { $0.sequence >= item.sequence } ?? known.count
-        let new = Version(sequence: item.sequence, timestamp: item.timestampSeconds, mark: mark, event: item.event)
-        if at < known.count, known[at].sequence == item.sequence {
+        let isAlertOfEnd: Bool = item.endAlert == .isThisUpdate
+        let new = Version(
+            position: 2 * item.sequence - (isAlertOfEnd ? 1 : 0), timestamp: item.timestampSeconds, mark: mark,
+            event: isAlertOfEnd ? .end : item.event)
+        let at = known.firstIndex { $0.position >= new.position } ?? known.count
+        if at < known.count, known[at].position == new.position {
             let before = known[at]
             guard before.mark == mark, before.timestamp == item.timestampSeconds else {
                 return (

@@ -57,6 +57,10 @@ struct LifecycleChecks {
 
     mutating func problem(with push: StoryPush, _ number: Int, of activity: StoryActivity) -> String? {
         let event: StoryActivity.Event = activity.events[number]
+        if push.isEnd, push.hasAlert { return "has its alert on the end, where it may not ring" }
+        if event.kind == .end, !push.isEnd, !push.isStart {
+            return push.hasAlert ? nil : "gets the state of its end in a silent update"
+        }
         let after: Int32? =
             push.isEnd
             ? event.overrides.dismissAfterSeconds ?? Story.lifecycle.dismissAfterSeconds
@@ -94,8 +98,7 @@ struct LifecycleChecks {
         guard activity.course == .isAbandoned, idle + story.clockError >= limit else {
             return "ends after \(idle) idle ms"
         }
-        guard number >= activity.newest(before: .max) ?? 0 else { return "ends with the outdated state \(number)" }
-        return push.hasAlert ? "ends automatically with an alert" : nil
+        return number >= activity.newest(before: .max) ?? 0 ? nil : "ends with the outdated state \(number)"
     }
 
     private func isDate(_ date: Int64?, _ seconds: Int32?, after times: ClosedRange<Int64>) -> Bool {

@@ -117,7 +117,10 @@ extension World {
         if let story { return deliver(push, to: story) }
         noteArrival(push)
         if scheme.plan == .fallbacks { checkAlert(push) }
-        guard !push.item.isSignOutEnd, let mark = EventMark(of: push.item) else { return }
+        // The outcome of an end depends on the end, not on the update with its alert.
+        guard !push.item.isSignOutEnd, push.item.endAlert != .isThisUpdate, let mark = EventMark(of: push.item) else {
+            return
+        }
         if scheme.plan == .audiences { noteAcceptedForFans(push, mark) }
         let own = half(mark, isChannel: push.destination.kind == .channel)
         if !push.item.isRepeatedEnd { checks.receipts.accepted(own, push) }

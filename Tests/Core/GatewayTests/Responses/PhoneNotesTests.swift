@@ -22,7 +22,7 @@ import Wire
         #expect(poller.node.gateway.counters.warnings.keys.allSatisfy { $0 == "no-devices" })
     }
 
-    @Test func theDefaultPriorityIsNotedOnceAndAnEndOnlyForItsAlert() throws {
+    @Test func theDefaultPriorityIsNotedOnceAndAnEndNotAtAll() throws {
         let poller = try Poller { $0.repeatsPriority5 = false }
         var notes: [[String]?] = []
         for state in 1...2 {
@@ -30,7 +30,7 @@ import Wire
             notes.append(poller.ack?.notes.map(\.rule))
         }
         try poller.end(Self.alert)
-        #expect(notes == [["priority-5"], []] && poller.ack?.notes.map(\.path) == ["alert"])
+        #expect(notes == [["priority-5"], []] && poller.ack?.notes.isEmpty == true)
     }
 
     @Test(arguments: [false, true]) func anAckAdvisesRepeatsOnlyWhileTheyAreOff(areOn: Bool) throws {

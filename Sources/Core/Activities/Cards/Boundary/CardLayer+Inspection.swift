@@ -245,7 +245,7 @@ extension CardLayer {
     /// What a real iPhone may do differently with the activity's start and its latest event.
     package func doubts(about keyState: KeyState) -> [PhoneDoubt] {
         guard let latest = keyState.current?.record ?? keyState.newest?.record else { return [] }
-        var found: [PhoneDoubt] = latest.event == .start ? [] : PhoneDoubt.all(in: Array(latest.payload))
+        var found: [PhoneDoubt] = latest.event == .start ? [] : PhoneDoubt.remaining(in: Array(latest.payload))
         let mayBeHeld: Bool = latest.event == .update && latest.priority != 10 && !latest.layout.hasAlert
         if mayBeHeld, !repeatsToAll(keyState) { found.append(.lowPriority) }
         if latest.event != .end, let start = records[keyState]?.anchor { found += doubts(about: start) }

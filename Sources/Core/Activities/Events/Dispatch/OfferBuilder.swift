@@ -73,6 +73,8 @@ final class OfferBuilder {
     /// because the lanes get offers in pieces and never see the total.
     static let smallAudienceMax = 100
     private static let hugeAudienceMin: Int = 500_000
+    /// An end that expires sooner keeps its alert, so that it cannot expire behind it.
+    private static let twoPushesMilliseconds: Int64 = 15_000
 
     private let context: OwnerContext
     private let writer: KeyWriter
@@ -131,9 +133,12 @@ final class OfferBuilder {
             && subscribers.count + keyState.otherTokenCount(of: event.record.instance) >= Self.hugeAudienceMin
         var marks: ByProvider<UInt64> = traceRelease(event, of: keyState)
         let isFleeting: Bool = isRelease && groups.hasCards && reminders.noteRelease(of: event, keyState)
+        let sendsAlertFirst: Bool =
+            event.isAlertingEnd && item.expiresAtMilliseconds ?? .distantFuture > now.wall + Self.twoPushesMilliseconds
         for (treatment, destinations) in groups.all {
             item.envelope = treatment.card.map { envelope(of: $0, for: event, keyState, isFleeting: isFleeting) }
             item.quiet = treatment.isQuiet
+            item.endAlert = sendsAlertFirst && treatment.card == nil ? .goesFirst : .unchanged
             item.registrant = treatment.registrant
             item.priority = treatment.priority(of: event)
             item.traceMark = marks[destinations[0].provider]

@@ -130,8 +130,12 @@ package final class StoredEvent {
     /// Whether the event is unsettled and has no destinations: it is unreleased, or was released with no subscriber. It
     /// then stays unsettled until one joins.
     package var isUnoffered: Bool { !isSettled && tally.offered == 0 }
+    /// Such an end takes two timestamps, because its alert is sent first, in an update (`PushItem.EndAlert`).
+    package var isAlertingEnd: Bool { isEnd && record.layout.hasAlert }
+    /// The timestamp of the event's first push.
+    var firstTimestamp: Int64 { record.timestampSeconds - (isAlertingEnd ? 1 : 0) }
     /// The record's timestamp, which another record may reuse; nil if the record may have been sent.
-    package var unusedTimestamp: Int64? { mayHaveLeft ? nil : record.timestampSeconds }
+    package var unusedTimestamp: Int64? { mayHaveLeft ? nil : firstTimestamp }
 
     package func isDue(now: Moment) -> Bool { dueAtMilliseconds <= now.wall }
     package func isExpired(now: Moment) -> Bool {

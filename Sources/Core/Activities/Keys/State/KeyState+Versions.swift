@@ -9,7 +9,7 @@ extension KeyState {
     package func accept(
         _ event: PublishInput, instance: UInt32, epoch: UInt64, rule: KeyTimestamps.Rule, priority: UInt8, now: Moment
     ) -> StoredEvent {
-        let timestamp: Int64 = timestamps.issue(rule, clockSeconds: now.wallSeconds)
+        let timestamp: Int64 = issueTimestamp(by: rule, forPair: event.event == .end && event.layout.hasAlert, now: now)
         let stored = makeEvent(
             event, instance: instance, epoch: epoch, timestamp: timestamp, priority: priority, now: now)
         let wasOwed = newest?.isReleased == true
@@ -59,7 +59,7 @@ extension KeyState {
 
     /// Gives a record a fresh timestamp, which makes it a new version of the same event (rule S2).
     package func renewTimestamp(_ event: StoredEvent, by rule: KeyTimestamps.Rule, epoch: UInt64, now: Moment) {
-        let timestamp: Int64 = timestamps.issue(rule, clockSeconds: now.wallSeconds)
+        let timestamp: Int64 = issueTimestamp(by: rule, forPair: event.isAlertingEnd, now: now)
         let version = Version(epoch: epoch, sequence: nextSequence())
         recent.renumber(event.sequence, to: version.sequence)
         var fields = event.record.fields
@@ -67,6 +67,12 @@ extension KeyState {
         fields.timestampSeconds = timestamp
         event.record.fields = fields
         event.isTooOld = false
+    }
+
+    private func issueTimestamp(by rule: KeyTimestamps.Rule, forPair isPair: Bool, now: Moment) -> Int64 {
+        isPair
+            ? timestamps.issuePair(rule, clockSeconds: now.wallSeconds)
+            : timestamps.issue(rule, clockSeconds: now.wallSeconds)
     }
 
     package func nextSequence() -> UInt64 {
@@ -78,7 +84,7 @@ extension KeyState {
     /// This keeps timestamps from running ahead of the clock. Returns the record's former timestamp, now unused, or nil
     /// if nothing changed.
     package func inheritTimestamp(ofAlert displaced: Int64) -> Int64? {
-        guard let newest, let unused = newest.unusedTimestamp else { return nil }
+        guard let newest, !newest.isAlertingEnd, let unused = newest.unusedTimestamp else { return nil }
         if protected?.isTooOld == true { newest.isTooOld = true }
         newest.record.fields.timestampSeconds = displaced
         return unused
@@ -105,7 +111,7 @@ extension KeyState {
     /// did not fit into the start.
     package func noteStart(carrying carried: UInt64, omitting omitted: StoredEvent?, now: Moment) {
         let timestamp: Int64 = timestamps.issue(startRule, clockSeconds: now.wallSeconds)
-        for case let event? in [protected, newest] where event.record.timestampSeconds <= timestamp && !event.isStart {
+        for case let event? in [protected, newest] where event.firstTimestamp <= timestamp && !event.isStart {
             if event.originalSequence > carried || !event.isReleased || event === omitted { event.isTooOld = true }
         }
     }
@@ -115,7 +121,7 @@ extension KeyState {
     package func resumeStarts(sentUpTo time: WallTime) {
         let timestamp: Int64 = time.seconds - 1
         timestamps.resume(after: timestamp)
-        for case let event? in [protected, newest] where event.record.timestampSeconds <= timestamp && !event.isStart {
+        for case let event? in [protected, newest] where event.firstTimestamp <= timestamp && !event.isStart {
             if recent.isPending(event.sequence) { event.isTooOld = true }
         }
         // The start of a job that ended at once can follow its end, which must still take effect on that card.

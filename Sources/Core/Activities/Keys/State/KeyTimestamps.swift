@@ -36,6 +36,12 @@ package struct KeyTimestamps {
         return issued
     }
 
+    /// Issues two timestamps in a row, and returns the second.
+    mutating func issuePair(_ rule: Rule, clockSeconds: Int64) -> Int64 {
+        let first: Int64 = issue(rule, clockSeconds: clockSeconds)
+        return issue(.reusing(first + 1), clockSeconds: clockSeconds)
+    }
+
     /// Continues after a timestamp that a former owner or a forgotten key has issued.
     mutating func resume(after issued: Int64) { last = max(last, issued) }
 }

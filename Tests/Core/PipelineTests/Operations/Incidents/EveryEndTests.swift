@@ -107,4 +107,16 @@ import Wire
         try poller.put(2, #""run":"b""#)
         #expect(poller.pushes() == ["1 update 2"])
     }
+
+    @Test func anEndLeavesATimestampForItsAlert() throws {
+        let poller = try Poller()
+        try poller.startCard()
+        for state in 1...3 { try poller.put(state) }
+        try poller.end(Poller.alert("Done"))
+        let items = poller.node.pushes.map(\.item)
+        let end = try #require(items.last)
+        #expect(end.event == .end && end.endAlert == .goesFirst)
+        #expect(items.dropLast().allSatisfy { $0.timestampSeconds < end.timestampSeconds - 1 })
+        #expect(poller.ack?.notes.map(\.rule) == ["alert-without-sound"])
+    }
 }
