@@ -19,11 +19,6 @@ struct EventReview {
     private let localized: LocalizedStart?
     private let timeline: TimelineReview?
 
-    /// A placeholder with the length of an APNs channel ID, used to check that a start still fits once it has one.
-    private static let sampleChannelID = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
-    /// More than a timestamp, a channel ID and the names of their fields and the alert's take together.
-    private static let addedBytesMax: Int = 128
-
     init(_ publish: Publish, app: UInt16, linters: AppLinters, nowMilliseconds: WallTime) {
         // A payload's dates must be right when it is sent.
         let due: WallTime = max(nowMilliseconds, WallTime(clamping: publish.notBeforeMilliseconds ?? 0))
@@ -93,9 +88,8 @@ struct EventReview {
         inspection.alerts = localized?.alerts ?? []
         // A start without `audience` or translations needs no room for a subscription.
         guard publish.audience != nil || localized != nil else { return .accepted(inspection) }
-        // Composing the variants would be half of the core's work for a poller's `put`.
         let longestAlert: Int = inspection.alerts.map(\.json.count).max() ?? 0
-        let surelyFits: Bool = payload.count + longestAlert + Self.addedBytesMax <= RequestKind.start.payloadBytesMax
+        let surelyFits: Bool = StartPayload.surelyFits(bytes: payload.count + longestAlert)
         if surelyFits, publish.audience?.channelStorage == nil { return .accepted(inspection) }
         guard !StartPayload.choosesSubscription(payload) else {
             guard publish.audience?.channelStorage != nil else { return .accepted(inspection) }
@@ -110,10 +104,8 @@ struct EventReview {
     /// `input-push-channel` is added. Nil if it fits.
     private func refusal(ofVariants payload: [UInt8], _ alerts: [LocalizedStart.Alert]) -> Nack? {
         let hasTopics: Bool = publish.audience?.topics.isEmpty == false
-        let subscription: StartPayload.Subscription = hasTopics ? .channel(Self.sampleChannelID) : .token
         let longest: LocalizedStart.Alert? = alerts.max { $0.json.count < $1.json.count }
-        for alert in [nil, longest]
-        where StartPayload(start: payload, update: nil, alert: alert?.json, subscription: subscription) == nil {
+        for alert in [nil, longest] where !StartPayload.fits(payload, alert: alert?.json, hasTopics: hasTopics) {
             let variant: String = alert.map { " with the alert for '\($0.language)'" } ?? ""
             let key: String = hasTopics ? "input-push-channel" : "input-push-token"
             let detail: String =

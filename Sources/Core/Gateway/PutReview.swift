@@ -39,12 +39,23 @@ struct PutReview {
 
     var verdict: EventReview.Verdict {
         let own: EventReview.Verdict = event.verdict
-        for case .refused(var nack) in [own, start?.verdict] {
+        for case .refused(var nack) in [own, startVerdict] {
             nack.text = Self.reworded(nack.text)
             nack.findings = nack.findings.map(Self.reworded)
             return .refused(nack)
         }
         return own
+    }
+
+    /// Nil if the start's only fault is its size. Only the owner knows whether anyone still needs that start.
+    private var startVerdict: EventReview.Verdict? {
+        guard let start else { return nil }
+        let verdict: EventReview.Verdict = start.verdict
+        guard case .refused(let nack) = verdict, nack.slug == Code.tooLarge.slug,
+            call.start.count <= ProducerProtocol.payloadBytesMax,
+            start.report.findings.allSatisfy({ $0.severity != .error || $0.code == .bodyTooLarge })
+        else { return verdict }
+        return nil
     }
 
     /// The call as it is passed to the owner: without its body, and without the null fields of its payloads.

@@ -15,6 +15,10 @@ package struct StartPayload: Hashable, Sendable {
 
     /// A stand-in timestamp for computing a push's size. Every real timestamp has ten digits too.
     private static let sampleSeconds: Int64 = 1_800_000_000
+    /// A placeholder with the length of an APNs channel ID, used to check that a start still fits once it has one.
+    private static let sampleChannelID = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
+    /// More than a timestamp, a channel ID and the names of their fields and the alert's take together.
+    private static let addedBytesMax: Int = 128
     private static let stateKeys: [String] = ["content-state", "stale-date", "relevance-score"]
     private static let tokenKey: String = "input-push-token"
     private static let channelKey: String = "input-push-channel"
@@ -64,6 +68,17 @@ package struct StartPayload: Hashable, Sendable {
         root["aps"] = aps.bytes
         return root.bytes
     }
+
+    /// Whether the start, with this alert, still fits once its timestamp and a subscription are added. A start for
+    /// topics may get a channel.
+    package static func fits(_ start: [UInt8], alert: [UInt8]? = nil, hasTopics: Bool) -> Bool {
+        if surelyFits(bytes: start.count + (alert?.count ?? 0)) { return true }
+        let subscription: Subscription = hasTopics ? .channel(sampleChannelID) : .token
+        return StartPayload(start: start, update: nil, alert: alert, subscription: subscription) != nil
+    }
+
+    /// Composing a start only to measure it would be half of the core's work for a poller's `put`.
+    package static func surelyFits(bytes: Int) -> Bool { bytes + addedBytesMax <= RequestKind.start.payloadBytesMax }
 
     /// Whether the payload has `input-push-token` or `input-push-channel`.
     package static func choosesSubscription(_ start: [UInt8]) -> Bool {

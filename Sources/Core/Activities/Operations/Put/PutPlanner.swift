@@ -138,11 +138,26 @@ struct PutPlanner {
             plan = try planRepeat(plan.memory)
         } else {
             plan.event = update
+            if let warning = sizeWarning(about: update) { plan.warnings.append(warning) }
             try serveAudience(in: &plan)
         }
         // With an `alert_id`, the backend has said itself which alerts are the same.
         if input.hasAlert, isSilent, call.alertID == 0 { plan.omission = .repeatedAlert }
         return plan
+    }
+
+    /// A card holds its first attributes and the state within one limit. The gateway checks a call that has both.
+    private func sizeWarning(about update: PublishInput) -> Fault? {
+        let limit: Int = PayloadInspector.activityBytesMax
+        guard !call.startsCards, let start = keyState.flatMap(cards.firstStart),
+            start.payload.count + update.payload.count > limit
+        else { return nil }
+        let attributes: [UInt8] = field("attributes", in: start.payloadCopy) ?? []
+        let state: [UInt8] = field("content-state", in: update.payload) ?? []
+        let total: Int = attributes.count + state.count
+        guard total > limit else { return nil }
+        let detail: String = "state and the attributes of the cards total \(total) bytes; the limit is \(limit)"
+        return Fault(.contentStateTooLarge, detail, at: "state")
     }
 
     /// Whether a silent update would give the cards nothing that the newest event has not.
@@ -237,7 +252,8 @@ struct PutPlanner {
         else { return }
         let failed: [StartTargets.Recipient] = cards.unserved(
             audience.recipients, attributesType: input.call.attributesType, of: keyState)
-        if !failed.isEmpty { plan.start = try makeStart(for: StartTargets(recipients: failed), alerts: false) }
+        // A start that is too large can wait for a smaller state, and must not cost the running cards their update.
+        if !failed.isEmpty { plan.start = try? makeStart(for: StartTargets(recipients: failed), alerts: false) }
     }
 
     private func newNames(in audience: StartTargets) -> StartTargets {
@@ -253,8 +269,11 @@ struct PutPlanner {
     private func makeStart(for names: StartTargets, alerts: Bool) throws(PutRefusal) -> PublishInput {
         var bytes: [UInt8] = Self.cardlessStart
         if call.startsCards { bytes = alerts ? input.call.start : CardLayer.silenced(start: input.call.start) }
-        guard let payload = StartPayload(start: bytes, update: nil, alert: nil, subscription: .unchanged) else {
-            throw PutRefusal(Fault(.tooLarge, "the start exceeds \(RequestKind.start.payloadBytesMax) bytes"), nil)
+        guard StartPayload.fits(bytes, hasTopics: !names.topics.isEmpty),
+            let payload = StartPayload(start: bytes, update: nil, alert: nil, subscription: .unchanged)
+        else {
+            let cause: String = "the push that starts new cards would exceed \(RequestKind.start.payloadBytesMax) bytes"
+            throw PutRefusal(Fault(.tooLarge, "\(cause); shorten the alert, the attributes or the state"), nil)
         }
         let single: StartTargets.Recipient? =
             names.topics.isEmpty && names.recipients.count == 1 ? names.recipients[0] : nil
@@ -300,9 +319,12 @@ struct PutPlanner {
         if let seconds = input.event.lifecycle.dismissAfterSeconds, seconds != end.lifecycle?.dismissAfterSeconds {
             return true
         }
-        func state(in payload: [UInt8]) -> [UInt8]? { RawObject(RawObject(payload)?["aps"] ?? [])?["content-state"] }
-        guard let stated = state(in: input.event.payload) else { return false }
-        return StableHash.of(json: stated) != StableHash.of(json: state(in: end.payloadCopy))
+        guard let stated = field("content-state", in: input.event.payload) else { return false }
+        return StableHash.of(json: stated) != StableHash.of(json: field("content-state", in: end.payloadCopy))
+    }
+
+    private func field(_ name: String, in payload: [UInt8]) -> [UInt8]? {
+        RawObject(RawObject(payload)?["aps"] ?? [])?[name]
     }
 
     /// An ID that no other event of the key has had. It is never derived from the content, which may return.

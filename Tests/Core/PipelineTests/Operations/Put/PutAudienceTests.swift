@@ -166,6 +166,31 @@ import Wire
         #expect(poller.pushes() == [] && poller.node.newestEventID(of: poller.cluster.key) == nil)
     }
 
+    @Test func aStartThatNobodyNeedsMayBeTooLarge() throws {
+        let poller = try poller()
+        let attributes = #""attributes":{"a":"\#(String(repeating: "x", count: 700))"}"#
+        try poller.put(1, anna, attributes)
+        try poller.startCard()
+        _ = poller.pushes()
+        let large =
+            #""state":{"n":2,"t":"\#(String(repeating: "x", count: 2_800))"},\#(attributes),"#
+            + #""alert":{"title":"Go","body":"\#(String(repeating: "x", count: 600))"}"#
+        #expect(
+            try poller.call("put", #"{\#(large),"users":["u1","u2"],"attributes_type":"T"}"#) == "refused: too-large")
+        #expect(try poller.call("put", "{\(large),\(anna)}") == "updated")
+        poller.wait(seconds: 2)
+        #expect(poller.pushes().contains("1 update 2 Go"))
+    }
+
+    @Test(arguments: [(2_500, false), (2_700, true)]) func aStateIsMeasuredWithTheCardsAttributes(
+        size: Int, warns: Bool
+    ) throws {
+        let poller = try poller()
+        try poller.put(1, anna, #""attributes":{"a":"\#(String(repeating: "x", count: 1_500))"}"#)
+        #expect(try poller.call("put", #"{"state":{"t":"\#(String(repeating: "x", count: size))"}}"#) == "updated")
+        #expect(poller.ack?.warnings.contains { $0.rule == "content-state-too-large" } == warns)
+    }
+
     @Test func aSplitActivityStartsEachFollowerOnce() throws {
         let poller = try poller(followers: 40)
         try poller.put(1, topic, go)
