@@ -228,7 +228,7 @@ extension Code {
     /// A warning: the event fits into an APNs push, but not into an FCM message.
     public static let tooLargeForFCM = Code(
         "CRL-P139", "too-large-for-fcm",
-        "Android devices will not get this state, because it exceeds FCM's 4,096 bytes. iOS devices will.",
+        "The state exceeds FCM's 4,096 bytes. Android must fetch it, which works for an update but not a start or end.",
         "Shorten the state or the alert.")
 
     /// A warning: the app has `card_attribute`, and a start leaves that attribute empty.

@@ -26,10 +26,10 @@ package struct FCMMessage {
     package let ttlSeconds: Int64
     private var isWhole: Bool = true
 
-    /// Builds the message; nil if the item has no envelope or is too large.
+    /// Builds the message; nil if the item has no envelope, or is a start that is too large.
     ///
     /// To fit, any event but a start drops the attributes. The stale date goes next, since it may be only a default. An
-    /// end then drops its state and its alert too, if necessary.
+    /// update or end then drops its state and its alert too, if necessary. Such an update asks the phone to fetch it.
     package init?(_ item: PushItem, nowSeconds: Int64) {
         guard let card = item.envelope?.content else { return nil }
         let aps: RawObject? = Self.aps(of: item.payload)
@@ -57,8 +57,9 @@ package struct FCMMessage {
             add("attributes", start["attributes"])
         }
         if size > Self.bytesMax, item.event != .start { data.removeLast(data.count - essential) }
-        for key in item.event == .end ? ["stale_date", "state", "alert"] : ["stale_date"] where size > Self.bytesMax {
+        for key in item.event == .start ? ["stale_date"] : ["stale_date", "state", "alert"] where size > Self.bytesMax {
             data.removeAll { $0.key == key }
+            if key == "state", item.event == .update { data[0].value = "check" }
             isWhole = false
         }
         guard size <= Self.bytesMax else { return nil }

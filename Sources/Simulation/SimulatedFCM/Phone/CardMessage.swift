@@ -1,7 +1,7 @@
 /// The fields of one of Carillon's FCM data messages. Dates and the timestamp are seconds since 1970.
 struct CardMessage {
     enum Kind: String {
-        case start, update, end, remove
+        case start, update, check, end, remove
     }
 
     let kind: Kind
@@ -24,7 +24,7 @@ struct CardMessage {
         guard let kind: Kind = data["carillon"].flatMap(Kind.init), let activity: String = data["activity"],
             let instance: UInt64 = number("instance"), let generation: Int = number("generation"),
             let timestamp: Int64 = number("timestamp") ?? (kind == .remove ? 0 : nil), timestamp >= 0,
-            data["state"] != nil || kind == .end || kind == .remove,
+            data["state"] != nil || kind != .start && kind != .update,
             ["stale_date", "dismissal_date"].allSatisfy({ data[$0] == nil || number($0) ?? Int64(-1) >= 0 })
         else { return nil }
         self.kind = kind

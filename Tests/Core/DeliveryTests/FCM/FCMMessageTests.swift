@@ -59,11 +59,11 @@ func fcmItem(_ payload: String, start: String = "", event: EventKind = .update, 
             let data = FCMMessage(fcmItem(payload, start: start), nowSeconds: 0)?.data ?? []
             #expect(data.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count } <= FCMMessage.bytesMax)
             #expect(
-                !data.isEmpty
+                data.first?.value == "update"
                     || !FCMMessage.fits(Array(payload.utf8), activity: Array("match/\"7\"".utf8), event: .update))
             if shapes.last != data.count { shapes.append(data.count) }
         }
-        #expect(shapes == [8, 6, 0])
+        #expect(shapes == [8, 6, 5])
     }
 
     @Test func aStaleDateGivesWayBeforeAStateIsTooLarge() {
@@ -73,7 +73,15 @@ func fcmItem(_ payload: String, start: String = "", event: EventKind = .update, 
             let count: Int = FCMMessage(fcmItem(payload), nowSeconds: 0)?.data.count ?? 0
             if shapes.last != count { shapes.append(count) }
         }
-        #expect(shapes == [7, 6, 0])
+        #expect(shapes == [7, 6, 5])
+    }
+
+    @Test func anUpdateThatDoesNotFitAsksForACheckAndKeepsItsAlert() {
+        let payload = #"{"aps":{"content-state":"\#(String(repeating: "x", count: 4_020))","alert":"Goal"}}"#
+        let data = FCMMessage(fcmItem(payload), nowSeconds: 0)?.data ?? []
+        #expect(data.map(\.key) == ["carillon", "activity", "instance", "generation", "timestamp", "alert"])
+        #expect(data.first?.value == "check")
+        #expect(FCMMessage(fcmItem(payload, event: .start), nowSeconds: 0)?.data.count == nil)
     }
 
     @Test func anEndAlwaysFitsAndOutlastsItsCard() {

@@ -175,6 +175,32 @@ class CardTests {
         assertEquals(listOf("9"), app.alerts)
     }
 
+    fun aStateThatDoesNotFitItsMessageIsFetched() {
+        app.receive("start", 0)
+        val aps = """{"event":"update","content-state":${score(9)}}"""
+        server.answerChecks("""{"keep":true,"timestamp":${EPOCH + 9},"payload":{"aps":$aps}}""")
+        app.receive("check", 9, "state" to null, "type" to null, "attributes" to null, "alert" to "9")
+        assertEquals(score(9), app.shade.getValue(MATCH).state)
+        assertEquals(listOf("9"), app.alerts)
+        assertTrue(app.errors.isEmpty())
+    }
+
+    fun aFetchWaitsForItsStartAndIsRepeatedUntilItBringsTheState() {
+        server.answerChecks("""{"keep":true}""")
+        app.receive("check", 9, "state" to null, "type" to null, "attributes" to null)
+        app.receive("start", 0)
+        app.pass(60 * SECOND)
+        assertEquals(score(0), app.shade.getValue(MATCH).state)
+        val aps = """{"event":"update","content-state":${score(9)}}"""
+        server.answerChecks("""{"keep":true,"timestamp":${EPOCH + 9},"payload":{"aps":$aps}}""")
+        app.restartProcess()
+        app.pass(120 * SECOND)
+        assertEquals(score(9), app.shade.getValue(MATCH).state)
+        server.drain()
+        app.pass(HOUR)
+        assertEquals(emptyList(), server.drain())
+    }
+
     fun aCheckRemovesOnlyTheGenerationThatItAskedAbout() {
         app.receive("start", 0)
         server.answerChecks("""{"keep":false,"reason":"replaced"}""")

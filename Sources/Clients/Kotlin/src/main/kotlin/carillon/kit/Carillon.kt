@@ -48,7 +48,7 @@ public class Carillon(private val phone: Phone, storage: Storage, transport: Tra
         val sent = change(posted) {
             val message = Message.parse(data)
             receive(message, phone.now)
-            awaitsCheck = cards[message.activity]?.awaitsCheck == true
+            awaitsCheck = message.kind == Message.Kind.CHECK || cards[message.activity]?.awaitsCheck == true
         }
         posted.join()
         try {
@@ -132,7 +132,13 @@ public class Carillon(private val phone: Phone, storage: Storage, transport: Tra
         store.save()
         shade.show(cards, defersPosts = postAt != null)
         uploader.sendNext()
-        val next = listOfNotNull(postAt, state.cards.nextChange, state.listAt, uploader.nextAttempt).minOrNull()
+        val next = listOfNotNull(
+            postAt,
+            state.cards.nextChange,
+            state.cards.nextFetch,
+            state.listAt,
+            uploader.nextAttempt,
+        ).minOrNull()
         if (next != wakeTime) phone.wakeAt(next)
         wakeTime = next
     }

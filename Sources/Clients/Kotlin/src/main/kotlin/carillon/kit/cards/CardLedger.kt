@@ -10,6 +10,8 @@ internal class CardLedger(saved: List<CardRecord> = emptyList()) {
     val records: List<CardRecord> get() = byName.values.toList()
     val shown: List<Card> get() = records.mapNotNull { it.card }
 
+    val nextFetch: Long? get() = records.filter { it.lacksState }.minOfOrNull { it.fetchAt }
+
     /** When [advance] next changes a card that is showing. */
     val nextChange: Long?
         get() = records.filter { it.card != null }
@@ -81,6 +83,15 @@ internal class CardLedger(saved: List<CardRecord> = emptyList()) {
         for (entry in byName.entries) entry.setValue(entry.value.at(now))
     }
 
+    /**
+     * The activities whose state is to be fetched now. The server withholds a state while an older alert is still being
+     * sent, so the fetch is repeated at doubling intervals until the card has it.
+     */
+    fun takeDueFetches(now: Long): List<String> = records.filter { it.lacksState && it.fetchAt <= now }.map {
+        byName[it.activity] = it.copy(fetchAt = now + maxOf(FETCH_MILLISECONDS, now - it.changedAt))
+        it.activity
+    }
+
     fun expireAlerts(sentBefore: (activity: String) -> Long) {
         for (entry in byName.entries) {
             val isOld = entry.value.alertTimestamp < sentBefore(entry.key) / 1000
@@ -112,6 +123,7 @@ internal class CardLedger(saved: List<CardRecord> = emptyList()) {
 
         /** How long a stopped card stays in the list once the server knows. Its name may be used again after that. */
         const val LISTING_MILLISECONDS: Long = 3_600_000
+        const val FETCH_MILLISECONDS: Long = 15_000
         const val LISTED_MAX: Int = 64
     }
 }

@@ -19,6 +19,9 @@ internal data class CardRecord(
     val attributes: String? = null,
     val timestamp: Long = 0,
     val state: String? = null,
+    /** The highest timestamp of a state that did not fit its message, and when to ask the server for it. */
+    val announcedTimestamp: Long = 0,
+    val fetchAt: Long = 0,
     val staleTime: Long? = null,
     val isStale: Boolean = false,
     /** An alert that has not been posted yet. */
@@ -47,6 +50,7 @@ internal data class CardRecord(
     val isRunning: Boolean get() = status == "running"
     val isRefused: Boolean get() = refusedGeneration != null && floor <= refusedGeneration
     val awaitsCheck: Boolean get() = isRunning && !isConfirmed
+    val lacksState: Boolean get() = isRunning && announcedTimestamp > timestamp
 
     /** The floor of a restart can arrive before its generation. A swipe must then hold against that floor too. */
     val shownGeneration: Long get() = maxOf(generation, floor)
@@ -92,6 +96,8 @@ internal data class CardRecord(
 
             dismissalTime != null -> known.withAlert(message)
 
+            message.kind == Message.Kind.CHECK -> known.withAnnouncement(message, now).withAlert(message)
+
             message.kind == Message.Kind.UPDATE -> known.withContent(message).withAlert(message)
 
             else -> known.withContent(message).withAlert(message).copy(
@@ -122,6 +128,11 @@ internal data class CardRecord(
         val named = if (attributes == null) copy(type = message.type, attributes = message.attributes) else this
         if (message.timestamp <= timestamp) return named
         return named.copy(timestamp = message.timestamp, state = message.state ?: state, staleTime = message.staleTime)
+    }
+
+    private fun withAnnouncement(message: Message, now: Long): CardRecord {
+        if (message.timestamp <= announcedTimestamp) return this
+        return copy(announcedTimestamp = message.timestamp, fetchAt = now)
     }
 
     private fun withAlert(message: Message): CardRecord {

@@ -21,8 +21,8 @@ internal data class Message(
 ) {
     val sentAt: Long get() = milliseconds(timestamp)
 
-    /** A start is an update that always has attributes. */
-    enum class Kind { UPDATE, END, REMOVE }
+    /** A start is an update that always has attributes. A check stands for an update whose state did not fit. */
+    enum class Kind { UPDATE, CHECK, END, REMOVE }
 
     companion object {
         const val KEY: String = "carillon"
@@ -43,6 +43,7 @@ internal data class Message(
 
             val kind = when (data[KEY]) {
                 "start", "update" -> Kind.UPDATE
+                "check" -> Kind.CHECK
                 "end" -> Kind.END
                 "remove" -> Kind.REMOVE
                 else -> invalid(KEY)

@@ -157,6 +157,8 @@ internal class State(
             outbox.put(Report(Kind.LIST))
         }
         for (record in cards.records) if (record.awaitsCheck) outbox.putIfAbsent(Report(Kind.CHECK, record.activity))
+        // Replaces a check that is under way, whose state may be older.
+        for (activity in cards.takeDueFetches(now)) outbox.put(Report(Kind.CHECK, activity))
         outbox.reports.filter { it.kind == Kind.CHECK && it.name?.let(cards::get)?.isRunning != true }
             .forEach(outbox::remove)
     }
