@@ -78,7 +78,9 @@ extension World {
             return
         }
         let here = owner(node, of: mark.producer)
-        guard item.event == .update, checks.receipts.owner(of: important.mark) == here, important.owner ?? here == here,
+        // An end overtakes an important event, and so does the update with its alert.
+        guard item.event == .update, item.endAlert != .isThisUpdate,
+            checks.receipts.owner(of: important.mark) == here, important.owner ?? here == here,
             audience[place]?.contains(where: { $0.isDead }) == false
         else { return }
         fail(
