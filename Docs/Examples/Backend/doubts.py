@@ -66,7 +66,7 @@ class Doubts:
         confirm(ask(f"Wait half a minute, then look. Does card {OWN_CARD} show {score}?"), "It was held back.")
 
     def end_alert(self) -> None:
-        """An alert on an end rings"""
+        """The alert of an end rings, in the update that precedes it"""
         self._listen()
         self._has_card = False
         self._phone.end(OWN_CARD, dismiss_after_s=300, alert=ALERT)

@@ -23,7 +23,8 @@ class StrictPhoneTests(unittest.TestCase):
         status, report = person.run(steps=[5, *range(17, 27)])
 
         results = re.findall(r"^\| .* \| (.*) \| .* \|$", report, re.MULTILINE)[17:27]
-        expected = ["confirmed"] * 2 + ["refuted"] * 5 + ["confirmed"] + ["refuted"] * 2
+        # The alert of an end rings under either reading, because it is sent in an update.
+        expected = ["confirmed"] * 2 + ["refuted"] * 3 + ["confirmed", "refuted", "confirmed"] + ["refuted"] * 2
         self.assertEqual((results, status), (expected, 0), person.transcript)
         self.assertRegex(report, r"alert has only a title .* \| confirmed \|")
-        self.assertIn("(7 refuted), 0 failed", report)
+        self.assertIn("(6 refuted), 0 failed", report)
