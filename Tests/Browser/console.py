@@ -387,8 +387,15 @@ def use(browser, cluster, _):
     page.fill("#payload", '{"aps":{"event":"update","content-state":{"home":9}}}')
     page.wait_for_selector("#findings p")
     page.wait_for_selector("#preview dd:text-is('9')")
-    page.select_option("#priority", "10")
-    page.click("#send")
+    # The check that follows a change comes while the event waits for its response.
+    held = []
+    page.route("**/events?*", lambda route: held.append(route))
+    with page.expect_request("**/events?*"), page.expect_response("**/lint"):
+        page.select_option("#priority", "10")
+        page.click("#send")
+    until(lambda: page.evaluate("true") and held)  # Playwright runs handlers only during its calls
+    held[0].continue_()
+    page.unroute("**/events?*")
     page.wait_for_selector("#result:not(:empty)")
     if page.locator("#result a").count():
         page.click("#result a")

@@ -260,7 +260,6 @@ function publishing(form) {
   }
 
   async function lint() {
-    eventID = undefined;
     if (call()) return findings.replaceChildren(element('p', 'A call is checked when you publish it.', 'none'));
     if (!field('token').value) return findings.replaceChildren(element('p', 'Enter a producer token to check the payload.', 'none'));
     const kind = field('kind').value === 'channels' ? 'broadcast' : 'device';
@@ -279,6 +278,7 @@ function publishing(form) {
   preview();
   form.addEventListener('input', ({ target }) => {
     if (target.id === 'template') field('payload').value = target.value;
+    eventID = undefined;
     preview();
     clearTimeout(timer);
     timer = setTimeout(lint, 300);
@@ -289,14 +289,16 @@ function publishing(form) {
     send.disabled = true;
     // Sent again after a lost answer it is the same event.
     eventID ??= `console-${Date.now().toString(36)}-${crypto.getRandomValues(new Uint32Array(1))[0].toString(36)}`;
+    // The form can change before the response comes.
+    const id = eventID;
     result.className = '';
     try {
       const [answer, body] = call()
         ? await publish(call() === 'end' ? `${place()}/end` : place())
-        : await publish(`${place()}/events?${options()}`, { 'Idempotency-Key': eventID });
+        : await publish(`${place()}/events?${options()}`, { 'Idempotency-Key': id });
       if (answer.ok) {
         const link = element('a', 'View trace');
-        link.href = `/console/event?id=${encodeURIComponent(body.id ?? eventID)}`;
+        link.href = `/console/event?id=${encodeURIComponent(body.id ?? id)}`;
         result.replaceChildren(body.result ? `Result: ${body.result}. ` : 'Published. ', link, ...(body.warnings ?? []).map(({ text }) => prose('p', text, 'problem')));
         eventID = undefined;
       } else {
