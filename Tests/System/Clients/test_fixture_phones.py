@@ -1,5 +1,6 @@
 """The fixture's strict phones, and those of a backend that forwards tokens."""
 
+import contextlib
 import json
 import os
 import subprocess
@@ -12,11 +13,19 @@ from unittest import mock
 
 import carillon
 import httpx
-from carillon._test_requests import is_ready
 from carillon.testing import Node
 from harness import BINARY, wait_for
 
 CARD = {"attributes_type": "Order", "attributes": {}}
+
+
+def runs_in(directory):
+    """Whether any process works in this directory, or below it."""
+    for link in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            if (link / "cwd").readlink().is_relative_to(directory):
+                return True
+    return False
 
 
 class FixturePhoneTests(unittest.TestCase):
@@ -88,8 +97,13 @@ class FixturePhoneTests(unittest.TestCase):
         anna.wait_for_no_card("a")
 
     def test_a_killed_test_run_leaves_no_node(self):
-        script = "import os; from carillon.testing import Node; print(Node.start().url, flush=True); os._exit(0)"
-        scratch = self.enterContext(tempfile.TemporaryDirectory())
-        variables = os.environ | {"TMPDIR": scratch, "PYTHONPATH": str(Path(carillon.__file__).parents[1])}
-        url = subprocess.check_output([sys.executable, "-c", script], env=variables, text=True).strip()
-        wait_for("the node's exit", lambda: not is_ready(url))
+        script = "from carillon.testing import Node; node = Node.start(); print(node.url, flush=True); input()"
+        scratch = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        variables = os.environ | {"TMPDIR": str(scratch), "PYTHONPATH": str(Path(carillon.__file__).parents[1])}
+        command = [sys.executable, "-c", script]
+        with subprocess.Popen(command, env=variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as run:
+            self.assertIn(b"http://", run.stdout.readline())
+            self.assertTrue(runs_in(scratch))
+            run.kill()
+        # A node stops being ready well before it has closed its files.
+        wait_for("the exit of the node and its simulator", lambda: not runs_in(scratch))
