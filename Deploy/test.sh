@@ -2,6 +2,7 @@
 # Installs what is missing, compiles Carillon once, and tests every module and a real cluster.
 #   --all              also builds the release, and runs the tests that need it and the long runs of seeds.
 #                      It skips the first part if that has passed on exactly these files.
+#   --release, --long  the two halves of that addition, which CI runs apart. Both come after a run without arguments.
 #   --quick [COMMIT]   checks only what is near the changed files
 # Other arguments select Swift tests, as in --filter Wire. Their nodes run CARILLON_BINARY, or the debug build.
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
@@ -70,7 +71,7 @@ test_debug_build() {
     echo "$files" >"$passed_file"
 }
 
-test_release_build() {
+start_release_tests() {
     need_haproxy
 
     stage "release build"
@@ -78,16 +79,18 @@ test_release_build() {
     # A quick run may have left a bundle with only some suites.
     build_tests
 
-    stage "tests of the release build, and seeds"
+    stage "tests of the release build"
     export CARILLON_BINARY="$PWD/.build/release/carillon"
     start_tests end-to-end "${serial[@]}" --filter "$end_to_end" --skip "$light_end_to_end"
     start_tests releases python3 Tests/System/Compatibility/test_releases.py --verbose
     start_tests network python3 -m unittest discover --verbose --start-directory Tests/System/Network
     start_tests apps python3 -m unittest discover --verbose --start-directory Tests/System/Apps
+}
+
+start_long_runs() {
     start_tests seeds "${computing[@]}" --filter "$long_seeds"
     # The stories use one thread. Among the seeds they would come last, and leave a CPU idle.
     start_tests stories "${computing[@]}" --filter "$long_stories"
-    finish_tests
 }
 
 stage "packages"
@@ -104,7 +107,18 @@ case "$*" in
     else
         test_debug_build
     fi
-    test_release_build
+    start_release_tests
+    start_long_runs
+    finish_tests
+    ;;
+--release)
+    start_release_tests
+    finish_tests
+    ;;
+--long)
+    stage "long runs of seeds and stories"
+    start_long_runs
+    finish_tests
     ;;
 *)
     stage "debug build"
