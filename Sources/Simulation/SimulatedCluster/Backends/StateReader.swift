@@ -31,6 +31,9 @@ final class StateReader {
         guard let number = StoryPush(to: "", body: state.payload).number else {
             return state.event == .end ? nil : "is read without a state"
         }
+        // An admin's end during a pause carries what the cards show, and not the state that was held back.
+        let isAdminEnd: Bool = state.id.description == "carillon-admin-end"
+        if isAdminEnd, context.use.drawn.contains(.pauses), number >= oldest { return nil }
         if number < oldest { return "is read with state \(number), which was forgotten" }
         return owed.flatMap { number < $0 ? "is read with state \(number) after the ack of state \($0)" : nil }
     }
