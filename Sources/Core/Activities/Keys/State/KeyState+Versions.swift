@@ -29,8 +29,16 @@ extension KeyState {
 
     /// Gives a version to a start that only adds devices to the running instance. It does not become the newest record.
     package func acceptAddedStart(_ event: PublishInput, epoch: UInt64, now: Moment) -> StoredEvent {
-        makeEvent(
+        let start: StoredEvent = makeEvent(
             event, instance: instance, epoch: epoch, timestamp: timestamps.last, priority: event.priority, now: now)
+        noteVersion(ofStart: start.originalSequence)
+        return start
+    }
+
+    /// Call it for each start of the newest instance that is accepted or loaded.
+    func noteVersion(ofStart sequence: UInt64) {
+        guard let newest, newest.isPushToStart, newest.originalSequence < sequence else { return }
+        newest.hasLaterStarts = true
     }
 
     /// Gives an event the key's next version.
