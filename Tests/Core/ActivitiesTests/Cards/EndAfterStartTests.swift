@@ -35,4 +35,30 @@ import Wire
         stadium.run()
         #expect(ends.count == 2 && ends.last?.has("state-t") == true)
     }
+
+    @Test mutating func aFormerInstancesEndGetsAFreshTimestampAfterACrash() throws {
+        stadium.publish(Stadium.event("e", .end))
+        stadium.publish(Stadium.start("t"))
+        stadium.wait(1_500)
+        stadium.crash()
+        stadium.run()
+        try #require(ends.count == 2)
+        #expect(ends[1].item.timestampSeconds > ends[0].item.timestampSeconds)
+    }
+
+    @Test mutating func aScheduledUpdateStaysAboveAStartThatLeftBetweenTwoCrashes() throws {
+        stadium.publish(Stadium.event("u"))
+        var later = Stadium.event("later")
+        later.notBeforeMilliseconds = stadium.driver.now.wall + 6_000
+        stadium.publish(later)
+        stadium.crash()
+        stadium.add([Stadium.fan("ben", os: "17.2")])
+        for _ in 0..<5 { stadium.wait(100) }
+        stadium.respond()
+        let start = try #require(stadium.starts.last { $0.address.contains("ben") })
+        stadium.crash()
+        for _ in 0..<3 { stadium.run() }
+        let update = try #require(stadium.arrived.last { $0.has("state-later") })
+        #expect(update.item.timestampSeconds > start.item.timestampSeconds)
+    }
 }

@@ -98,6 +98,8 @@ package final class StoredEvent {
         acceptedHereAt = nil
         origin = nil
         wantsReceipts = true
+        // A start can leave after its instance's end was accepted, and that instance's start records may be gone.
+        isTooOld = isEnd
         if isPushToStart { markReleased(as: 0, to: 0) }
     }
 

@@ -124,16 +124,16 @@ extension KeyState {
         }
     }
 
-    /// Accounts for the starts that a former owner sent up to `time`. Later timestamps will exceed
-    /// theirs, and unsettled events whose timestamps do not are marked to get a fresh one.
+    /// Accounts for the starts that a former owner sent up to `time`. Later timestamps will exceed theirs, and
+    /// unsettled events whose timestamps may not are marked to get a fresh one.
     package func resumeStarts(sentUpTo time: WallTime) {
         let timestamp: Int64 = time.seconds - 1
         timestamps.resume(after: timestamp)
-        for case let event? in [protected, newest] where event.firstTimestamp <= timestamp && !event.isStart {
-            if recent.isPending(event.sequence) { event.isTooOld = true }
+        for case let event? in [protected, newest] where !event.isStart && recent.isPending(event.sequence) {
+            // A start that left after the event was accepted may have had its timestamp, even one ahead of the clock.
+            let mayShareTimestamp: Bool = time >= event.record.acceptedAtMilliseconds
+            if event.firstTimestamp <= timestamp || mayShareTimestamp { event.isTooOld = true }
         }
-        // The start of a job that ended at once can follow its end, which must still take effect on that card.
-        if let newest, newest.isEnd, time >= newest.record.dueAtMilliseconds { newest.isTooOld = true }
     }
 
     /// Whether the intent to send the record was written, so that its alert may have been delivered.
