@@ -152,6 +152,8 @@ final class OfferBuilder {
                 var alerting: PushItem = item
                 alerting.payload = late.bytes
                 alerting.layout = late.layout
+                // The core may offer a newer state at once, which must not replace the alert in its lane.
+                alerting.important = true
                 context.buffer.after(keyState.shard, batch, .offer(alerting, destinations))
             } else {
                 context.buffer.after(keyState.shard, batch, .offer(item, destinations))
