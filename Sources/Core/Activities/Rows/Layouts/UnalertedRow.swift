@@ -18,7 +18,8 @@ package struct UnalertedRow: Hashable, Sendable {
     private var acceptedAtMilliseconds: WallTime = .zero
     /// Whether APNs had accepted a push for the token before.
     package private(set) var wasServed = false
-    /// The epoch of the owner that wrote this row; 0 if the alert is the newest record, and stays that.
+    /// If the alert is in the key's protected slot, the epoch of the owner that wrote this row. 0 if it is the newest
+    /// record.
     private var epoch: UInt64 = 0
 
     package init(_ record: EventRecord, wasServed: Bool, protectedIn epoch: UInt64 = 0) {
