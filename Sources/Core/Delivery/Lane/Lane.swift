@@ -55,6 +55,8 @@ final class Lane {
         var isWithdrawn = false
         /// Whether the core has taken the item back (`PushItem.isRecall`). It is still reported, but not sent again.
         var isRecalled = false
+        /// Whether the core was told that the item is not retried (`LaneReport.isParked`).
+        var isParked: Bool = false
 
         /// The update that must still ring before this end is sent.
         var dueAlertUpdate: SharedItem? { mayHaveArrived ? nil : shared.alertUpdate }
@@ -293,7 +295,11 @@ final class Lane {
             if current == nil {
                 current = waiting.take().map { Current(shared: $0, inheritsPriority: waitingInheritsPriority) }
             }
-            guard let outcome = reasonNotToSend(now: now, timestampAgeMaxMilliseconds) else { return depart() }
+            guard let outcome = reasonNotToSend(now: now, timestampAgeMaxMilliseconds) else {
+                guard staysParked else { return depart() }
+                giveBackParked(&reports)
+                continue
+            }
             hasWaitedItsTurn = outcome == .stale
             if outcome == .superseded, let held = current, held.inheritsPriority || held.item.priority == 10 {
                 waitingInheritsPriority = true
@@ -315,8 +321,23 @@ final class Lane {
         return destination.kind != .ordinaryToken && held.item.isStale(now, timestampAgeMax) ? .stale : nil
     }
 
+    /// The core stores its intent again before any further offer of the key, so a parked update may go ahead of one.
+    private var staysParked: Bool {
+        guard let held = current, held.isParked else { return false }
+        return isSentOnce || waiting?.item.keyHandle != held.item.keyHandle
+    }
+
+    private func giveBackParked(_ reports: inout [LaneReport]) {
+        guard let held = current.take() else { return }
+        var report = LaneReport(held.item, to: destination, .stale)
+        report.isParked = true
+        reports.append(report)
+        hasWaitedItsTurn = true
+    }
+
     private func depart() -> SharedItem? {
         hasWaitedItsTurn = false
+        current?.isParked = false
         current?.sends += 1
         if let update = current?.dueAlertUpdate { return update }
         guard let held = current, held.mayHaveArrived || held.inheritsPriority else { return current?.shared }
@@ -343,6 +364,12 @@ final class Lane {
         reports.append(LaneReport(held.item, to: destination, outcome, mayHaveArrived: held.mayHaveArrived))
     }
 
+    /// Call it when APNs has put the current item off, before that is reported.
+    func parkIfAsked() {
+        guard let held = current, held.item.parksInBackoff, !held.mayHaveArrived else { return }
+        current?.isParked = true
+    }
+
     /// Reports that the current item will be retried. An `end` whose responses are lost holds up newer items until it
     /// has had `replaysMax` replays.
     func deferCurrent(_ reason: String, replaysMax: Int, _ reports: inout [LaneReport]) {
@@ -350,6 +377,7 @@ final class Lane {
         var report = LaneReport(
             held.item, to: destination, .deferred(reason: reason), mayHaveArrived: held.mayHaveArrived)
         report.givesWay = held.mayHaveArrived ? held.item.event != .end || failures >= replaysMax : held.refusal != nil
+        report.isParked = held.isParked
         reports.append(report)
     }
 }

@@ -43,6 +43,9 @@ public struct LaneReport: Sendable, Hashable {
     /// For a deferred item: whether the core may offer newer items although this one is important. That holds if it may
     /// have arrived already, or may itself be the reason why APNs refuses.
     public var givesWay = false
+    /// For a deferred item: whether it leaves again only after another offer of its key (`PushItem.parksInBackoff`).
+    /// For a stale one: whether it is given back for that reason, and not for its timestamp.
+    package var isParked: Bool = false
 
     /// Whether the provider has accepted the item.
     @inlinable public var isAccepted: Bool { if case .accepted = outcome { true } else { false } }

@@ -357,6 +357,7 @@ public final class LaneTable {
         guard let pace = delays.backOff(verdict.pace) else { return sendAgain(lane, now) }
         // Record a 429 here so that status shows it: the pool ignores it, and expired events never count as late.
         if verdict.response.status == 429 { laneGroups.noteRefused(lane, with: verdict.response, now: now) }
+        lane.parkIfAsked()
         deferCurrent(lane, verdict.response.text(now: now))
         sleep(lane, after: verdict, pace, now)
     }
@@ -476,7 +477,7 @@ public final class LaneTable {
             switch reports[index].outcome {
             case .superseded: counters.superseded += 1
             case .expired: counters.expired += 1
-            case .stale: counters.stale += 1
+            case .stale: counters.stale += reports[index].isParked ? 0 : 1
             case .overloaded: counters.overloaded += 1
             case .accepted, .failed, .gone, .environmentUnavailable, .unknown, .deferred: break
             }

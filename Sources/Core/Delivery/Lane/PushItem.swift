@@ -42,6 +42,9 @@ public struct PushItem: Sendable, Hashable {
     /// Whether the item is sent even while its app is paused.
     package var passesPause: Bool = false
     package var endAlert: EndAlert = .unchanged
+    /// Whether the lane *parks* the item when APNs puts it off: it backs off as usual, but then gives the item back
+    /// instead of retrying it. So the core can store meanwhile that it has not arrived.
+    package var parksInBackoff: Bool = false
     /// `apns-priority`: 5 or 10.
     public var priority: UInt8
     /// `apns-expiration` in seconds since 1970; 0 is one attempt, not stored.

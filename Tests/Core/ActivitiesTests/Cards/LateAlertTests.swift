@@ -36,6 +36,7 @@ import Wire
         register("ann")
         let push = try #require(stadium.arrived.first { $0.destination.kind == .token })
         #expect(push.has(isFollowed ? #""n":3"# : #""n":2"#) && push.item.priority == 10)
+        #expect(push.item.important)
         #expect(push.item.timestampSeconds > stadium.starts[0].item.timestampSeconds)
         try stadium.put(Self.call(4))
         stadium.crash()

@@ -24,6 +24,8 @@ enum CardEvent: Equatable {
     /// The lane has reported on the start. `subscribes` means that the start itself subscribes the device, as on
     /// Android, so no update token will follow.
     case answered(StartAnswer, StartPurpose, subscribes: Bool)
+    /// APNs has put off the first start, and its lane will give it back instead of retrying it.
+    case parked
     /// The lane's report on the start will never come, as after a crash.
     case answerLost
     case fallbackSent

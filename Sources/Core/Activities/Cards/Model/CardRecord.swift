@@ -20,16 +20,19 @@ struct CardRecord: Hashable {
     private(set) var card: Card?
     /// Which channel the card follows, if it follows one.
     private(set) var channel: ChannelLabel
+    /// Whether the start that is `sending` has certainly not arrived, and leaves again only after another offer.
+    private(set) var isParked: Bool
 
     init(
         _ phase: CardPhase = .waiting, marks: CardMarks = [], since: WallTime = .zero, card: Card? = nil,
-        channel: ChannelLabel = .first
+        channel: ChannelLabel = .first, isParked: Bool = false
     ) {
         self.phase = phase
         self.marks = marks
         self.since = since
         self.card = card
         self.channel = channel
+        self.isParked = isParked
         withdrawIfRetired()
     }
 
@@ -63,6 +66,11 @@ struct CardRecord: Hashable {
             return [noteInCard(answer, now: now), settleFirstStart(answer, now: now), .awaitToken.when(!subscribes)]
         case .answered(let answer, _, let subscribes):
             return [noteInCard(answer, now: now), settleReplacement(answer, subscribes: subscribes, now: now)]
+        case .parked where phase == .sending:
+            isParked = true
+            return [.store, .flush]
+        case .answerLost where isParked:
+            return transition(on: .answered(.givenBack(former: nil, reason: nil), .first, subscribes: true), now)
         case .answerLost where phase == .sending || phase.isSent: return enter(.sent(.unknown), now: now)
         case .fallbackSent: return enter(phase, adding: .hadFallback, now: now)
 
@@ -99,7 +107,7 @@ struct CardRecord: Hashable {
         // Each of these is ignored in the phases that no case above names. A new event must be decided here.
         case .chosen, .blocked, .adopted, .inherited, .offered, .answerLost, .tokenRegistered, .successorRegistered,
             .subscribed, .listedRunning, .tokenOverdue, .tokenDied, .listedClosed, .withdrawn, .misdirected, .dropped,
-            .endedForSuccessor, .signedOut, .tokenSignedOut, .heirStarted, .clockCorrected, .labeled:
+            .endedForSuccessor, .signedOut, .tokenSignedOut, .heirStarted, .clockCorrected, .labeled, .parked:
             return []
         }
     }
@@ -114,6 +122,8 @@ struct CardRecord: Hashable {
     // MARK: Steps
 
     private mutating func enter(_ next: CardPhase, adding added: CardMarks = [], now: WallTime) -> CardEffects {
+        // An offer sets the mark `sent`, and is the only way for a parked start to leave.
+        if next != .sending || added.contains(.sent) { isParked = false }
         phase = next
         marks = marks.union(added)
         since = now

@@ -56,6 +56,8 @@ final class StartRequest {
     var isWatched: Bool = false
     /// Whether its run has ended before its first pass, which goes on only to deliver the alert (`mayFinish`).
     var isFinishing: Bool = false
+    /// How many starts have come back from a backoff. The metrics do not count their next offers as further starts.
+    var parkedCount: Int = 0
     var lastProvider: PushProvider = .apns
     var outcome: EventOutcome = .accepted
     /// Why no further device is started; nil while the start still takes new devices.

@@ -104,6 +104,9 @@ final class StartSender {
                 context.outbox.emit(.stage(TraceID(event, of: keyState), .admitted))
                 item.traceMark = event.record.eventMark
             }
+            // A closed request offers no start again that comes back.
+            let isFirstCard: Bool = variant.purpose == .first && variant.generation <= 1
+            item.parksInBackoff = isFirstCard && variant.provider == .apns && request.closure == nil
             let card: CardAddress? = subscriptions.address(of: variant, request)
             item.envelope = card.map { CardEnvelope(CardEnvelopes.content(of: $0, start: event, in: keyState)) }
             begin(group, of: request, push: push, offer: item.offer, card: card)
@@ -189,10 +192,12 @@ final class StartSender {
             request.storedEvent.enterLanes(group.count)
         }
         context.outbox.counters.offered += UInt64(group.count)
-        context.outbox.counters.startsSent += UInt64(group.count)
+        let retryCount: Int = min(group.count, request.parkedCount)
+        request.parkedCount -= retryCount
+        context.outbox.counters.startsSent += UInt64(group.count - retryCount)
         guard !isOnChannel, card == nil else { return }
         context.outbox.counters.startsByType.sent(
-            group.count, app: plan.ledger.app, request.options.attributesType, now: now)
+            group.count - retryCount, app: plan.ledger.app, request.options.attributesType, now: now)
     }
 
     // MARK: Reports
@@ -202,15 +207,29 @@ final class StartSender {
     func settle(_ report: LaneReport) -> StartRequest? {
         guard let plan = busy[report.keyHandle] else { return nil }
         let key = StartPlan.Token(report.destination)
-        guard report.isFinal else { return plan.attempts[key]?.request }
+        guard report.isFinal else {
+            if let attempt = plan.attempts[key] { storeIfParked(attempt, by: report) }
+            return plan.attempts[key]?.request
+        }
         let offer: UInt64 = report.offer.number
         guard let attempt = plan.attempts.removeValue(forKey: key, if: { $0.offer == offer }) else { return nil }
         if plan.attempts.isEmpty {
             busy.removeValue(forKey: report.keyHandle)
             plan.attempts = LargeMap()
         }
+        if report.isParked { attempt.request.parkedCount += 1 }
         reports.handle(report, on: attempt, in: plan)
         return attempt.request
+    }
+
+    /// Lets a first start that APNs has put off outlast a crash. No row has the card that an earlier start would return
+    /// to, so a device with one is left out.
+    private func storeIfParked(_ attempt: StartPlan.Attempt, by report: LaneReport) {
+        let plan: StartPlan = attempt.request.plan
+        guard report.isParked, report.offer.number == attempt.offer, attempt.formerCard == nil, !attempt.isObsolete,
+            plan.isCurrent
+        else { return }
+        editor.apply(.parked, at: attempt.ordinal, in: plan)
     }
 
     // MARK: Recalls

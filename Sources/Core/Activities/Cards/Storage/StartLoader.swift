@@ -9,8 +9,8 @@ import Codes
 import Wire
 
 /// Rebuilds each activity's `StartPlan` from a shard's rows. A start that was being sent to a device becomes `unknown`
-/// and is not repeated. Every published start then goes through its audience again, and finds the devices that have no
-/// record.
+/// and is not repeated, unless its lane had parked it. Every published start then goes through its audience again, and
+/// finds the devices that have had none.
 struct StartLoader {
     private struct Rows {
         let shard: UInt16
@@ -111,8 +111,8 @@ struct StartLoader {
         var lastSent: WallTime = .zero
         for ordinal in plan.ledger.indices {
             if plan.ledger.status(at: ordinal).phase == .sending {
+                if !plan.ledger.status(at: ordinal).isParked { summary.startsUnknown += 1 }
                 editor.apply(.answerLost, at: ordinal, in: plan)
-                summary.startsUnknown += 1
             }
             records.awaitToken(at: ordinal, in: plan)
             let status = plan.ledger.status(at: ordinal)

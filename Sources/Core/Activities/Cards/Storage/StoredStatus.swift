@@ -3,15 +3,19 @@ import CarillonPrimitives
 
 /// A `CardRecord` without its `Card`, expressed in the `StartState` values that rows, exports and the API use.
 struct StoredStatus: Hashable {
+    /// Stands for `CardRecord.isParked`. Release 0.10 ignores it, and takes the start for one that may have arrived.
+    fileprivate static let parkedReason: String = "parked"
+
     var state: StartState
     var marks: CardMarks = []
-    /// Why the start has failed. In the other states, it is the card's `ChannelLabel.text`.
+    /// Why the start has failed. In the other states, it is the card's `ChannelLabel.text`, or `parkedReason`.
     var reason: String = ""
     /// When the state or the marks were last set.
     var since: WallTime = .zero
 
     var failureReason: String { state.hasFailed ? reason : "" }
     var channel: ChannelLabel { state.hasFailed ? .first : ChannelLabel(text: reason) }
+    var isParked: Bool { state == .sending && reason == Self.parkedReason }
     var awaitsToken: Bool { state.awaitsToken && !marks.contains(.onChannel) }
     var hasStopped: Bool { state == .dismissed || state == .ended || state == .signedOut }
 
@@ -60,12 +64,15 @@ extension CardPhase {
 extension CardRecord {
     init(_ status: StoredStatus, _ stored: StoredCard?) {
         let phase: CardPhase = stored?.revocation.map(CardPhase.revoked) ?? status.phase
-        self.init(phase, marks: status.marks, since: status.since, card: stored?.card, channel: status.channel)
+        self.init(
+            phase, marks: status.marks, since: status.since, card: stored?.card, channel: status.channel,
+            isParked: status.isParked)
     }
 
     var storedStatus: StoredStatus {
         var status = StoredStatus(state: phase.state, marks: marks, since: since)
         if channel != .first, phase.failure == nil { status.reason = channel.text }
+        if isParked { status.reason = StoredStatus.parkedReason }
         if case .failed(.activitiesOff) = phase { status.reason = StartState.activitiesOff }
         if case .failed(.phoneFull) = phase { status.reason = StartState.phoneFull }
         if case .failed(.refused(let reason)) = phase { status.reason = reason }

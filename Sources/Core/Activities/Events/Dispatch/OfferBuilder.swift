@@ -40,6 +40,8 @@ final class OfferBuilder {
         private var cards: [(treatment: Treatment, destinations: [Destination])] = []
         private var positions: [Treatment: Int] = [:]
         private var last: Int = 0
+        /// Whether the offer follows a backoff, and so waits for `AlertBackoffs.restoreIntent`.
+        var hasRestoredIntent: Bool = false
 
         var all: [(treatment: Treatment, destinations: [Destination])] { cards.isEmpty ? others : others + cards }
         var hasCards: Bool { !cards.isEmpty }
@@ -100,6 +102,7 @@ final class OfferBuilder {
     }
 
     private var now: Moment { context.now }
+    private var backoffs: AlertBackoffs { AlertBackoffs(context: context, writer: writer) }
 
     /// Offers an event to the subscribers' lanes once its record, and its intent row if it needs one, are committed.
     ///
@@ -120,6 +123,7 @@ final class OfferBuilder {
             writer.writeIntent(for: event, of: keyState)
             batch = context.buffer.batchNumber
         }
+        if groups.hasRestoredIntent { batch = context.buffer.batchNumber }
         batch = keyState.queueOffer(after: batch)
         if subscribers.count <= Self.smallAudienceMax { context.timeSmallPush(in: keyState.shard, after: batch) }
         var item = PushItem(
@@ -135,7 +139,12 @@ final class OfferBuilder {
         let isFleeting: Bool = isRelease && groups.hasCards && reminders.noteRelease(of: event, keyState)
         let sendsAlertFirst: Bool =
             event.isAlertingEnd && item.expiresAtMilliseconds ?? .distantFuture > now.wall + Self.twoPushesMilliseconds
+        // A row for each token and retry would be too much for a large audience in an outage.
+        let mayPark: Bool =
+            keyState.mayPassOn(event) && keyState.subscribers.count(of: event.record.instance) <= Self.smallAudienceMax
         for (treatment, destinations) in groups.all {
+            let isForIPhones: Bool = !treatment.isChannel && treatment.card == nil
+            item.parksInBackoff = mayPark && isForIPhones && !treatment.isQuiet && !treatment.hasLateAlert
             item.envelope = treatment.card.map { envelope(of: $0, for: event, keyState, isFleeting: isFleeting) }
             item.quiet = treatment.isQuiet
             item.endAlert = sendsAlertFirst && treatment.card == nil ? .goesFirst : .unchanged
@@ -152,6 +161,8 @@ final class OfferBuilder {
                 var alerting: PushItem = item
                 alerting.payload = late.bytes
                 alerting.layout = late.layout
+                // The core may offer a newer state at once, which must not replace the alert in its lane.
+                alerting.important = true
                 context.buffer.after(keyState.shard, batch, .offer(alerting, destinations))
             } else {
                 context.buffer.after(keyState.shard, batch, .offer(item, destinations))
@@ -197,6 +208,9 @@ final class OfferBuilder {
                 treatment.isDemoted = false
             }
             subscriber.noteLateAlert(isOffered: treatment.hasLateAlert)
+            if subscriber.isStoredAsUnalerted, backoffs.restoreIntent(for: subscriber) {
+                groups.hasRestoredIntent = true
+            }
             groups.add(subscriber.destination, treatment)
             if treatment.isDemoted, !isRepeat, !treatment.isChannel, treatment.card == nil { loweredCount += 1 }
             if treatment.counts { event.enterLanes(1) } else { event.noteSentToOthers() }

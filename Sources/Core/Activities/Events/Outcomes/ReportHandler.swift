@@ -99,6 +99,9 @@ package final class ReportHandler {
         } else {
             context.outbox.counters.reportsUnmatched += 1
         }
+        if report.isParked, let event, let token, subscriber != nil {
+            AlertBackoffs(context: context, writer: keys.writer).storeIfParked(report, on: event, for: token)
+        }
         if let subscriber, event?.isPassedOn == true { handoff.noteUnalerted(subscriber, of: keyState) }
         handoff.putBack(keyState)
         if !isInRun { settler.review(keyState) }

@@ -100,6 +100,9 @@ package final class EventHandoff {
 
     private func takeBackRelease(of event: StoredEvent, _ keyState: KeyState) {
         keyState.takeBackRelease(of: event, now: now)
+        // The next owner sends the event as new. An exception to its intent would let a third one ring again.
+        let backoffs = AlertBackoffs(context: context, writer: keys.writer)
+        for subscriber in keyState.audience(of: event) { backoffs.restoreIntent(for: subscriber) }
         context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(originalSequence: keyState.intended))
         context.shards.notePutBack(in: keyState.shard, batch: context.buffer.batchNumber)
         guard event === keyState.protected else { return }

@@ -25,6 +25,7 @@ package final class StoredEvent {
         var refusal = ""
         var tally = Tally()
         var foundRunning = false
+        var hasLaterStarts: Bool = false
         var isRecalled = false
         var isPassedOn = false
         var isSettledExpired = false
@@ -97,6 +98,8 @@ package final class StoredEvent {
         acceptedHereAt = nil
         origin = nil
         wantsReceipts = true
+        // A start can leave after its instance's end was accepted, and that instance's start records may be gone.
+        isTooOld = isEnd
         if isPushToStart { markReleased(as: 0, to: 0) }
     }
 
@@ -170,6 +173,12 @@ package final class StoredEvent {
     package internal(set) var foundRunning: Bool {
         get { rare?.foundRunning ?? false }
         set { (newValue ? madeRare() : rare)?.foundRunning = newValue }
+    }
+
+    /// For the start that is its key's newest record: whether other starts have added devices, with their own states.
+    var hasLaterStarts: Bool {
+        get { rare?.hasLaterStarts ?? false }
+        set { (newValue ? madeRare() : rare)?.hasLaterStarts = newValue }
     }
 
     /// Whether the lanes were asked to give the event's offers back, because its shard is being handed off.

@@ -181,7 +181,7 @@ extension KeyState {
         awaiting?.finishOffer(mayHaveArrived: report.mayHaveArrived || !report.isGivenBack)
         let counted = report.offer.counts && event?.isSettled == false ? event : nil
         if let counted { counted.inLanes -= min(1, counted.inLanes) }
-        if report.outcome == .stale, event?.sequence == report.sequence { event?.isTooOld = true }
+        if report.outcome == .stale, !report.isParked, event?.sequence == report.sequence { event?.isTooOld = true }
         // A subscriber whose offer was given back still lacks the record, and nothing is counted yet.
         if report.isGivenBack, let awaiting, let event, isWanted(event, by: awaiting, now: now) { return event }
         if let subscriber { subscriber.settledThrough = max(subscriber.settledThrough, report.offer.event) }

@@ -94,10 +94,14 @@ extension KeyState {
     /// Whether any lane may hold an offer of this key, including offers to late subscribers that no receipt waits for.
     package var hasOffersUnderWay: Bool { awaitsReports || subscribers.all.contains { $0.underWay != nil } }
 
-    /// An event that a lane gave back after a handoff's recall, and that this owner must still offer again before the
-    /// handoff; nil if there is none.
+    /// An event that this owner must still offer again before a handoff; nil if there is none. A lane gave it back
+    /// after a recall, or after a backoff if it is an end whose alert the next owner could not send.
     package var pendingBeforeHandoff: StoredEvent? {
-        pendingSubscribers.isEmpty ? nil : unsettled.first { $0.isRecalled && !$0.isPassedOn && $0.waitingCount > 0 }
+        guard !pendingSubscribers.isEmpty else { return nil }
+        return unsettled.first { event in
+            var wouldLoseAlert: Bool { event.isDeferred && event.isAlertingEnd && !isChannel && !mayPassOn(event) }
+            return (event.isRecalled || wouldLoseAlert) && !event.isPassedOn && event.waitingCount > 0
+        }
     }
 
     // MARK: The unsent mark

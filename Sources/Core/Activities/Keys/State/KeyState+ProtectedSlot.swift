@@ -103,8 +103,8 @@ extension KeyState {
         guard let old = newest else { return }
         old.stands = stands
         // A released record needs no row, since it is of no use after a restart. The exceptions are a standing state,
-        // an end, and an alert that can be repeated.
-        old.isStored = !old.isReleased || stands || old.isEnd || isWorthRepeating(old)
+        // an end, and an alert that can be repeated or is in a backoff.
+        old.isStored = old.isStored || !old.isReleased || stands || old.isEnd || isWorthRepeating(old)
         protected = old
     }
 
@@ -144,7 +144,7 @@ extension PublishInput {
     var keepsAlert: Bool { event == .update && layout.hasAlert && !important && !conflates }
 
     /// Whether this event's alert replaces that of `older`, which is protected only by its alert. Offers of `older`
-    /// that are already in lanes are still sent.
+    /// that are already in lanes are still sent, unless they come back from a backoff first.
     package func replacesAlert(_ older: StoredEvent, _ now: Moment) -> Bool {
         keepsAlert && !waits(now) && older.yieldsProtectedSlot
     }

@@ -54,13 +54,18 @@ extension KeyState {
         start.mayHaveArrived = mayHaveArrived
         if !outcome.isFinal, recent.isPending(start.sequence) { unsettled.append(start) }
         lastSequence = max(lastSequence, start.sequence)
+        noteVersion(ofStart: start.originalSequence)
     }
 
     /// Loads a start from an export. Returns whether it is in `recent`, which has then changed and must be written.
     package func restore(importedStart start: StoredEvent, outcome: EventOutcome, replacing known: StoredEvent?) -> Bool
     {
         start.isSettled = outcome.isFinal
-        if newest === known { newest = start }
+        if newest === known {
+            start.hasLaterStarts = known?.hasLaterStarts == true
+            newest = start
+        }
+        noteVersion(ofStart: start.originalSequence)
         if !outcome.isFinal { start.dueAtMilliseconds = start.record.notBeforeMilliseconds ?? .distantPast }
         guard recent.settle(start.sequence, outcome) else { return false }
         if !outcome.isFinal { unsettled.append(start) }

@@ -157,7 +157,7 @@ extension KeyState {
     }
 
     /// Until the first update, each start's cards show that start's own state, which other users must not get.
-    func isForAllCards(_ state: StoredEvent) -> Bool { !state.isPushToStart || state.sequence == lastSequence }
+    func isForAllCards(_ state: StoredEvent) -> Bool { !state.hasLaterStarts }
 
     // MARK: Tokens that name their run
 

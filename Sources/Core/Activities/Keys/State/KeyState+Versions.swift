@@ -29,8 +29,16 @@ extension KeyState {
 
     /// Gives a version to a start that only adds devices to the running instance. It does not become the newest record.
     package func acceptAddedStart(_ event: PublishInput, epoch: UInt64, now: Moment) -> StoredEvent {
-        makeEvent(
+        let start: StoredEvent = makeEvent(
             event, instance: instance, epoch: epoch, timestamp: timestamps.last, priority: event.priority, now: now)
+        noteVersion(ofStart: start.originalSequence)
+        return start
+    }
+
+    /// Call it for each start of the newest instance that is accepted or loaded.
+    func noteVersion(ofStart sequence: UInt64) {
+        guard let newest, newest.isPushToStart, newest.originalSequence < sequence else { return }
+        newest.hasLaterStarts = true
     }
 
     /// Gives an event the key's next version.
@@ -116,16 +124,16 @@ extension KeyState {
         }
     }
 
-    /// Accounts for the starts that a former owner sent up to `time`. Later timestamps will exceed
-    /// theirs, and unsettled events whose timestamps do not are marked to get a fresh one.
+    /// Accounts for the starts that a former owner sent up to `time`. Later timestamps will exceed theirs, and
+    /// unsettled events whose timestamps may not are marked to get a fresh one.
     package func resumeStarts(sentUpTo time: WallTime) {
         let timestamp: Int64 = time.seconds - 1
         timestamps.resume(after: timestamp)
-        for case let event? in [protected, newest] where event.firstTimestamp <= timestamp && !event.isStart {
-            if recent.isPending(event.sequence) { event.isTooOld = true }
+        for case let event? in [protected, newest] where !event.isStart && recent.isPending(event.sequence) {
+            // A start that left after the event was accepted may have had its timestamp, even one ahead of the clock.
+            let mayShareTimestamp: Bool = time >= event.record.acceptedAtMilliseconds
+            if event.firstTimestamp <= timestamp || mayShareTimestamp { event.isTooOld = true }
         }
-        // The start of a job that ended at once can follow its end, which must still take effect on that card.
-        if let newest, newest.isEnd, time >= newest.record.dueAtMilliseconds { newest.isTooOld = true }
     }
 
     /// Whether the intent to send the record was written, so that its alert may have been delivered.

@@ -42,6 +42,7 @@ package class Subscriber {
         static var owedLateAlert: Marks { Marks(rawValue: 8) }
         /// The offer in `flight` has the late alert, which is owed again if that cannot have arrived.
         static var offeredLateAlert: Marks { Marks(rawValue: 16) }
+        static var storedAsUnalerted: Marks { Marks(rawValue: 32) }
     }
 
     /// The token or channel that pushes go to. For a `TokenEntry` it must share the bytes of the token's row, and so is
@@ -71,7 +72,7 @@ package class Subscriber {
     /// Whether it is in `KeyState.pendingSubscribers`.
     var isPending = false
     /// Whether a `StoredKind.behind` row says that the token has got no state since it registered, or lacks an alert
-    /// that a handoff passed on.
+    /// that a handoff passed on or that APNs has put off.
     ///
     /// After a load, subscribers without such a row are assumed to have every settled record.
     package internal(set) final var isBehind = false
@@ -120,6 +121,14 @@ package class Subscriber {
     package final func noteLateAlert(isOffered: Bool) {
         marks.subtract([.owedLateAlert, .offeredLateAlert])
         if isOffered { marks.insert(.offeredLateAlert) }
+    }
+
+    // MARK: Backoffs
+
+    /// Whether an `UnalertedRow` was written for the token during a backoff, and must go before its next offer.
+    package final var isStoredAsUnalerted: Bool {
+        get { marks.contains(.storedAsUnalerted) }
+        set { marks = newValue ? marks.union(.storedAsUnalerted) : marks.subtracting(.storedAsUnalerted) }
     }
 
     // MARK: Repeats
@@ -173,7 +182,7 @@ package class Subscriber {
     }
 
     /// Whether a report is about the latest offer.
-    func awaits(_ offer: Offer) -> Bool { flight?.number == offer.number }
+    package final func awaits(_ offer: Offer) -> Bool { flight?.number == offer.number }
 
     /// Records an offer to this subscriber. Pass the same `shared` for all subscribers of one offer, so that they can
     /// reuse one `Flight`.

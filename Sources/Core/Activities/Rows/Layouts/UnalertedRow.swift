@@ -18,8 +18,7 @@ package struct UnalertedRow: Hashable, Sendable {
     private var acceptedAtMilliseconds: WallTime = .zero
     /// Whether APNs had accepted a push for the token before.
     package private(set) var wasServed = false
-    /// If the alert is in the key's protected slot, the epoch of the owner that wrote this row. 0 if it is the newest
-    /// record.
+    /// The epoch of the owner that wrote this row; 0 if the alert is the newest record, and stays that.
     private var epoch: UInt64 = 0
 
     package init(_ record: EventRecord, wasServed: Bool, protectedIn epoch: UInt64 = 0) {
