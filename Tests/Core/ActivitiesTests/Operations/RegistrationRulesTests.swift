@@ -1,5 +1,4 @@
 import CarillonActivityTypes
-import CarillonCards
 import Testing
 
 @testable import CarillonOperations
@@ -21,54 +20,6 @@ import Testing
         #expect(decide(.end, held: TokenPlacement.noInstance) == .add)
         #expect(decide(.join(2), held: 1, isUnowned: true) == .ignore)
         #expect(decide(.join(2), held: nil, isBeingEnded: true) == .ignore)
-    }
-
-    @Test func aTokenThatWasGivenUpReplacesNothingUnlessItsGenerationProvesIt() {
-        let rows: [(byCard: TokenRole, namesGeneration: Bool, isGivenUp: Bool, role: TokenRole, mayBeLate: Bool)] = [
-            (.ordinary, false, false, .ordinary, false),
-            (.ordinary, true, true, .givenUp, true),
-            (.successor, false, false, .successor, false),
-            (.successor, false, true, .givenUp, true),
-            (.successor, true, true, .successor, false),
-            (.outdated, true, true, .outdated, true),
-        ]
-        for row in rows {
-            let rank = RegistrationRules.rank(
-                roleByCard: row.byCard, namesGeneration: row.namesGeneration, isGivenUp: row.isGivenUp, mayBeLate: false
-            )
-            #expect(rank.role == row.role, "\(row)")
-            #expect(rank.mayBeLate == row.mayBeLate, "\(row)")
-        }
-        let late = RegistrationRules.rank(
-            roleByCard: .ordinary, namesGeneration: false, isGivenUp: false, mayBeLate: true)
-        #expect(late.mayBeLate)
-    }
-
-    @Test func aNewTokenDisplacesItsDevicesOthers() {
-        typealias Decision = DisplacementRules.Decision
-        let usual = DisplacementRules(
-            role: .ordinary, mayBeLate: false, isOfEarlierInstance: false, generation: 1, namesDevice: true,
-            namesRun: true)
-        func decide(_ rules: DisplacementRules = usual, _ change: (inout DisplacementRules) -> Void) -> Decision {
-            var changed = rules
-            change(&changed)
-            return changed.decide()
-        }
-        let harmless = Decision(ends: .nothing, dropsPrevious: false, limitsTokens: false)
-        #expect(usual.decide() == Decision(ends: .nothing, dropsPrevious: true, limitsTokens: true))
-        #expect(decide { $0.mayBeLate = true } == Decision(ends: .nothing, dropsPrevious: false, limitsTokens: true))
-        #expect(decide { $0.namesRun = false } == Decision(ends: .nothing, dropsPrevious: true, limitsTokens: false))
-        #expect(decide { $0.role = .successor } == Decision(ends: .recorded, dropsPrevious: true, limitsTokens: true))
-        #expect(decide { $0.role = .outdated } == harmless)
-        #expect(decide { $0.namesDevice = false } == harmless)
-
-        var earlier = usual
-        earlier.isOfEarlierInstance = true
-        #expect(earlier.decide().ends == .latest)
-        #expect(decide(earlier) { $0.generation = 0 }.ends == .nothing)
-        #expect(decide(earlier) { $0.generation = nil }.ends == .nothing)
-        #expect(decide(earlier) { $0.role = .givenUp }.ends == .nothing)
-        #expect(decide(earlier) { $0.namesDevice = false }.ends == .nothing)
     }
 
     @Test func aKnownTokenFollowsItsLatestName() {

@@ -14,7 +14,7 @@ package struct RegisterInput: Hashable, Sendable {
     package var instance: UInt32?
     /// The generation of the card; nil if the app did not report it.
     package var generation: UInt16?
-    /// The hash of the `run` that the card belongs to. If it is given, `TokenRunRules` chooses the instance.
+    /// The hash of the `run` that the card belongs to. If it is given, `TokenRules` chooses the instance.
     package var run: UInt64?
     /// The update token.
     package var destination: Destination

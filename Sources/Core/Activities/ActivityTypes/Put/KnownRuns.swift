@@ -1,6 +1,6 @@
 import Wire
 
-/// The runs that a name knows, by their hashes. It is all that `TokenRunRules` and a partition need of a `RunMemory`.
+/// The runs that a name knows, by their hashes. It is all that `TokenRules` and a partition need of a `RunMemory`.
 package struct KnownRuns: Hashable, Sendable {
     /// The run of the newest instance.
     package enum Latest: Hashable, Sendable {

@@ -113,7 +113,7 @@ final class CardEditor {
         events.tokens.remove(token.destination)
         events.cardRemovals.begin(for: token)
         events.settler.review(plan.keyState)
-        // The device may have further tokens of that run (`TokenRunRules.mayReplace`).
+        // The device may have further tokens of that run (`TokenRules.mayBeLate`).
         if token.row.run != nil { endToken(at: ordinal, in: plan) }
     }
 

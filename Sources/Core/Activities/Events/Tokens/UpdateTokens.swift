@@ -69,18 +69,6 @@ package final class UpdateTokens {
         return active[TokenOwner(keyState: keyState, instance: instance, user: input.user, device: input.device)] != nil
     }
 
-    /// Whether the token could be a late first registration for the previous instance rather than the device's next
-    /// token. If so it does not replace the current token: both are sent to, and APNs reports which is dead.
-    package func mayBeLate(_ input: RegisterInput, _ keyState: KeyState?, _ instance: UInt32) -> Bool {
-        guard let keyState, input.instance == nil, instance > 1, !input.device.isEmpty,
-            knownInstance(input.destination, keyState) == nil
-        else { return false }
-        func hasToken(_ instance: UInt32) -> Bool {
-            active[TokenOwner(keyState: keyState, instance: instance, user: input.user, device: input.device)] != nil
-        }
-        return hasToken(instance) && !hasToken(instance - 1)
-    }
-
     /// Whether the device has given up this token for another one, which it still has. The token then replaces nothing.
     /// Both are sent to, because it is the live one after all if their first registrations were reordered.
     package func isGivenUp(_ token: Destination, by owner: TokenOwner) -> Bool {

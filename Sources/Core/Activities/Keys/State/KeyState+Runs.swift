@@ -170,11 +170,8 @@ extension KeyState {
         return runRecord?.instance == instance ? KnownRuns(runMemory, hasLapsed: false) : KnownRuns()
     }
 
-    package func tokenRunRules(now: Moment) -> TokenRunRules {
-        TokenRunRules(
-            runs: knownRuns(now: now), instance: instance, isOpen: newest != nil && !hasEnded,
-            endingInstance: protected.flatMap { $0.isEnd ? $0.record.instance : nil })
-    }
+    /// The earlier instance whose end is still being delivered.
+    package var endingInstance: UInt32? { protected.flatMap { $0.isEnd ? $0.record.instance : nil } }
 
     /// Keeps the run's last state for its late tokens, because an iPhone may ignore an end without one. Call it before
     /// the next instance or run begins.

@@ -78,7 +78,7 @@ package final class TokenEntry: Subscriber {
 
     /// When the token stops waiting for its run; nil if it does not wait.
     package var awaitsRunUntil: WallTime? {
-        row.awaitsRun ? followsSinceMilliseconds + TokenRunRules.waitMilliseconds : nil
+        row.awaitsRun ? followsSinceMilliseconds + TokenPlacement.waitMilliseconds : nil
     }
 
     /// The producer that registered the token; empty if the token was loaded from its row.

@@ -75,11 +75,16 @@ package final class Registrar {
         context.buffer.respondAfterWrites(shard, origin, .devices(response))
     }
 
-    /// Lets a token join the instance of the run that it has waited for. It stays as it is if that has no room.
-    func move(waiting token: TokenEntry, to instance: UInt32) {
-        guard let joining = planner.plan(forWaiting: token, joining: instance) else { return }
-        editor.add(joining, to: token.keyState)
-        splits.noteToken(of: token.keyState)
+    /// Lets a waiting token join its run's instance, if that is open and has room. Returns where it belongs.
+    func place(waiting token: TokenEntry) -> TokenPlacement? {
+        let placer = TokenPlacer(waiting: token, tokens: events.tokens, cards: cards, now: now)
+        if case .join(let instance)? = placer.placement,
+            let joining = planner.plan(forWaiting: token, by: placer, joining: instance)
+        {
+            editor.add(joining, to: token.keyState)
+            splits.noteToken(of: token.keyState)
+        }
+        return placer.placement
     }
 
     /// Serves one registration. The order of the checks decides which refusal a caller sees.
@@ -90,7 +95,7 @@ package final class Registrar {
         try planner.checkFields(of: request)
         // Nil for a new activity. The steps below may remove its tokens, but never the activity itself.
         let keyState: KeyState? = events.keys.states[request.key.base]
-        let placer = TokenPlacer(request, keyState, tokens: events.tokens, cards: cards, now: now)
+        var placer = TokenPlacer(request, keyState, tokens: events.tokens, cards: cards, now: now)
         let input: RegisterInput = placer.input
         guard let placement = try planner.checkedPlacement(by: placer) else {
             placer.noteTokenOfFormerStart()
@@ -98,6 +103,7 @@ package final class Registrar {
             throw planner.refusal(ofInstanceIn: input, of: keyState)
         }
         applyPendingSignOut(to: input.destination)
+        placer.findHeldAgain()
         if input.producer.isOfPhones { try planner.checkPhone(input, placement: placement, in: keyState) }
         placer.noteTokenOfFormerStart()
         let plan: RegistrationPlanner.Plan = try planner.plan(by: placer, placement: placement, in: keyState)

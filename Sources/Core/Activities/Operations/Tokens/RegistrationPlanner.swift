@@ -33,17 +33,15 @@ struct RegistrationRefusal: Error {
 struct NewToken {
     let input: RegisterInput
     let placement: TokenPlacement
-    /// Which of the device's cards it is for.
-    let role: TokenRole
-    /// Whether it may be older than the device's current token, and so must not replace that.
-    let mayBeLate: Bool
+    let displacement: Displacement
     /// Its row until now, if it was registered before it joined the instance.
     var waitingRow: TokenRow?
 
     var instance: UInt32 { placement.instance }
+    var role: TokenRole { displacement.role }
 }
 
-/// Checks a registration, and decides it by the rules in RegistrationRules.swift. It only reads: it changes no token,
+/// Checks a registration, and decides it by `RegistrationRules` and `TokenRules`. It only reads: it changes no token,
 /// activity or card, and writes no row.
 final class RegistrationPlanner {
     /// A `RegistrationRules.Decision`, with what it is applied to.
@@ -127,7 +125,8 @@ final class RegistrationPlanner {
         -> Plan
     {
         if let keyState, let plan = planIfKnown(placer.input, placement: placement, in: keyState) { return plan }
-        let token: NewToken = newToken(by: placer, placement: placement, in: keyState)
+        let displacement: Displacement = placer.rules.displace(by: placer.input.card, at: placement)
+        let token = NewToken(input: placer.input, placement: placement, displacement: displacement)
         try checkLimits(for: token, in: keyState)
         guard !belongsToOtherProducer(token.input.destination, for: token.input.producer) else {
             let detail: String = "the token is registered for an activity of another producer"
@@ -148,20 +147,6 @@ final class RegistrationPlanner {
         case .ignore: return .ignore(in: keyState)
         case .add: return nil
         }
-    }
-
-    private func newToken(by placer: TokenPlacer, placement: TokenPlacement, in keyState: KeyState?) -> NewToken {
-        let input: RegisterInput = placer.input
-        guard let keyState, case .join(let instance) = placement else {
-            let role: TokenRole = placement == .end ? .outdated : .ordinary
-            return NewToken(input: input, placement: placement, role: role, mayBeLate: keyState != nil)
-        }
-        let owner = TokenOwner(keyState: keyState, instance: instance, user: input.user, device: input.device)
-        let (role, mayBeLate): (TokenRole, Bool) = RegistrationRules.rank(
-            roleByCard: cards.succession.role(of: input, in: keyState, instance: instance),
-            namesGeneration: input.generation != nil, isGivenUp: events.tokens.isGivenUp(input.destination, by: owner),
-            mayBeLate: placer.mayBeLate(in: placement))
-        return NewToken(input: input, placement: placement, role: role, mayBeLate: mayBeLate)
     }
 
     /// Decides about a token that is registered again, once `TokenEntry.renew` has given it the request's time and
@@ -194,20 +179,13 @@ final class RegistrationPlanner {
     }
 
     /// A token that has waited for its run, as it joins that run's instance; nil if the instance has no room.
-    func plan(forWaiting token: TokenEntry, joining instance: UInt32) -> NewToken? {
-        let row: TokenRow = token.row
+    func plan(forWaiting token: TokenEntry, by placer: TokenPlacer, joining instance: UInt32) -> NewToken? {
         let keyState: KeyState = token.keyState
-        var input = RegisterInput(
-            origin: 0, key: keyState.key, instance: instance, destination: token.destination, user: row.user,
-            device: row.device)
-        input.run = row.run
-        input.generation = row.label?.generation
-        input.producer = row.producer
-        // Without a label, it may be older than any of the device's cards.
-        let role: TokenRole =
-            row.label == nil ? .ordinary : cards.succession.role(of: input, in: keyState, instance: instance)
+        let displacement: Displacement = placer.rules.displace(byWaiting: placer.input.card, in: instance)
+        var input: RegisterInput = placer.input
+        input.instance = instance
         // It keeps its time, so that a sign-out which this node has yet to hear of still covers it.
-        let new = NewToken(input: input, placement: .join(instance), role: role, mayBeLate: true, waitingRow: row)
+        let new = NewToken(input: input, placement: .join(instance), displacement: displacement, waitingRow: token.row)
         let hasRoom: Bool = keyState.wholeTokenCount(of: instance) < context.settings.tokensPerActivityMax
         return hasRoom || takesPredecessorsPlace(new, in: keyState) ? new : nil
     }
@@ -223,7 +201,7 @@ final class RegistrationPlanner {
         let isKnown: Bool = events.tokens.active[token] != nil || events.tokens.quarantine[token] != nil
         guard !isKnown, !events.cardRemovals.isReplacing(token) else { return nil }
         guard confusion(in: input) == nil, phones.refusal(ofOthers: input) == nil else { return nil }
-        let late = NewToken(input: input, placement: .join(instance), role: .outdated, mayBeLate: true)
+        let late = NewToken(input: input, placement: .join(instance), displacement: .outdated)
         guard (try? checkLimits(for: late, in: keyState)) != nil else { return nil }
         return late
     }
@@ -248,7 +226,7 @@ final class RegistrationPlanner {
             return
         }
         // A producer at its limit may still exchange one token for another.
-        if !token.mayBeLate, replacesToken { return }
+        if !token.displacement.mayBeLate, replacesToken { return }
         let detail = "this node holds the producer's maximum of update tokens (update_tokens = \(input.tokensMax))"
         let fault = Fault(.producerLimit, detail, at: "update_tokens")
         throw RegistrationRefusal(context.settings.refusal(at: .producerTokens, of: input.producer, fixed: fault))

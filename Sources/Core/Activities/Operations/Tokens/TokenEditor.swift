@@ -40,7 +40,7 @@ final class TokenEditor {
     func add(_ new: NewToken, to keyState: KeyState) {
         assert(keyState.isUsed, "a token joins an activity that is forgotten or has moved")
         assert(new.placement != .end || new.role == .outdated, "a token of an earlier run is kept")
-        assert(new.role != .givenUp || new.mayBeLate, "a token that was given up replaces its successor")
+        assert(new.role != .givenUp || new.displacement.mayBeLate, "a token that was given up replaces its successor")
         let input: RegisterInput = new.input
         let destination: Destination = input.destination
         let owner = TokenOwner(keyState: keyState, instance: new.instance, user: input.user, device: input.device)
@@ -49,10 +49,7 @@ final class TokenEditor {
             destination.environment ?? events.tokens.environment(of: destination)
         let mayLackAlert: Bool = keyState.lateAlert != nil && isFirstToken(destination, of: owner)
         detach(input, joining: keyState)
-        let rules = DisplacementRules(
-            role: new.role, mayBeLate: new.mayBeLate, isOfEarlierInstance: new.instance < keyState.instance,
-            generation: input.generation, namesDevice: !input.device.isEmpty, namesRun: input.run != nil)
-        apply(rules.decide(), to: owner, for: input)
+        apply(new.displacement, to: owner, for: input)
         keyState.noteToken(of: new.instance)
         // The row lists the tokens that have just been displaced.
         let row: TokenRow = makeRow(for: new, of: owner, environment: environment)
@@ -88,7 +85,7 @@ final class TokenEditor {
     }
 
     /// It assumes that the new token is detached, so that no step can take it for one of the device's older ones.
-    private func apply(_ decision: DisplacementRules.Decision, to owner: TokenOwner, for input: RegisterInput) {
+    private func apply(_ decision: Displacement, to owner: TokenOwner, for input: RegisterInput) {
         assert(events.tokens.active[input.destination] == nil, "a token could displace itself")
         let renewed: TokenEntry? =
             switch decision.ends {

@@ -6,59 +6,70 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 
-/// Chooses the instance of one registration, by its `run` if it has one, or by the start that created its card.
+/// Finds the facts about one registration, and places its token by `TokenRules`.
 struct TokenPlacer {
-    /// The registration. A token that waits for a run keeps that, unless it is given another run or an instance.
+    /// The registration, with the card that its token is stored with.
     private(set) var input: RegisterInput
+    /// Nil if the token names no run, and its instance takes no tokens.
+    private(set) var placement: TokenPlacement?
+    private(set) var held: HeldCard?
 
     private let keyState: KeyState?
     private let tokens: UpdateTokens
     private let cards: CardLayer
     private let now: Moment
-    /// The start of an earlier instance that the token may be of.
     private var formerStart: FormerStart?
-    /// Where the token goes because of the start that created its card, whatever else it names.
-    private var placementByStart: TokenPlacement?
 
-    init(_ input: RegisterInput, _ keyState: KeyState?, tokens: UpdateTokens, cards: CardLayer, now: Moment) {
+    init(_ request: RegisterInput, _ keyState: KeyState?, tokens: UpdateTokens, cards: CardLayer, now: Moment) {
+        self.init(unplaced: request, keyState, tokens: tokens, cards: cards, now: now)
+        held = findHeld()
+        input.card = request.card.completed(by: held)
+        if let keyState, held == nil { formerStart = findFormerStart(in: keyState) }
+        let verdict: TokenRules<TokenPlacer>.Verdict = rules.place(input.card)
+        input.card = verdict.card
+        placement = verdict.placement
+    }
+
+    /// Places a token that waits for its run.
+    init(waiting token: TokenEntry, tokens: UpdateTokens, cards: CardLayer, now: Moment) {
+        let row: TokenRow = token.row
+        var request = RegisterInput(
+            origin: 0, key: token.keyState.key, destination: token.destination, user: row.user, device: row.device)
+        request.card = row.card
+        request.producer = row.producer
+        self.init(unplaced: request, token.keyState, tokens: tokens, cards: cards, now: now)
+        placement = row.run.map { rules.place(waiting: row.card, for: $0) }
+    }
+
+    private init(
+        unplaced input: RegisterInput, _ keyState: KeyState?, tokens: UpdateTokens, cards: CardLayer, now: Moment
+    ) {
         self.input = input
         self.keyState = keyState
         self.tokens = tokens
         self.cards = cards
         self.now = now
-        if input.run != nil {
-            // Without a generation, the instance may just be a client's default.
-            if !input.namesPushedCard { self.input.instance = nil }
-        } else if input.instance == nil, keyState?.subscribers.awaitingRuns.isEmpty == false, let row, row.awaitsRun {
-            self.input.run = row.run
-        }
-        guard let keyState else { return }
-        if row == nil { formerStart = findFormerStart(in: keyState) }
-        if input.isOutsideClaim { confineToStartedRun(in: keyState) } else { keepFromOthersRun(in: keyState) }
     }
 
-    /// Nil if the token names no run, and `KeyState.takesTokens` refuses its instance.
-    var placement: TokenPlacement? {
-        if let placementByStart { return placementByStart }
-        guard let run = input.run else { return instance.map(TokenPlacement.join) }
-        return keyState?.tokenRunRules(now: now).place(tokenOf: run, origin) ?? .wait(.runNotOpen)
-    }
-
-    /// Whether the token may be older than the device's current one, and so must not replace that.
-    func mayBeLate(in placement: TokenPlacement) -> Bool {
-        guard input.run != nil else { return tokens.mayBeLate(input, keyState, placement.instance) }
-        let isRestarted: Bool = keyState.map { cards.succession.hasStartedAgain(on: input.deviceName, in: $0) } ?? false
-        return !TokenRunRules.mayReplace(in: placement, origin, isRestarted: isRestarted)
-    }
+    var rules: TokenRules<TokenPlacer> { TokenRules(facts: self) }
 
     /// Records that the token is that of a former start, unless it goes to the newest instance or a later one. There it
     /// may be another card's, and the former start's token may still come.
     func noteTokenOfFormerStart() {
         guard let keyState, let formerStart else { return }
-        let place: TokenPlacement? = placement
-        let instance: UInt32 = place?.instance ?? TokenPlacement.noInstance
-        guard place?.wait == nil, instance < keyState.instance else { return }
+        let instance: UInt32 = placement?.instance ?? TokenPlacement.noInstance
+        guard placement?.wait == nil, instance < keyState.instance else { return }
         cards.noteToken(input.destination, of: formerStart, in: keyState)
+    }
+
+    /// Call it after a change that may have removed the token.
+    mutating func findHeldAgain() { if held != nil { held = findHeld() } }
+
+    private func findHeld() -> HeldCard? {
+        guard let keyState, tokens.knownInstance(input.destination, keyState) != nil,
+            let row = tokens.active[input.destination]?.row ?? tokens.quarantine[input.destination]?.row
+        else { return nil }
+        return HeldCard(instance: row.instance, run: row.run, awaitsRun: row.awaitsRun)
     }
 
     private func findFormerStart(in keyState: KeyState) -> FormerStart? {
@@ -77,77 +88,61 @@ struct TokenPlacer {
             }
     }
 
-    /// Ends the card of an earlier run whose token names nothing, where it would get the states of other users.
-    private mutating func keepFromOthersRun(in keyState: KeyState) {
-        guard let formerStart, input.run == nil else { return }
-        // After an erasure the instances count from 1 again, so the card's own number may be another run's.
-        let namesItsInstance: Bool = input.instance != nil && formerStart.hasKnownInstance
-        guard !namesItsInstance, !mayJoinNewest(formerStart, keyState) else { return }
-        guard formerStart.hasKnownInstance, keyState.takesTokens(of: formerStart.instance) else { return end() }
-        placementByStart = .join(formerStart.instance)
+    private func owner(in instance: UInt32) -> TokenOwner? {
+        keyState.map { TokenOwner(keyState: $0, instance: instance, user: input.user, device: input.device) }
     }
+}
 
-    /// Whether the token has come before, so that its card has been ended.
-    private var isRetry: Bool { formerStart?.tokenMark == TokenRow.mark(of: input.destination) }
+extension TokenPlacer: TokenFacts {
+    var hasActivity: Bool { keyState != nil }
+    var hasEvent: Bool { keyState?.newest != nil }
+    var newestInstance: UInt32 { keyState?.instance ?? 1 }
+    var runs: KnownRuns { keyState?.knownRuns(now: now) ?? KnownRuns() }
+    var isOpen: Bool { hasEvent && keyState?.hasEnded == false }
+    var isOver: Bool { keyState?.isOver(newestInstance, now: now) ?? false }
+    var endingInstance: UInt32? { keyState?.endingInstance }
+    var awaitsNextRun: Bool { keyState?.awaitsNextRun(now: now) ?? false }
+    var isOutsideClaim: Bool { input.isOutsideClaim }
+    var namesDevice: Bool { !input.device.isEmpty }
+    var awaitsToken: Bool { keyState.map { cards.awaitsToken(of: input.deviceName, in: $0) } ?? false }
+    var hasCurrentCard: Bool { keyState.map { cards.startedCard(on: input.deviceName, in: $0) } == .current }
+    var isRestarted: Bool { keyState.map { cards.succession.hasStartedAgain(on: input.deviceName, in: $0) } ?? false }
 
-    private func mayJoinNewest(_ start: FormerStart, _ keyState: KeyState) -> Bool {
-        guard !isRetry else { return false }
-        if cards.awaitsToken(of: input.deviceName, in: keyState) { return true }
-        // Without an open run, the token would wait for one whose audience nobody knows yet.
-        guard keyState.newest != nil, !keyState.isOver(keyState.instance, now: now) else { return false }
-        return !cards.isOutsideAudience(start, name: input.deviceName, in: keyState)
-    }
-
-    /// Lets a token outside the phone's claim join only the run that has started its card. It gets that run's name, so
-    /// that it does not carry on into the next.
-    private mutating func confineToStartedRun(in keyState: KeyState) {
-        if let row {
-            input.instance = nil
-            input.run = row.run
-            return
+    var earlierStart: EarlierStart? {
+        formerStart.map {
+            EarlierStart(
+                instance: $0.hasKnownInstance ? $0.instance : nil, run: $0.run,
+                hasHadToken: $0.tokenMark == TokenRow.mark(of: input.destination))
         }
-        let latestRun: UInt64? = keyState.knownRuns(now: now).latest.run
-        let fitsRun: Bool = input.run == nil || input.run == latestRun
-        let fitsInstance: Bool = input.instance == nil || input.instance == keyState.instance
-        guard fitsRun, fitsInstance, !isRetry,
-            cards.startedCard(on: input.deviceName, in: keyState) == .current
-        else { return end() }
-        input.run = latestRun
-        placementByStart = .join(keyState.instance)
     }
 
-    /// The run decides which state the end carries, so it must be the card's own.
-    private mutating func end() {
-        input.run = formerStart?.run
-        placementByStart = .end
+    var isOutsideAudience: Bool {
+        guard let keyState, let formerStart else { return false }
+        return cards.isOutsideAudience(formerStart, name: input.deviceName, in: keyState)
     }
 
-    /// The token's row, if this activity has it.
-    private var row: TokenRow? {
-        guard let keyState, tokens.knownInstance(input.destination, keyState) != nil else { return nil }
-        return tokens.active[input.destination]?.row ?? tokens.quarantine[input.destination]?.row
-    }
+    func takesTokens(of instance: UInt32) -> Bool { keyState?.takesTokens(of: instance) ?? true }
+    func role(in instance: UInt32) -> TokenRole { cards.succession.role(of: input, in: keyState, instance: instance) }
+    func latestCard(in instance: UInt32) -> CardID? { owner(in: instance).flatMap { tokens.active[$0]?.row.card } }
 
-    private var origin: TokenRunRules.Origin {
-        if let row {
-            return row.awaitsRun ? .unknown : .registered(in: row.instance, isOfRun: row.run == input.run)
+    func isGivenUp(in instance: UInt32) -> Bool {
+        owner(in: instance).map { tokens.isGivenUp(input.destination, by: $0) } ?? false
+    }
+}
+
+extension RegisterInput {
+    var card: CardID {
+        get { CardID(run: run, instance: instance, generation: generation) }
+        set {
+            run = newValue.run
+            instance = newValue.instance
+            generation = newValue.generation
         }
-        if let instance = input.instance { return .labeled(instance) }
-        return keyState.map(isOfPushedCard) == true ? .awaited : .unknown
     }
+}
 
-    /// The instance of a token without a run. A known token keeps its instance: each card has its own token, and a late
-    /// repeat must not replace the device's current one.
-    private var instance: UInt32? {
-        guard let keyState else { return input.instance ?? 1 }
-        guard let asked = input.instance ?? tokens.knownInstance(input.destination, keyState) else {
-            let waitsForNextRun: Bool = keyState.awaitsNextRun(now: now) && !isOfPushedCard(in: keyState)
-            return waitsForNextRun ? keyState.instance + 1 : keyState.instance
-        }
-        return keyState.takesTokens(of: asked) ? asked : nil
-    }
-
-    private func isOfPushedCard(in keyState: KeyState) -> Bool { cards.hasPushedCard(of: input, in: keyState) }
+extension TokenRow {
+    var card: CardID { CardID(run: run, instance: label?.instance, generation: label?.generation) }
 }
 
 extension CardLayer {

@@ -86,18 +86,13 @@ package final class WaitingTokens {
 
     private func place(_ token: TokenEntry) {
         signOuts.stopIfSignedOut(token)
-        guard isWaiting(token), mayChange(token), let run = token.row.run else { return }
-        let origin: TokenRunRules.Origin = token.row.label.map { .labeled($0.instance) } ?? .unknown
-        switch token.keyState.tokenRunRules(now: now).place(tokenOf: run, origin) {
-        case .join(let instance): registrar.move(waiting: token, to: instance)
-        case .end: end(token)
-        case .wait: break
-        }
+        guard isWaiting(token), mayChange(token) else { return }
+        if registrar.place(waiting: token) == .end { end(token) }
     }
 
     private func endIfOverdue(_ token: TokenEntry) {
         guard isWaiting(token), mayChange(token), token.row.awaitsRun,
-            events.timers.hasPassed(TokenRunRules.waitMilliseconds, since: token.followsSinceMilliseconds, now: now)
+            events.timers.hasPassed(TokenPlacement.waitMilliseconds, since: token.followsSinceMilliseconds, now: now)
         else { return }
         // A node without a lease may have a wrong clock, and a pause may have kept the backend from opening the run.
         guard context.maySend, !context.isAppPaused(token.keyState),
