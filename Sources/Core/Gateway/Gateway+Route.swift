@@ -257,6 +257,12 @@ extension Gateway {
                 .channel(.show(origin: origin, key: key))
             }
         }
+        if channel.action != .delete, heldDeletions[key] != nil {
+            // It would overtake the deletion, which would then remove its channel.
+            let nack = Nack(
+                .overloaded, sequence: sequence, detail: "The channel is being deleted", retryMilliseconds: 100)
+            return finish(pending(sequence, kind, call), .nack(nack))
+        }
         if channel.action == .restore {
             let id: [UInt8] = Array(channel.channelID.utf8)
             return direct(request, kind, call, core.routeCoordinator(), core, now: now) { origin in
@@ -268,6 +274,11 @@ extension Gateway {
             return finish(pending(sequence, kind, call), .nack(nack))
         }
         if channel.isAdoption || channel.isPermanent { return createMarked(channel, key, app, call, core, now: now) }
+        if channel.action == .delete, case .session = call.caller {
+            let deletion = WaitingDeletion(
+                request: channel, key: key, app: app, call: call, since: call.since ?? now.boot, askAt: now.boot)
+            return deleteAfterEnd(deletion, core, now: now)
+        }
         let policy = channel.storage ?? .mostRecent
         let producer = ChannelProducer(name: call.user, channelsMax: limits(of: call.user).channels)
         direct(request, kind, call, core.routeCoordinator(), core, now: now) { origin in

@@ -45,6 +45,9 @@ package struct Gateway {
     var receiptRoutes = ReceiptRoutes()
     var movedEvents = MovedEvents()
     var newChannels = NewChannels()
+    var waitingDeletions = FIFO<WaitingDeletion>()
+    /// How many deletions of each channel have yet to go to the coordinator.
+    var heldDeletions: [Key: Int] = [:]
     var listRelay = ListRelay()
     var phoneQueue: PhoneQueue
     /// The live members to which this node has no connection. Requests for them go through a relay.
@@ -190,6 +193,7 @@ package struct Gateway {
     package mutating func watch(_ core: NodeCore, now: Moment) {
         watchForwards(core, now: now)
         watchPhones(core, now: now)
+        watchDeletions(core, now: now)
         takeSteps(core, now: now)
         watchNewChannels(core, now: now)
         relayLists(core, now: now)
@@ -205,7 +209,8 @@ package struct Gateway {
         guard completeSteps.isEmpty else { return .zero }
         let batches: BootTime = min(listRelay.deadline ?? .distantFuture, phoneQueue.deadline ?? .distantFuture)
         let next: BootTime = min(
-            requests.nextDeadline ?? .distantFuture, forwards.nextDeadline ?? .distantFuture, batches)
+            requests.nextDeadline ?? .distantFuture, forwards.nextDeadline ?? .distantFuture, batches,
+            waitingDeletions.first?.askAt ?? .distantFuture)
         return next == .distantFuture ? nil : next
     }
 
@@ -214,7 +219,9 @@ package struct Gateway {
     /// The number of open sessions.
     package var sessionCount: Int { sessions.count }
     /// The number of pending requests, excluding the gateway's own queries about moved events.
-    package var requestCount: Int { requests.count + phoneQueue.count - movedEvents.askedCount }
+    package var requestCount: Int {
+        requests.count + phoneQueue.count + waitingDeletions.count - movedEvents.askedCount
+    }
     /// The number of requests that were forwarded to other nodes and wait for a response.
     package var forwardCount: Int { forwards.count }
     /// How many publishes each session may currently have unanswered.

@@ -34,7 +34,7 @@ struct ChannelUse {
             all.append("\(name) has not ended, so its cards keep running. Publish its end first, or run \(end).")
         case .endUnsent:
             all.append(
-                "\(name) has an unsent end, which the deletion drops."
+                "\(name) has an unsent end, for which the deletion waits."
                     + " If that is paused or scheduled, first run \(end).")
         case nil where failure == nil && channel.state == .active && !name.hasPrefix("auto/"):
             all.append("\(name) has had no event and no end, so any cards on it keep running. To end them, run \(end).")

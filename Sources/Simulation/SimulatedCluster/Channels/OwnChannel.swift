@@ -24,6 +24,7 @@ final class OwnChannel {
     private(set) var deletions: Int = 0
     private var lives: [Life] = []
     private var script: [Call] = []
+    private var lastCall: Call?
     private var lastNumber: Int = 0
     /// The acknowledged event that APNs has not accepted yet.
     private var owed: Int?
@@ -47,9 +48,12 @@ final class OwnChannel {
 
     /// Makes the next call, if it is time for one, and returns it.
     func step(_ dice: inout Dice) -> Call? {
-        guard let readyAt, client.now >= readyAt, owed == nil, !isAbandoned else { return nil }
+        guard let readyAt, client.now >= readyAt, !isAbandoned else { return nil }
+        // A deletion follows the ack of an end at once, and must not overtake it.
+        guard owed == nil || lastCall == .publish(.end) else { return nil }
         if script.isEmpty { beginLife(&dice) }
         let call: Call = script.removeFirst()
+        lastCall = call
         send(call, pause: call == .delete || dice.chance(perMille: 700) ? 0 : dice.below(1_500))
         return call
     }
