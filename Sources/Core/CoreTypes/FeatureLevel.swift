@@ -58,8 +58,12 @@ extension FeatureLevel {
         case idleTimes
         /// Storing the IDs of a run's alerts.
         case knownAlerts
+        /// Storing the run of each event, and the label of each update token's card.
+        case storedIdentities
         /// Asking the other owners whether they have an update token too, so that it serves one activity.
         case tokenRivals
+        /// Storing the fallback notifications that APNs has put off.
+        case unsentFallbacks
         /// Storing with an update token whether a phone has registered it, and when it was first registered.
         case tokenSources
 
@@ -75,7 +79,9 @@ extension FeatureLevel {
         /// The lowest feature level that supports the feature.
         package var level: FeatureLevel {
             switch self {
-            case .builtInDefaults, .formerStarts, .idleTimes, .knownAlerts, .tokenRivals, .tokenSources: .release011
+            case .builtInDefaults, .formerStarts, .idleTimes, .knownAlerts, .storedIdentities, .tokenRivals,
+                .tokenSources, .unsentFallbacks:
+                .release011
             case .incidentCommands: .release08
             case .placementCommands: .release03
             case .replacedMembers: .release010

@@ -132,7 +132,7 @@ package final class ShardHandoff {
     /// The shards that must be paused before the node stops, because their starts or alerts could be lost otherwise.
     package var shardsWithStartsOrAlerts: [UInt16] {
         let withAlerts: [UInt16] = (0...Shard.registry).filter(events.handoff.hasUnfinishedFragile)
-        return Set(withAlerts + cards.queries.busyShards).sorted()
+        return cards.shardsWithFallbacks.union(withAlerts + cards.queries.busyShards).sorted()
     }
 
     /// Whether a handoff now could cut short an alert, an important event or the repeat of a lost start.
@@ -147,7 +147,11 @@ package final class ShardHandoff {
 
     /// Recalls the unfinished alerts of a paused shard from the lanes, so that the next owner can send them. Returns
     /// whether that leaves rows to write before the handoff.
-    package func passOnAlerts(of shard: UInt16) -> Bool { events.handoff.passOnAlerts(of: shard) }
+    package func passOnAlerts(of shard: UInt16) -> Bool {
+        guard context.shards.owns(shard), context.shards[shard].isPaused else { return false }
+        let hasFallbacks: Bool = cards.passOnFallbacks(of: shard)
+        return events.handoff.passOnAlerts(of: shard) || hasFallbacks
+    }
 
     func endTurn() {
         lastReceiptsCount = 0

@@ -93,6 +93,7 @@ import Wire
             case .names: StartPageRows.decodeNames(value)?.count == 2
             case .states: StartPageRows.decodeStates(value)?.states.map(\.state) == [.channel, .refused]
             case .formerStart: StartRowKey(key).flatMap { FormerStart($0, value: value) } != nil
+            case .fallback: UnsentFallback(value) != nil
             case nil: false
             }
         default: false

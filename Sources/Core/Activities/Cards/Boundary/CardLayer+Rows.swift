@@ -21,17 +21,34 @@ extension CardLayer {
             guard let end = row.end, let keyState else { continue }
             repeater.resume(end, of: keyState, instance: row.instance)
         }
-        return orphans + loadFormerStarts(rows)
+        return orphans + loadFormerStarts(rows) + loadFallbacks(rows)
+    }
+
+    private func loadFallbacks(_ rows: StagedCards) -> [CardDeletion] {
+        var orphans: [CardDeletion] = []
+        for (shard, key, value) in rows.fallbacks {
+            if let keyState = events.keys.keyState(stored: key.activity, in: shard), keyState.newest != nil {
+                fallbacks.store.load(value, as: key, of: keyState)
+            } else {
+                orphans.append(CardDeletion(rowKey: key.activity, shard: shard, startRows: [key]))
+            }
+        }
+        return orphans
     }
 
     /// Finishes loading a key's starts, and closes those that data loss has made unsafe. Call it before
     /// `KeyRecovery.resume`. `isPartial` means that an operator has accepted data loss in the key's shard.
     package func resume(_ keyState: KeyState, isPartial: Bool) {
         guard keyState.newest != nil else { return }
+        // The deletion of their rows may be among what is lost.
+        fallbacks.store.deleteLoaded(of: keyState, dueAt: context.loss(isPartial: isPartial).follows)
         loader.loadFromRecords(of: keyState)
         guard let plan = records[keyState] else { return }
         loader.recover(plan, from: context.loss(isPartial: isPartial))
         frozen.review(keyState)
+        if let newest = keyState.newest, keyState.hasIntent(for: newest) {
+            keepAlertForLateTokens(of: newest, keyState)
+        }
     }
 
     // MARK: Handoff
@@ -42,6 +59,11 @@ extension CardLayer {
         sender.recall(in: shard)
         return isStarting(in: shard)
     }
+
+    /// Recalls a paused shard's fallback notifications for its next owner. Returns whether there are any.
+    package func passOnFallbacks(of shard: UInt16) -> Bool { fallbacks.passOn(in: shard) }
+
+    package var shardsWithFallbacks: Set<UInt16> { Set(fallbacks.inFlight.all.map(\.keyState.shard)) }
 
     package func isStarting(in shard: UInt16) -> Bool { sender.isSending(in: shard) }
 
@@ -107,6 +129,7 @@ extension CardLayer {
         }
         channels.forget(keyState)
         sender.deleteReservedRows(of: keyState)
+        fallbacks.deleteRows(of: keyState)
         unload(keyState)
         return rest
     }

@@ -9,6 +9,7 @@ package struct StagedCards {
     private(set) var startTimes: [(name: DeviceName, times: [StartTime])] = []
     private(set) var startPlans: [(shard: UInt16, key: StartRowKey, row: RowContent)] = []
     private(set) var formerStarts: [(shard: UInt16, key: StartRowKey, start: FormerStart)] = []
+    private(set) var fallbacks: [(shard: UInt16, key: StartRowKey, value: [UInt8])] = []
     private(set) var channels: [(shard: UInt16, key: Key, row: ActivityChannelRow)] = []
 
     package init() {}
@@ -29,6 +30,9 @@ package struct StagedCards {
             if key.part == .formerStart {
                 guard let start = FormerStart(key, value: value) else { return false }
                 formerStarts.append((shard, key, start))
+            } else if key.part == .fallback {
+                guard UnsentFallback(value) != nil else { return false }
+                fallbacks.append((shard, key, value))
             } else {
                 startPlans.append((shard, key, stored))
             }

@@ -95,7 +95,8 @@ final class EventFallbacks {
             let payload = FallbackPayload(start: Array(event.record.payload))
         else { return }
         plan.hasSentFallbacks = true
-        if !keyState.hasIntent(for: event) {
+        // An event that was replaced is in no row, so no later owner can repeat it.
+        if event === keyState.newest || event === keyState.protected, !keyState.hasIntent(for: event) {
             events.writer.writeIntent(for: event, of: keyState)
             keyState.queueOffer(after: context.buffer.batchNumber)
         }
@@ -119,7 +120,8 @@ final class EventFallbacks {
         guard isWanted(pass) else { return }
         let storedSeconds: Int64 = context.settings.storedSeconds
         var item = PushItem(
-            pass.event.storedEvent, of: pass.event.keyState, payload: pass.payload.bytes, layout: pass.payload.layout,
+            pass.event.storedEvent, of: pass.event.keyState, payload: pass.payload.bytes,
+            layout: FallbackPayload.layout,
             timestamp: now.wallSeconds, storedSeconds: storedSeconds)
         // Send an end's notification as an update, because in a lane an end would replace the notification before it.
         item.event = .update

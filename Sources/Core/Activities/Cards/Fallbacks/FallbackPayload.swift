@@ -22,7 +22,7 @@ struct FallbackPayload {
 
     let bytes: [UInt8]
     /// Where `Sender` inserts a timestamp, as it does into every payload. An ordinary notification ignores it.
-    let layout = PayloadLayout(
+    static let layout = PayloadLayout(
         stampOffset: UInt16(#"{"aps":{"#.utf8.count), stampLength: 0, stampInsertion: .beforeMembers)
 
     /// Converts the payload of a start, update or end. Returns nil if it has no alert.

@@ -9,6 +9,10 @@ import LiveActivity
 
 /// Sends the fallback notifications that the rules have decided on, and counts their results.
 final class FallbackSender {
+    /// Up to how many notifications of one offer are stored while APNs puts them off.
+    private static let parkingMax: Int = 100
+
+    let store: FallbackStore
     private(set) var inFlight = Fallbacks()
     /// The devices whose fallback notification leaves at the end of this turn, grouped by the start that it stands in
     /// for.
@@ -28,6 +32,7 @@ final class FallbackSender {
         self.records = records
         self.editor = editor
         self.settler = settler
+        store = FallbackStore(context: context, registry: registry)
     }
 
     /// Queues a start's alert as an ordinary notification for the device at `ordinal` in the `StartLedger`. Returns
@@ -78,8 +83,10 @@ final class FallbackSender {
     func offer(_ item: PushItem, to tokens: [Destination], for event: FallbackEvent) {
         var item: PushItem = item
         item.offer.event = event.storedEvent.originalSequence
+        item.parksInBackoff = tokens.count <= Self.parkingMax && store.hasRoom
+        let dueAt: WallTime = event.storedEvent.record.dueAtMilliseconds
         for token in tokens {
-            inFlight.add(item, token, event)
+            inFlight.add(Fallbacks.Fallback(item, to: token, of: event.keyState, dueAt: dueAt, event: event))
             event.open()
         }
         context.outbox.counters.fallbacks += UInt64(tokens.count)
@@ -104,30 +111,90 @@ final class FallbackSender {
         }
     }
 
-    /// Offers alerts again that their lanes had no room for.
+    /// Offers alerts again that their lanes have given back, or that a former owner has left.
     func retry() {
+        for fallback in store.takeLoaded() {
+            inFlight.add(fallback)
+            inFlight.offerLater(fallback)
+        }
         for fallback in inFlight.takeDue(now: context.now.boot, pauses: context.pauses) {
-            guard !context.silencesAlert(of: fallback.event.storedEvent, fallback.keyState) else {
-                settle(LaneReport(fallback.item, to: fallback.destination, .expired))
+            let isSilenced: Bool = context.pauses.silencesAlert(
+                of: fallback.destination.app, dueAt: fallback.dueAt,
+                isSettled: fallback.event?.storedEvent.isSettled ?? false, now: context.now.wall)
+            guard !isSilenced else {
+                finish(fallback, as: .expired)
                 continue
             }
+            store.delete(fallback)
+            fallback.keyState.queueOffer(after: context.buffer.batchNumber)
             context.buffer.afterWrites(fallback.keyState.shard, .offer(fallback.item, [fallback.destination]))
         }
     }
 
     func recall(from token: Destination) {
-        for fallback in inFlight.remove(token) {
-            close(fallback.event, as: .unknown)
-            context.buffer.afterWrites(
-                fallback.keyState.shard, .offer(PushItem(recalling: fallback.item.keyHandle, upTo: .max), [token]))
+        for fallback in inFlight.fallbacks(to: token) {
+            finish(fallback, as: .unknown)
+            recall(fallback)
         }
     }
 
-    func settle(_ report: LaneReport) {
-        guard let event = inFlight.settle(report) else { return }
-        guard case .deferred(let reason) = report.outcome else { return close(event, as: report.outcome) }
-        if !event.storedEvent.isSettled { settler.noteDeferred(event.storedEvent, reason, event.keyState) }
+    private func recall(_ fallback: Fallbacks.Fallback) {
+        let item = PushItem(recalling: fallback.item.keyHandle, upTo: .max)
+        context.buffer.afterWrites(fallback.keyState.shard, .offer(item, [fallback.destination]))
     }
 
-    func dropUnserved() { inFlight.dropUnserved() }
+    func settle(_ report: LaneReport) {
+        guard let fallback = inFlight.fallback(meantBy: report) else { return }
+        switch report.outcome {
+        case .deferred(let reason):
+            if report.isParked { store.store(fallback) }
+            guard let event = fallback.event, !event.storedEvent.isSettled else { return }
+            settler.noteDeferred(event.storedEvent, reason, event.keyState)
+        case .overloaded, .stale, .superseded:
+            guard !report.mayHaveArrived else { return finish(fallback, as: report.outcome) }
+            if fallback.isPassedOn { return store.store(fallback) }
+            if report.outcome == .superseded {
+                finish(fallback, as: .superseded)
+            } else {
+                inFlight.offerLater(fallback)
+            }
+        default: finish(fallback, as: report.outcome)
+        }
+    }
+
+    private func finish(_ fallback: Fallbacks.Fallback, as outcome: LaneReport.Outcome) {
+        inFlight.remove(fallback)
+        store.delete(fallback)
+        if let event = fallback.event { close(event, as: outcome) }
+    }
+
+    // MARK: Handoff
+
+    /// Recalls a paused shard's notifications, to store those that have not left. Returns whether there are any.
+    func passOn(in shard: UInt16) -> Bool {
+        guard store.hasRoom else { return false }
+        let own: [Fallbacks.Fallback] = inFlight.all.filter { $0.keyState.shard == shard && !$0.isPassedOn }
+        for fallback in own {
+            fallback.isPassedOn = true
+            recall(fallback)
+        }
+        for fallback in inFlight.waiting where fallback.isPassedOn && inFlight.contains(fallback) {
+            store.store(fallback)
+        }
+        return !own.isEmpty
+    }
+
+    func deleteRows(of keyState: KeyState) {
+        store.deleteLoaded(of: keyState) { _ in true }
+        guard store.count > 0 else { return }
+        for fallback in inFlight.all where fallback.keyState === keyState { store.delete(fallback) }
+    }
+
+    /// Drops the alerts of keys that this node no longer serves.
+    func dropUnserved() {
+        for fallback in inFlight.all.filter({ !$0.keyState.isUsed }) as [Fallbacks.Fallback] {
+            inFlight.remove(fallback)
+            store.delete(fallback)
+        }
+    }
 }

@@ -178,7 +178,7 @@ struct StartComposer {
         let start =
             payload(plain, update: nil, staleFrom: .distantPast)?.bytes ?? Array(request.storedEvent.record.payload)
         guard let payload = FallbackPayload(start: start) else { return nil }
-        var item = item(payload.bytes, payload.layout, variant)
+        var item = item(payload.bytes, FallbackPayload.layout, variant)
         // No newer event will replace a fallback, so it needs an expiry to end its lane's retries.
         item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? WallTime(seconds: timestamp + storedSeconds)
         return item

@@ -6,10 +6,10 @@ import Wire
 
 /// The key of a row of kind `startPlan`.
 struct StartRowKey: Hashable {
-    /// What the row holds: the instance's first start, a later start, a page's device names or states, or a
-    /// `FormerStart`. Raw values are on disk.
+    /// What the row holds: the instance's first start, a later start, a page's device names or states, a
+    /// `FormerStart` or an `UnsentFallback`. Raw values are on disk.
     enum Part: UInt8 {
-        case anchor = 1, request = 2, names = 3, states = 4, formerStart = 5
+        case anchor = 1, request = 2, names = 3, states = 4, formerStart = 5, fallback = 6
     }
 
     /// The activity's `Key.nameBytes`.

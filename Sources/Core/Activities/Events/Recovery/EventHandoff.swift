@@ -107,7 +107,7 @@ package final class EventHandoff {
         context.shards.notePutBack(in: keyState.shard, batch: context.buffer.batchNumber)
         guard event === keyState.protected else { return }
         // If an end is due, drop the protected event instead of storing it, because the end would not wait for it.
-        let isEnded = keyState.isEndedByNewest(event) && keyState.newest?.isDue(now: now) == true
+        let isEnded = keyState.isOvertakenByEnd(event) && keyState.newest?.isDue(now: now) == true
         if isEnded { settler.dropProtected(keyState) } else { keys.writer.writeProtected(keyState) }
     }
 
@@ -126,7 +126,6 @@ package final class EventHandoff {
     /// Recalls the unfinished alerts of a paused shard, so that its next owner can send them to the tokens that they
     /// have not reached. Returns whether any rows are to be written for that.
     package func passOnAlerts(of shard: UInt16) -> Bool {
-        guard context.shards.owns(shard), context.shards[shard].isPaused else { return false }
         var room = context.settings.passedOnTokensMax
         var storesProtected = false
         for keyState in keys.states(in: shard) {
