@@ -46,7 +46,8 @@ extension Omission {
             Self.finding(
                 "end-repeated", at: "state",
                 "The cards keep the state and dismissal of the run's first end, because an ended card takes no more "
-                    + "pushes. If a result may still change, `put` it with a later end in its `timeline` instead.")
+                    + "pushes or alerts. Where a result may still change, do not call `end`: `put` the result with a "
+                    + "later end in its `timeline`.")
         case .cancelledStart:
             Self.finding(
                 "start-cancelled", at: "id",

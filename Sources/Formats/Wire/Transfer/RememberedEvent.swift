@@ -25,6 +25,14 @@ package struct RememberedEvent: LineCoded, Hashable, Sendable {
 }
 
 extension LineCoder {
+    /// Reads or writes the optional hash of a `run`.
+    mutating func run(_ value: inout UInt64?) {
+        var digits: String = value.map { String($0, radix: 16) } ?? ""
+        text("run_hash", &digits, 0...16)
+        value = UInt64(digits, radix: 16)
+        require(digits.isEmpty || value ?? 0 > 0, "run_hash", "must be hexadecimal, and not 0")
+    }
+
     /// Reads or writes a 64-bit hash in hexadecimal, because JSON numbers cannot carry one.
     mutating func hash(_ name: StaticString, _ value: inout UInt64) {
         var digits = String(value, radix: 16)

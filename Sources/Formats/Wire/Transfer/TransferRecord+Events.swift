@@ -49,6 +49,8 @@ extension TransferRecord {
         package var important: Bool = false
         package var keepsAlert: Bool = false
         package var isUnstored: Bool = false
+        /// The hash of its `run`; nil if that had no name when the event was accepted.
+        package var run: UInt64?
         /// Whether another run has since taken over its instance.
         package var isOfFormerRun: Bool = false
         /// The event's outcome, as receipts name it. `accepted` means that it was acknowledged and is still to be sent.
@@ -85,6 +87,7 @@ extension TransferRecord {
             coder.flag("important", &important)
             coder.flag("keeps_alert", &keepsAlert)
             coder.flag("unstored", &isUnstored)
+            coder.run(&run)
             coder.flag("former_run", &isOfFormerRun)
             coder.text("outcome", &outcome, 1...32)
             coder.text("reason", &reason)

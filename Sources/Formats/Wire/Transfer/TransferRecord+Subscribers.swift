@@ -56,6 +56,7 @@ extension TransferRecord {
         package var instance: UInt32 = 1
         /// The hash of the `run` that the token was registered for.
         package var run: UInt64?
+        package var label: CardLabel?
         package var digits: [UInt8] = []
         package var environment: TokenEnvironment?
         package var user: [UInt8] = []
@@ -73,11 +74,9 @@ extension TransferRecord {
         mutating func code(_ coder: inout LineCoder) {
             coder.key(&key, .activity)
             coder.integer("instance", &instance, 0...UInt32.max)
-            var hash: String = run.map { String($0, radix: 16) } ?? ""
-            coder.text("run_hash", &hash, 0...16)
-            run = UInt64(hash, radix: 16)
-            coder.require(hash.isEmpty || run ?? 0 > 0, "run_hash", "must be hexadecimal, and not 0")
+            coder.run(&run)
             coder.require(instance > 0 || run != nil, "instance", "must be at least 1 without `run_hash`")
+            coder.optional("card", &label)
             coder.token(&digits, isOfCard: true)
             coder.environment(&environment)
             coder.text("user", &user)
@@ -86,6 +85,24 @@ extension TransferRecord {
             coder.optionalFlag("from_phone", &isFromPhone)
             coder.text("quarantine", &quarantine)
             coder.flag("behind", &isBehind)
+        }
+    }
+
+    /// Which start an update token's card is of, by the card's attributes.
+    package struct CardLabel: LineCoded, Hashable, Sendable {
+        package var instance: UInt32 = 1
+        package var generation: UInt16 = 0
+
+        package init() {}
+
+        package init(instance: UInt32, generation: UInt16) {
+            self.instance = instance
+            self.generation = generation
+        }
+
+        mutating func code(_ coder: inout LineCoder) {
+            coder.integer("instance", &instance, 0...UInt32.max)
+            coder.integer("generation", &generation, 0...UInt16.max)
         }
     }
 

@@ -81,4 +81,25 @@ import Wire
         stadium.run()
         #expect(rings == ["ann1 Goal"])
     }
+
+    @Test(arguments: [false, true]) mutating func ringsBeforeAnEndThatCameMeanwhile(isTheEndsOwn: Bool) throws {
+        try stadium.put(Self.call(1, "Go"))
+        if !isTheEndsOwn { try stadium.put(Self.call(2, "Goal")) }
+        try stadium.put(isTheEndsOwn ? #"{"alert":{"title":"Goal","body":"b"}}"# : "{}", as: .end)
+        register("ann")
+        let end = try #require(stadium.arrived.first { $0.destination.kind == .token }).item
+        #expect(end.event == .end && end.endAlert == .goesFirst)
+        #expect(end.timestampSeconds - 1 > stadium.starts[0].item.timestampSeconds)
+        register("ann")
+        #expect(rings == ["ann1 Goal"])
+    }
+
+    @Test mutating func outlastsAFailoverWhileItIsTheNewestEvent() throws {
+        try stadium.put(Self.call(1, "Go", users: #""ann","ben""#))
+        register("ben")
+        try stadium.put(Self.call(2, "Goal", users: #""ann","ben""#))
+        stadium.crash()
+        register("ann")
+        #expect(rings == ["ben1 Goal", "ann1 Goal"])
+    }
 }

@@ -129,4 +129,15 @@ import Wire
         let third = CoreDriver.activity("third")
         #expect(driver.publishDurably(CoreDriver.start("s", key: third)).offers.count == 1)
     }
+
+    @Test func aCardThatWasInQuarantineAtItsEndIsRemovedAtItsRetest() {
+        var driver = CoreDriver()
+        driver.register("t1", device: "phone")
+        let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
+        driver.report(item, destinations[0], .environmentUnavailable)
+        driver.publishDurably(CoreDriver.event("e", .end))
+        driver.publishDurably(CoreDriver.event("b", instance: 2))
+        #expect(driver.deliver(seconds: 15).map(\.event) == [.end])
+        #expect(driver.core.status.tokenCount == 0 && driver.core.status.quarantinedCount == 0)
+    }
 }

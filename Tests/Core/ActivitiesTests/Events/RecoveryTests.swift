@@ -211,7 +211,7 @@ import Wire
 
     @Test func rowsInANewerFormAreCountedWhileTheirShardIsServed() {
         let core = OwnerCore(settings: OwnerSettings(apps: ["shop"]))
-        let newest: [(kind: StoredKind, layout: UInt8)] = [(.record, 7), (.token, 2), (.intent, 1), (.startTimes, 2)]
+        let newest: [(kind: StoredKind, layout: UInt8)] = [(.record, 8), (.token, 2), (.intent, 1), (.startTimes, 2)]
         var rows: [(kind: UInt8, key: [UInt8], value: [UInt8])] = []
         for (kind, layout) in newest {
             rows.append((kind.rawValue, [7], [layout]))
@@ -231,7 +231,7 @@ import Wire
         var driver = following()
         driver.publishDurably(CoreDriver.event("first"))
         driver.publishDurably(CoreDriver.event("goal", alerts: true, important: true))
-        driver.publishDurably(CoreDriver.event("e", .end))
+        driver.publishDurably(CoreDriver.event("e", CoreDriver.activity(), .end, alerts: true))
         // The goal is released, its intent is under way for more than a second.
         driver.now = driver.now.advanced(byMilliseconds: 1_000)
         #expect(driver.send(.tick).offers.isEmpty)

@@ -79,9 +79,9 @@ import Testing
         #expect(Set(driver.wait(milliseconds: 1_000).offers.flatMap(\.destinations)) == [slow, fast])
     }
 
-    @Test func anEndWaitsForNothing() {
+    @Test func anEndWithANewerAlertWaitsForNothing() {
         var (driver, goal) = afterGoal()
-        driver.publishDurably(CoreDriver.event("over", .end))
+        driver.publishDurably(CoreDriver.event("over", CoreDriver.activity(), .end, alerts: true))
         #expect(Set(driver.wait(milliseconds: 1_000).offers.flatMap(\.destinations)) == [slow, fast])
         #expect(driver.report(goal, slow, .stale).outcomes == ["goal apns_accepted"])
         #expect(driver.wait(milliseconds: 1_000).offers.isEmpty)

@@ -134,4 +134,17 @@ import Testing
                 == "successor, ends recorded, drops")
         #expect(effect(of: CardID(generation: 1), Facts(isGivenUp: true, role: .outdated)) == "outdated")
     }
+
+    @Test func whereNoRecordIsKeptTheStoredGenerationDecides() {
+        func effect(_ generation: UInt16?, beside latest: CardID) -> String {
+            self.effect(of: CardID(run: 7, instance: 2, generation: generation), in: 2, Facts(latestCards: [2: latest]))
+        }
+        let second = CardID(run: 7, instance: 2, generation: 2)
+        #expect(effect(3, beside: second) == "ordinary, ends latest, drops")
+        #expect(effect(2, beside: second) == "ordinary, drops")
+        #expect(effect(1, beside: second) == "outdated")
+        #expect(effect(1, beside: CardID()) == "ordinary, ends latest, drops")
+        #expect(effect(0, beside: CardID()) == "ordinary, drops")
+        #expect(effect(3, beside: CardID(run: 6, instance: 2, generation: 2)) == "ordinary, drops")
+    }
 }

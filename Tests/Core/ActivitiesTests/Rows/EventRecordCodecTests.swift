@@ -32,7 +32,8 @@ import Wire
             layout: PayloadLayout(
                 stampOffset: cut, stampLength: UInt16(payload.count) - cut, stampInsertion: .beforeMembers,
                 alertOffset: cut, alertLength: 0), payload: payload,
-            lifecycle: dice.chance(percent: 50) ? StoredLifecycle() : nil)
+            lifecycle: dice.chance(percent: 50) ? StoredLifecycle() : nil,
+            run: dice.chance(percent: 50) ? dice.next() : nil)
     }
 
     static func recent(_ dice: inout Dice) -> RecentEvents {
@@ -84,7 +85,7 @@ import Wire
     @Test func rowsOfANewerVersionAreRefused() {
         var dice = Dice(seed: 4)
         var row = Self.record(&dice).value(recent: RecentEvents())
-        row[0] = EventRecordFields.lifecycleLayoutVersion + 1
+        row[0] = EventRecordFields.runLayoutVersion + 1
         #expect(EventRecord.decode(value: row) == nil)
     }
 

@@ -10,10 +10,12 @@ import Wire
 /// A backend that calls `put`.
 extension Stadium {
     /// Returns the result or the refusal.
-    @discardableResult mutating func put(_ body: String, runs: Bool = true) throws -> String? {
+    @discardableResult mutating func put(_ body: String, as kind: EventKind = .update, runs: Bool = true) throws
+        -> String?
+    {
         let target = try #require(Target(app: "shop", kind: .activity, name: "order"))
-        let publish = try PutBody.decode(Array(body.utf8), as: .update, for: target)
-        var event = CoreDriver.event("unnamed")
+        let publish = try PutBody.decode(Array(body.utf8), as: kind, for: target)
+        var event = CoreDriver.event("unnamed", kind)
         (event.payload, event.timeline) = (publish.payload, publish.timeline)
         event.wantsFallback = publish.fallback
         event.layout = try #require(

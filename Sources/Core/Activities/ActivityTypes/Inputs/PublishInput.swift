@@ -85,6 +85,8 @@ package struct PublishInput: Hashable, Sendable {
     /// When a split activity accepted the event. Set only in the copy for a partition.
     package var acceptedAtMilliseconds: Optional<WallTime>
     package var limits: Limits
+    /// The hash of the `run` that a `put` or an `end` is of. Any other event is of its instance's latest run.
+    package var run: Optional<UInt64>
 
     /// Makes an event. A nil `priority` is chosen by `DefaultPriority`.
     package init(
@@ -124,6 +126,7 @@ package struct PublishInput: Hashable, Sendable {
         self.lifecycle = lifecycle
         self.storedLifecycle = storedLifecycle
         self.timeline = timeline
+        run = nil
     }
 }
 

@@ -85,7 +85,7 @@ package struct ActivityChange: Hashable, Sendable {
         let acceptedAt: WallTime = min(now, record.acceptedAtMilliseconds)
         var lifecycle: StoredLifecycle? = record.lifecycle
         lifecycle?.idleEndSeconds = 0
-        return PublishInput(
+        var event = PublishInput(
             origin: 0, producer: record.producer, app: app, key: key, instance: record.instance, begins: false,
             replaces: record.flags.contains(.replacement), eventID: record.eventID, event: record.event,
             important: record.important, priority: record.priority, revision: record.revision,
@@ -96,6 +96,8 @@ package struct ActivityChange: Hashable, Sendable {
             isUnstored: record.flags.contains(.unstored), wantsFallback: record.flags.contains(.fallback),
             isEntry: false, lifecycle: LifecycleOptions(), storedLifecycle: lifecycle, timeline: nil,
             limits: PublishInput.Limits(keys: .max, starts: Int(startsMax), channels: Int(channelsMax)))
+        event.run = record.run
+        return event
     }
 
     package mutating func code(_ coder: inout Coder) {

@@ -26,7 +26,7 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
     @usableFromInline private(set) var bytes: [UInt8]
     @usableFromInline private(set) var start: UInt16
     /// The size of the optional fields that follow the `RecentEvents` at the end of `bytes`: the length-prefixed
-    /// audience, and perhaps the lifecycle. 0 if there are none.
+    /// audience, and perhaps the run and the lifecycle. 0 if there are none.
     @usableFromInline let tailCount: UInt16
 
     /// The record's version. A fresh timestamp makes a new version of the same event.
@@ -90,11 +90,27 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
     /// The lifecycle settings stored with the event, such as its automatic end. Nil if none applied when it was
     /// accepted.
     package var lifecycle: StoredLifecycle? {
-        guard bytes[Int(start)] == EventRecordFields.lifecycleLayoutVersion else { return nil }
+        let form: UInt8 = bytes[Int(start)]
+        guard form >= EventRecordFields.lifecycleLayoutVersion else { return nil }
+        // Skips the run, and the byte that says whether a lifecycle follows.
+        let first: Int = audienceEnd + (form == EventRecordFields.runLayoutVersion ? 9 : 0)
+        guard first < bytes.count else { return nil }
         var lifecycle = StoredLifecycle()
-        _ = Coder.decode(part: bytes[counted(at: tailRange.lowerBound).upperBound...]) { lifecycle.code(row: &$0) }
+        _ = Coder.decode(part: bytes[first...]) { lifecycle.code(row: &$0) }
         return lifecycle
     }
+    /// The hash of the `run` that the event is of. Nil if that had no name when the event was accepted, or if nodes of
+    /// 0.10 remained.
+    package var run: UInt64? {
+        bytes[Int(start)] == EventRecordFields.runLayoutVersion ? number(at: audienceEnd) as UInt64 : nil
+    }
+
+    /// Whether the event and a card both name their runs, and those differ.
+    package func isOfOtherRun(than cardsRun: UInt64?) -> Bool {
+        guard let cardsRun, let run else { return false }
+        return run != cardsRun
+    }
+
     /// The positions of the timestamp and the alert in the payload.
     package var layout: PayloadLayout {
         var layout = PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace)
@@ -117,7 +133,7 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
                 important: important, flags: flags, priority: priority, revision: revision,
                 notBeforeMilliseconds: notBeforeMilliseconds, expiresAtMilliseconds: expiresAtMilliseconds,
                 acceptedAtMilliseconds: acceptedAtMilliseconds, eventID: eventID, producer: producer,
-                audience: audience, layout: layout, payload: Array(payload), lifecycle: lifecycle)
+                audience: audience, layout: layout, payload: Array(payload), lifecycle: lifecycle, run: run)
         }
         set { self = EventRecord(newValue) }
     }
@@ -133,6 +149,7 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
     @inlinable @inline(__always) var notBeforePosition: Int { end(ofOptional: position(.revision)) }
     @inlinable @inline(__always) var expiryPosition: Int { end(ofOptional: notBeforePosition) }
     @inlinable @inline(__always) var acceptedPosition: Int { end(ofOptional: expiryPosition) }
+    private var audienceEnd: Int { counted(at: tailRange.lowerBound).upperBound }
     private var eventIDRange: Range<Int> { counted(at: acceptedPosition + 8) }
     private var producerRange: Range<Int> { counted(at: eventIDRange.upperBound) }
     private var payloadRange: Range<Int> { counted(at: producerRange.upperBound + EventRecordFields.layoutBytes) }

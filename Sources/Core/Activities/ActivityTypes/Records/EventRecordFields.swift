@@ -13,6 +13,8 @@ package import Wire
     static let startLayoutVersion: UInt8 = 6
     /// The layout version of a record with a `StoredLifecycle`. That follows the audience, which may then be empty.
     package static let lifecycleLayoutVersion: UInt8 = 7
+    /// The layout version of a record that names its run. That follows the audience, and a lifecycle may follow it.
+    package static let runLayoutVersion: UInt8 = 8
     /// The longest payload that a stored record may have, in bytes.
     package static let payloadBytesMax = 32_768
     /// The longest event ID and producer name that a stored record may have, in bytes.
@@ -33,7 +35,7 @@ package import Wire
         @inlinable package static var fallback: Flags { Flags(rawValue: 8) }
         /// The event came from a timeline entry, or an earlier one of its instance did.
         @inlinable package static var followsEntry: Flags { Flags(rawValue: 16) }
-        /// Another run has since taken over the event's instance.
+        /// Another run has since taken over the event's instance. A record without a `run` has only this.
         @inlinable package static var ofFormerRun: Flags { Flags(rawValue: 32) }
         /// The event belongs to an instance that a start with `replace` began.
         @inlinable package static var replacement: Flags { Flags(rawValue: 64) }
@@ -57,6 +59,7 @@ package import Wire
     package var layout: PayloadLayout
     package var payload: [UInt8]
     package var lifecycle: Optional<StoredLifecycle>
+    package var run: Optional<UInt64>
 
     /// The properties have no initial values, not even an implicit nil, because replacing one copies the whole value.
     package init(
@@ -66,7 +69,7 @@ package import Wire
         expiresAtMilliseconds: WallTime? = nil, acceptedAtMilliseconds: WallTime = .zero, eventID: [UInt8] = [],
         producer: [UInt8] = [], audience: [UInt8] = [],
         layout: PayloadLayout = PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace),
-        payload: [UInt8] = [], lifecycle: StoredLifecycle? = nil
+        payload: [UInt8] = [], lifecycle: StoredLifecycle? = nil, run: UInt64? = nil
     ) {
         self.version = version
         self.originalSequence = originalSequence
@@ -86,6 +89,7 @@ package import Wire
         self.layout = layout
         self.payload = payload
         self.lifecycle = lifecycle
+        self.run = run
     }
 
     /// Encodes the fields with an empty list of recent events, or validates and decodes a row's value. Decoding skips
@@ -93,8 +97,9 @@ package import Wire
     mutating func code(_ coder: inout Coder) -> Range<Int> {
         var form = audience.isEmpty ? Self.layoutVersion : Self.startLayoutVersion
         if lifecycle != nil { form = Self.lifecycleLayoutVersion }
+        if run != nil { form = Self.runLayoutVersion }
         coder.field(&form)
-        coder.require(form >= Self.layoutVersion && form <= Self.lifecycleLayoutVersion)
+        coder.require(form >= Self.layoutVersion && form <= Self.runLayoutVersion)
         coder.field(&version.epoch)
         coder.field(&version.sequence)
         coder.field(&originalSequence)
@@ -120,11 +125,16 @@ package import Wire
         let recent = place.upperBound..<coder.offset
         guard form != Self.layoutVersion else { return recent }
         coder.bytes(&audience, limit: StartAudience.bytesMax)
-        if form == Self.lifecycleLayoutVersion {
+        var hasLifecycle: Bool = form == Self.lifecycleLayoutVersion
+        if form == Self.runLayoutVersion {
+            run = coder.coded(run ?? 0)
+            hasLifecycle = coder.coded(UInt8(lifecycle == nil ? 0 : 1)) != 0
+        }
+        if hasLifecycle {
             lifecycle = lifecycle ?? StoredLifecycle()
             lifecycle?.code(row: &coder)
         }
-        coder.require(lifecycle != nil && audience.isEmpty || StartAudience(packed: audience) != nil)
+        coder.require(form > Self.startLayoutVersion && audience.isEmpty || StartAudience(packed: audience) != nil)
         return recent
     }
 

@@ -8,19 +8,55 @@ import CarillonRows
 import LiveActivity
 import Wire
 
-/// Rings an alert on the cards that were started before it, but whose update token has come after it.
+/// Rings an alert with a later state, on the cards that its own event could not reach: their update token has come
+/// after it, or the event was replaced unsent.
 extension CardLayer {
-    /// Call it when an event is released for the first time.
+    /// Call it when an event is released for the first time, and for a loaded one that may have been sent.
     package func keepAlertForLateTokens(of event: StoredEvent, _ keyState: KeyState) {
         guard event.record.layout.hasAlert else { return }
         keyState.lateAlert = nil
-        // A fallback notification has reached the phones without a token, and a former owner may have rung them.
-        guard !keyState.hasEnded, !event.record.flags.contains(.fallback), event.acceptedHereAt != nil,
+        // A fallback notification has reached the phones without a token.
+        guard !event.record.flags.contains(.fallback),
             !event.isOfFormerRun, !event.isStart, let plan = records[keyState], plan.instance == event.record.instance,
             let first = plan.anchor, !event.precedes(start: first.storedEvent),
             !first.outcome.isFinal || awaitsTokens(plan)
         else { return }
-        keyState.lateAlert = LateAlert(of: event)
+        let alert = LateAlert(of: event)
+        keyState.lateAlert = alert
+        guard keyState.hasEnded else { return }
+        // These get it now or have got it from a former owner, and their records will not say so.
+        for case let token as TokenEntry in keyState.subscribers.tokens(of: plan.instance) {
+            guard let ordinal = plan.ledger.ordinal(of: token.row.deviceName(app: keyState.account.app)) else {
+                continue
+            }
+            _ = alert.admitsAfterEnd(ordinal)
+        }
+    }
+
+    /// Keeps the alert of an update that a quiet event has replaced before its release. That happens while the
+    /// protected slot is taken, as by the previous run's end.
+    package func carryIfDisplaced(_ update: StoredEvent, in keyState: KeyState) {
+        guard let newest = keyState.newest, update !== newest, update !== keyState.protected,
+            !newest.record.layout.hasAlert, !newest.isEnd || keyState.hasFinishedJob, update.isDue(now: context.now),
+            !update.isOfFormerRun, !keyState.hasIntent(for: update), case let alert = LateAlert(of: update),
+            alert.isFresh(in: keyState.instance, now: context.now)
+        else { return }
+        keyState.lateAlert = alert
+        // A channel's cards may come from a later start with the same alert.
+        let isInStart: Bool =
+            records[keyState]?.someRequests().contains { update.precedes(start: $0.storedEvent) } == true
+        for subscriber in keyState.audience(of: update) where !isInStart || subscriber is TokenEntry {
+            subscriber.oweLateAlert()
+        }
+        if update.record.flags.contains(.fallback) { eventFallbacks.begin(update, of: keyState) }
+    }
+
+    /// Has an end that was just accepted leave a timestamp free, if an update with an alert must go before it.
+    package func makeRoomForOwedAlert(before end: StoredEvent, _ keyState: KeyState) {
+        guard let alert = keyState.lateAlert, keyState.hasFinishedJob, !alert.fits(before: end),
+            keyState.audience(of: end).contains(where: \.isOwedLateAlert)
+        else { return }
+        end.requireFreshTimestamp()
     }
 
     /// Call it for a device's first token, before its record learns of that.
@@ -30,12 +66,15 @@ extension CardLayer {
             return
         }
         let device: DeviceName = token.row.deviceName(app: keyState.account.app)
-        guard alert.isFresh(in: plan.instance, now: context.now), let newest = keyState.newest,
+        guard alert.isFresh(in: plan.instance, now: context.now), !alert.event.record.flags.contains(.fallback),
+            let newest = keyState.newest,
             let ordinal = plan.ledger.ordinal(of: device), case let record = plan.ledger.record(at: ordinal),
             record.hasMissedAlert(dueAt: alert.event.record.dueAtMilliseconds),
             let start = record.card.map({ plan.requests[$0.request] }) ?? onlyRequest(of: plan),
-            !alert.event.precedes(start: start.storedEvent), !selector.collector.isMuted(device, in: plan)
+            !alert.event.precedes(start: start.storedEvent), !selector.collector.isMuted(device, in: plan),
+            !keyState.hasEnded || alert.admitsAfterEnd(ordinal)
         else { return }
+        if newest.isEnd, !alert.fits(before: newest) { newest.requireFreshTimestamp() }
         token.oweLateAlert()
         // The token's row shows the next owner that the card may have rung.
         keyState.queueOffer(after: context.buffer.batchNumber)

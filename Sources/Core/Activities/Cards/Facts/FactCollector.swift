@@ -73,7 +73,10 @@ final class FactCollector {
         wanted.isClosed = request.closure != nil || request.storedEvent.isExpired(now: context.now)
         wanted.hasFallback = request.options.fallback
         wanted.isUnstored = request.storedEvent.record.flags.contains(.unstored)
-        if request.isFinishing { wanted.finish = Wanted.Finish(followsOwnChannel: request.options.followsChannel) }
+        if request.isFinishing {
+            wanted.finish = Wanted.Finish(
+                followsOwnChannel: request.options.followsChannel, hasLaterAlert: request.hasLaterAlertForCards)
+        }
         wanted.choosesChannel = request.wantsChannel
         if let policy = wanted.policy { wanted.lacksRoomForLabel = !request.hasRoomForLabel(under: policy) }
         return wanted

@@ -165,6 +165,14 @@ final class StartRequest {
     /// Whether it has an alert that shows something, unlike the start of a `put` without one.
     var hasAlert: Bool { storedEvent.alert.map { $0 != CardLabel.emptyAlert } ?? false }
 
+    /// Whether an event after it has an alert without `fallback`.
+    var hasLaterAlertForCards: Bool {
+        [keyState.lateAlert?.event, keyState.protected, keyState.newest].compactMap(\.self).contains {
+            $0.record.layout.hasAlert && !$0.isStart && !$0.record.flags.contains(.fallback)
+                && !$0.precedes(start: storedEvent)
+        }
+    }
+
     /// When the start is due to be sent.
     var dueAt: WallTime { storedEvent.record.dueAtMilliseconds }
     var state: FutureState { storedEvent.record.state(isSettled: outcome.isFinal) }

@@ -103,6 +103,13 @@ struct StartSubscriptions {
         if !wasSubscribed, newest.originalSequence != attempt.state, newest.record.acceptedAtMilliseconds >= sentAt {
             token.allowAlerts()
         }
+        // The same holds for an alert that a plain update or the end has followed since.
+        if !wasSubscribed, let alert = plan.keyState.lateAlert, alert.event !== newest,
+            alert.event.originalSequence > attempt.state, alert.event.record.acceptedAtMilliseconds >= sentAt
+        {
+            token.oweLateAlert()
+            if newest.isEnd, !alert.fits(before: newest) { newest.requireFreshTimestamp() }
+        }
         events.settler.welcome(token)
     }
 

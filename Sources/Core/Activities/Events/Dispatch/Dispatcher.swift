@@ -77,6 +77,7 @@ package final class Dispatcher {
         }
         context.outbox.counters.released += 1
         settler.settleWhatIsOver(keyState)
+        if keyState.holdsEndForOldAlert(now: now) { settler.dropProtected(keyState) }
         guard !withhold(keyState), let due = serve(keyState, waiting: releases ? keyState.waiting : nil) else {
             settler.review(keyState)
             return nil
@@ -103,7 +104,7 @@ package final class Dispatcher {
         let releasesNewest = waiting?.isDue(now: now) == true
         if releasesNewest {
             conflation.endStanding(keyState)
-            if let protected = keyState.protected, keyState.isEndedByNewest(protected) {
+            if let protected = keyState.protected, keyState.isOvertakenByEnd(protected) {
                 settler.dropProtected(keyState)
             }
         }

@@ -110,6 +110,7 @@ final class OfferBuilder {
     /// may have been sent. `isRelease` is false for subscribers that joined late or missed the release.
     func offer(_ event: StoredEvent, of keyState: KeyState, to subscribers: [Subscriber], isRelease: Bool = false) {
         guard !subscribers.isEmpty else { return }
+        assert(!subscribers.contains { keyState.isForOtherRun(event, than: $0) }, "a card is offered another run")
         // For a settled event, keep listing the key as having no token, because no second outcome could list it again.
         // `ReportHandler` takes it off that list when APNs accepts the push.
         if !event.isSettled { monitor.unmarkTokenless(keyState) }
@@ -163,6 +164,7 @@ final class OfferBuilder {
                 alerting.layout = late.layout
                 // The core may offer a newer state at once, which must not replace the alert in its lane.
                 alerting.important = true
+                if event.isEnd, treatment.card == nil { alerting.endAlert = .goesFirst }
                 context.buffer.after(keyState.shard, batch, .offer(alerting, destinations))
             } else {
                 context.buffer.after(keyState.shard, batch, .offer(item, destinations))
@@ -174,7 +176,8 @@ final class OfferBuilder {
     private func payloadWithLateAlert(_ event: StoredEvent, of keyState: KeyState, for subscribers: [Subscriber])
         -> TimelinePayload?
     {
-        guard let alert = keyState.lateAlert, !event.isEnd, event.originalSequence >= alert.event.originalSequence,
+        guard let alert = keyState.lateAlert, !event.isEnd || alert.fits(before: event),
+            event.originalSequence >= alert.event.originalSequence, !context.isAppPaused(keyState),
             alert.isFresh(in: event.record.instance, now: now), subscribers.contains(where: \.isOwedLateAlert)
         else { return nil }
         return alert.added(to: event)
@@ -191,7 +194,7 @@ final class OfferBuilder {
         let alerts: Bool = event.record.layout.hasAlert
         let isLow: Bool = event.record.priority != 10 && !event.isEnd
         var loweredCount: Int = 0
-        let topics: Set<[UInt8]> = alerts ? mutes.topics(of: keyState) : []
+        let topics: Set<[UInt8]> = alerts || hasLateAlert ? mutes.topics(of: keyState) : []
         let isSilenced: Bool = alerts && (context.isAppPaused(keyState) || context.silencesAlert(of: event, keyState))
         for subscriber in subscribers {
             let isRepeat: Bool = subscriber.needsRepeat(event)
@@ -202,7 +205,9 @@ final class OfferBuilder {
                 registrant: subscriber.registrant, isChannel: subscriber.destination.kind == .channel,
                 isDemoted: isDemoted(event, for: subscriber, by: excess), isRepeat: isRepeat,
                 card: subscriber.destination.provider == .fcm ? CardAddress(subscriber.destination) : nil)
-            if hasLateAlert, subscriber.isOwedLateAlert, !alerts || treatment.isQuiet {
+            if hasLateAlert, subscriber.isOwedLateAlert, !alerts || treatment.isQuiet,
+                !mutes.isMuted(subscriber, topics: topics)
+            {
                 treatment.hasLateAlert = true
                 treatment.isQuiet = false
                 treatment.isDemoted = false

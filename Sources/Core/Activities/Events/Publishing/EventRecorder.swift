@@ -38,7 +38,7 @@ package final class EventRecorder {
         let inheritsUrgency: Bool = (dropsProtected || dropsNewest) && !event.waits(now)
         // No later push makes up for an end that a locked phone holds back.
         let priority = event.event == .end || inheritsUrgency ? 10 : event.priority
-        if isNext || event.event == .end { keyState.lateAlert = nil }
+        if isNext || event.isAdminEnd { keyState.lateAlert = nil }
         if isNext { keyState.closeInstance(nextKeyHandle: keys.makeKeyHandle(for: keyState), now: now) }
         let epoch = context.shards[keyState.shard].epoch
         let stored = keyState.accept(event, instance: instance, epoch: epoch, rule: rule, priority: priority, now: now)

@@ -86,11 +86,9 @@ package final class CardRemovals {
         let keyState = token.keyState
         // A scheduled state must not show before its time.
         let state = [keyState.newest, keyState.protected].compactMap { $0 }.first {
-            $0.record.instance == token.instance && $0.isDue(now: now) && !mayHaveOtherRun(inInstanceOf: token)
+            $0.record.instance == token.instance && $0.isDue(now: now) && !mayBeOfOtherRun($0, than: token)
         }
-        let last: [UInt8]? =
-            state.map { Array($0.record.payload) }
-            ?? token.row.run.flatMap { keyState.lastPayload(ofFormerRun: $0, now: now) }
+        let last: [UInt8]? = state?.record.payloadCopy ?? keyState.lastPayload(ofFormerRunOf: token.row, now: now)
         let payload = DismissalPayload(state: last, nowSeconds: now.wallSeconds)
         let expiry = now.wallSeconds + context.settings.storedSeconds
         var item = PushItem(
@@ -112,9 +110,10 @@ package final class CardRemovals {
     }
 
     /// Whether the next run may have taken over the token's instance, as when a failover has come before its end was
-    /// sent. Nothing says which run an earlier instance ended with, but a takeover has marked the token as replaced.
-    private func mayHaveOtherRun(inInstanceOf token: TokenEntry) -> Bool {
+    /// sent. If the event names no run, a takeover still shows in the token, which it has marked as replaced.
+    private func mayBeOfOtherRun(_ event: StoredEvent, than token: TokenEntry) -> Bool {
         guard let run = token.row.run else { return false }
+        if let own = event.record.run { return own != run }
         guard token.instance == token.keyState.instance else { return token.row.isReplaced }
         // The finished runs do not tell, because a reset forgets them.
         return token.keyState.knownRuns(now: now).latest.run != run

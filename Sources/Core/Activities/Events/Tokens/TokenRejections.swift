@@ -205,17 +205,20 @@ package final class TokenRejections {
     }
 
     /// Puts a quarantined token back in use. It gets the newest state, and the response decides whether it stays.
+    /// If another run has begun meanwhile, its card is removed instead.
     private func putOnTrial(_ destination: Destination) {
         guard let held = tokens.quarantine[destination], held.keyState.isUsed else { return }
-        // No phone shows that instance any more.
-        if held.keyState.newest != nil, held.keyState.instance > held.row.instance {
+        let hasMissedEnd: Bool = held.keyState.hasOutlived(held.row)
+        if hasMissedEnd, held.rejection.fault == .dead || !held.keyState.hasPlace(forTokensOf: held.row.instance) {
             return tokens.removeQuarantined(destination)
         }
         tokens.leaveQuarantine(destination)
         var row = held.row
         row.fault = nil
+        row.isReplaced = row.isReplaced || hasMissedEnd
         let token = tokens.addToken(destination, held.keyState, row)
         token.setServed(held.rejection.wasServed)
+        guard !hasMissedEnd else { return context.buffer.write(held.keyState.shard, token.stored) }
         token.rejection = held.rejection
         context.buffer.write(held.keyState.shard, token.stored)
         settler.welcome(token)

@@ -34,14 +34,25 @@ extension KeyState {
     /// record does.
     package func isApart(_ older: StoredEvent) -> Bool { !isChannel && older.record.instance != instance }
 
-    /// Whether the newest record ends the older record's instance. An end never waits behind an older record.
-    package func isEndedByNewest(_ older: StoredEvent) -> Bool { hasEnded && older.record.instance == instance }
+    /// Whether the newest record is an end that does not wait for the older record of its instance. It waits only for
+    /// an alert, and only if it is a backend's end without one of its own.
+    package func isOvertakenByEnd(_ older: StoredEvent) -> Bool {
+        guard let end = newest, end.isEnd, older.record.instance == instance else { return false }
+        let isAlert: Bool = older.record.event == .update && older.record.layout.hasAlert
+        return !isAlert || end.record.layout.hasAlert || !hasBackendsEnd
+    }
+
+    /// Whether the protected event is an alert that a due end has followed, and that is no news any more.
+    package func holdsEndForOldAlert(now: Moment) -> Bool {
+        guard hasEnded, let alert = protected, holdsBack(alert), newest?.isDue(now: now) == true else { return false }
+        return !now.isWithin(LateAlert.freshMilliseconds, ofStored: alert.record.dueAtMilliseconds)
+    }
 
     /// Whether each subscriber is offered the newest record only after its lane has delivered `older`.
     ///
     /// A lane holds only one waiting item, so the newest record would replace `older`.
     func holdsBack(_ older: StoredEvent) -> Bool {
-        older.needsProtectedSlot && !isApart(older) && !isEndedByNewest(older)
+        older.needsProtectedSlot && !isApart(older) && !isOvertakenByEnd(older)
     }
 
     /// Whether an update with an alert that `precedes` the start `event` still waits for its release. A card that

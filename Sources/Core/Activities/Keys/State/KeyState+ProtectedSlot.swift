@@ -17,6 +17,13 @@ extension KeyState {
         return lacksResults || event.isEnd && subscribers.hasTokensBehind(event.record.instance)
     }
 
+    /// The latest update with an alert, if it is to be protected and has not been released.
+    package var unreleasedAlert: StoredEvent? {
+        guard let event = newest?.record.layout.hasAlert == true ? newest : protected else { return nil }
+        let isAlert: Bool = event.record.event == .update && event.record.layout.hasAlert
+        return isAlert && event.needsProtectedSlot && !event.isReleased && !event.isSettled ? event : nil
+    }
+
     /// The record that is the current state while the newest one waits for its `not_before_ms`.
     package var participation: StoredEvent? { protected?.stands == true ? protected : nil }
 

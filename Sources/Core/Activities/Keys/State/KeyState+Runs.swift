@@ -2,6 +2,7 @@ package import CarillonActivityTypes
 import CarillonCoreTypes
 import CarillonDelivery
 package import CarillonPrimitives
+package import CarillonRows
 import LiveActivity
 package import Wire
 
@@ -22,11 +23,14 @@ final class RunState {
 
 /// The run before the latest, and its last payload. It is not stored.
 final class FormerRun {
-    let run: UInt64
+    /// Nil if it had no name.
+    let run: UInt64?
+    let instance: UInt32
     let payload: [UInt8]
 
-    init(run: UInt64, payload: [UInt8]) {
+    init(run: UInt64?, instance: UInt32, payload: [UInt8]) {
         self.run = run
+        self.instance = instance
         self.payload = payload
     }
 }
@@ -170,6 +174,20 @@ extension KeyState {
         return runRecord?.instance == instance ? KnownRuns(runMemory, hasLapsed: false) : KnownRuns()
     }
 
+    /// Whether the subscriber names its run, and the event is of another run of the newest instance.
+    package func isForOtherRun(_ event: StoredEvent, than subscriber: Subscriber) -> Bool {
+        let isMarked: Bool = event === protected && event.isOfFormerRun
+        guard isMarked || event.record.run != nil && !isApart(event), let run = (subscriber as? TokenEntry)?.row.run
+        else { return false }
+        return event.record.run == nil || event.record.isOfOtherRun(than: run)
+    }
+
+    /// Whether a later instance or run than the token's has begun.
+    package func hasOutlived(_ token: TokenRow) -> Bool {
+        guard let newest else { return false }
+        return token.instance < instance || token.instance == instance && newest.record.isOfOtherRun(than: token.run)
+    }
+
     /// The earlier instance whose end is still being delivered.
     package var endingInstance: UInt32? { protected.flatMap { $0.isEnd ? $0.record.instance : nil } }
 
@@ -177,8 +195,9 @@ extension KeyState {
     /// the next instance or run begins.
     package func keepLastStateOfRun(now: Moment) {
         formerRun = nil
-        guard hasRunMemory, let run = knownRuns(now: now).latest.run, let newest, newest.isDue(now: now) else { return }
-        formerRun = FormerRun(run: run, payload: Array(newest.record.payload))
+        guard !isChannel, let newest, newest.isDue(now: now) else { return }
+        let run: UInt64? = hasRunMemory ? knownRuns(now: now).latest.run : nil
+        formerRun = FormerRun(run: run, instance: instance, payload: newest.record.payloadCopy)
     }
 
     /// Call it when the next run takes over the instance. Its cards must get nothing of the former run.
@@ -187,10 +206,19 @@ extension KeyState {
         lateAlert = nil
     }
 
-    /// The last payload of the suspended or the previous run, if that certainly is `run`. A partition may have missed
-    /// a run.
-    package func lastPayload(ofFormerRun run: UInt64, now: Moment) -> [UInt8]? {
+    /// The last payload of the suspended or the previous run, if that certainly is the token's. A partition may have
+    /// missed a run.
+    package func lastPayload(ofFormerRunOf token: TokenRow, now: Moment) -> [UInt8]? {
         let runs: KnownRuns = knownRuns(now: now)
+        guard let run = token.run else {
+            guard let formerRun, formerRun.instance < instance else { return nil }
+            if token.instance != TokenPlacement.noInstance {
+                return formerRun.instance == token.instance ? formerRun.payload : nil
+            }
+            // Named runs may share an instance, so its number alone does not tell whose state that is.
+            let isOnlyRun: Bool = formerRun.run == nil && runs.finished.isEmpty
+            return isOnlyRun && formerRun.instance == token.label?.instance ? formerRun.payload : nil
+        }
         if runs.latest == .suspended(run), let newest, newest.isDue(now: now) { return Array(newest.record.payload) }
         guard let formerRun, formerRun.run == run else { return nil }
         return runs.finished.last == run || runs.latest.run == run ? formerRun.payload : nil

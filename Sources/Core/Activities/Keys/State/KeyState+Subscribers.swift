@@ -9,11 +9,11 @@ extension KeyState {
     /// Initializes a subscriber's progress from `protected` and `newest`.
     ///
     /// A record that may have been sent already is marked as sent, so that the subscriber gets it without its alert.
-    /// With `hasSettled`, the subscriber does not get released records at all. A token that names its run never gets a
-    /// former run's record, such as an alert that a pause has held back.
+    /// With `hasSettled`, the subscriber does not get released records at all. A token that names its run never gets
+    /// another run's record, such as an alert that a pause has held back.
     package func catchUp(_ subscriber: Subscriber, hasSettled: Bool) {
         for case let event? in [protected, newest] where subscriber.follows(event) {
-            if event === protected, event.isOfFormerRun, (subscriber as? TokenEntry)?.row.run != nil {
+            if isForOtherRun(event, than: subscriber) {
                 subscriber.skip(upTo: max(subscriber.settledThrough, event.originalSequence))
                 continue
             }

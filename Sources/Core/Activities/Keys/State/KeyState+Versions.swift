@@ -46,6 +46,7 @@ extension KeyState {
         _ event: PublishInput, instance: UInt32, epoch: UInt64, timestamp: Int64, priority: UInt8, now: Moment
     ) -> StoredEvent {
         let lastRevision = instance == self.instance ? newest?.record.revision : nil
+        let lastRun: UInt64? = instance == self.instance ? newest?.record.run : nil
         let version = Version(epoch: epoch, sequence: nextSequence())
         var flags: EventRecordFields.Flags = event.keepsAlert ? .keepsAlert : []
         if event.isUnstored { flags.insert(.unstored) }
@@ -61,14 +62,16 @@ extension KeyState {
             acceptedAtMilliseconds: event.acceptedAtMilliseconds ?? now.wall,
             eventID: event.eventID, producer: event.producer, audience: event.audience?.packed ?? [],
             layout: event.layout,
-            payload: event.payload, lifecycle: event.storedLifecycle)
+            payload: event.payload, lifecycle: event.storedLifecycle, run: event.run ?? lastRun)
         return StoredEvent(EventRecord(fields), of: event, keyHandle: keyHandles.current, now: now)
     }
 
     /// Gives a record a fresh timestamp, which makes it a new version of the same event (rule S2).
     package func renewTimestamp(_ event: StoredEvent, by rule: KeyTimestamps.Rule, epoch: UInt64, now: Moment) {
-        let timestamp: Int64 = issueTimestamp(by: rule, forPair: event.isAlertingEnd, now: now)
+        let late: LateAlert? = event.isEnd && event === newest ? lateAlert : nil
+        let timestamp: Int64 = issueTimestamp(by: rule, forPair: event.isAlertingEnd || late != nil, now: now)
         let version = Version(epoch: epoch, sequence: nextSequence())
+        late?.pairedEnd = version.sequence
         recent.renumber(event.sequence, to: version.sequence)
         var fields = event.record.fields
         fields.version = version

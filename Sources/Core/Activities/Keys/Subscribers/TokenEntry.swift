@@ -101,7 +101,7 @@ package final class TokenEntry: Subscriber {
         // A label belongs to its run, so only a token that stays with its run may keep the one that it has.
         let staysWithRun: Bool = run == nil || run == row.run
         let keepsLabel: Bool = label == nil && staysWithRun
-        if row.awaitsRun, !keepsLabel { row.label = label }
+        if !keepsLabel { row.label = label }
         updateNotes {
             $0.followsSinceMilliseconds = followsSinceMilliseconds
             $0.disputedSequence = 0

@@ -172,9 +172,11 @@ final class PartitionReceiver {
 
     /// Whether another run has taken the place of the partition's, in the same instance.
     private func opensNextRunInPlace(_ feed: PartitionMessage.Feed, of keyState: KeyState) -> Bool {
-        guard feed.instance == keyState.instance, !keyState.hasEnded, let next = feed.runs?.latest.run,
-            let run = keyState.knownRuns(now: context.now).latest.run
-        else { return false }
+        guard !keyState.hasEnded, let run = keyState.knownRuns(now: context.now).latest.run else { return false }
+        let last: EventRecord? = feed.changes.compactMap(\.record).last { $0.instance == keyState.instance }
+        if last?.isOfOtherRun(than: run) == true { return true }
+        // Records from before the upgrade name no run.
+        guard feed.instance == keyState.instance, let next = feed.runs?.latest.run else { return false }
         return next != run && feed.runs?.finished.contains(run) == true
     }
 

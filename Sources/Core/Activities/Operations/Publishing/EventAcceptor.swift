@@ -86,7 +86,8 @@ final class EventAcceptor {
         // A timeline's entry does not show that the channel's backend gets through again.
         let endsDispute: Bool = stored.isEnd || keyState.isChannel && !event.isEntry
         if endsDispute, keyState.dispute != nil { keyState.changeCalls { $0.record(nil, now: now.wall) } }
-        if context.isAppPaused(keyState) { cards.passAlertToHeldStarts(of: stored, keyState) }
+        // A notification goes only to devices that a start has reached or passed over.
+        if context.isAppPaused(keyState) || event.wantsFallback { cards.passAlertToHeldStarts(of: stored, keyState) }
         if stored.isAdminEnd { follow(adminEnd: event, in: keyState) }
         if let lifecycle = event.storedLifecycle {
             scheduleIdleEnd(of: keyState, after: lifecycle, isScheduled: event.waits(now))
@@ -101,7 +102,7 @@ final class EventAcceptor {
         if isNext {
             retention.forgetOldQuarantined(keyState)
             keyState.keepLastStateOfRun(now: now)
-            events.writer.write(KnownAlerts(), of: keyState)
+            if !keyState.isResumed(by: event) { events.writer.write(KnownAlerts(), of: keyState) }
         }
         if isNext || keyState.newest == nil { retention.forgetStarts(keyState, before: instance) }
         if keyState.newest?.isPushToStart == true { cards.preserveStart(of: keyState) }
@@ -111,7 +112,10 @@ final class EventAcceptor {
         }
         let hasHistory: Bool = event.timeline != nil && event.event == .update && !isNext
         let historyEnd: WallTime = hasHistory ? keyState.historyEnd(now: now.wall) : .distantPast
+        let unsentAlert: StoredEvent? = keyState.unreleasedAlert
         let stored: StoredEvent = events.recorder.replaceState(with: event, keyState, instance: instance)
+        if let unsentAlert { cards.carryIfDisplaced(unsentAlert, in: keyState) }
+        if stored.isEnd { cards.makeRoomForOwedAlert(before: stored, keyState) }
         events.timelines.follow(event, in: keyState, beginsInstance: isNext, historyEnd: historyEnd)
         if let earlier {
             deduplication.noteOpening(stored.record, after: earlier, of: keyState)

@@ -143,6 +143,10 @@ package final class PutHandler {
         let origin: UInt64 = input.event.origin
         var plan: PutPlan = plan
         let instance: UInt32 = try admit(&plan, input, known)
+        if plan.memory.run != 0, context.featureLevel.supports(.storedIdentities) {
+            plan.event?.run = plan.memory.run
+            plan.start?.run = plan.memory.run
+        }
         guard let keyState = known ?? events.keys.makeKeyState(key, app: input.event.app, by: input.event.producer)
         else { return context.outbox.refuseAtKeyLimit(origin) }
         var stored: Acknowledgment? = newestEvent(of: keyState)

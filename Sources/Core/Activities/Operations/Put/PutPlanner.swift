@@ -306,16 +306,19 @@ struct PutPlanner {
         case .close: plan.result = .ended
         case .end:
             plan.result = .ended
-            plan.event = makeEvent(remembering: &plan.memory)
+            let end: PublishInput = makeEvent(remembering: &plan.memory)
+            plan.event = end
+            if input.hasAlert, !end.layout.hasAlert, call.alertID == 0 { plan.omission = .repeatedAlert }
         }
         return plan
     }
 
-    /// Whether the call states another final state or dismissal than the end that its run's cards have got.
+    /// Whether the call states another final state, alert or dismissal than the end that its run's cards have got.
     private var differsFromStoredEnd: Bool {
         guard !rules.memory.pastRuns.contains(call.run), let keyState, keyState.hasBackendsEnd,
             let end = keyState.newest?.record
         else { return false }
+        if input.hasAlert, rules.memory.usesPut, call.alert != rules.memory.alert { return true }
         if let seconds = input.event.lifecycle.dismissAfterSeconds, seconds != end.lifecycle?.dismissAfterSeconds {
             return true
         }

@@ -99,7 +99,7 @@ package final class Registrar {
         let input: RegisterInput = placer.input
         guard let placement = try planner.checkedPlacement(by: placer) else {
             placer.noteTokenOfFormerStart()
-            if let keyState { endCardIfReplaced(of: input, in: keyState) }
+            if let keyState { endRefusedCard(placer, in: keyState) }
             throw planner.refusal(ofInstanceIn: input, of: keyState)
         }
         applyPendingSignOut(to: input.destination)
@@ -173,11 +173,11 @@ package final class Registrar {
         }
     }
 
-    /// Sends an end to a refused token's card, if `replace` has ended its instance and there is room for the token.
-    private func endCardIfReplaced(of input: RegisterInput, in keyState: KeyState) {
-        guard let late = planner.plan(forReplaced: input, in: keyState) else { return }
+    /// Sends an end to a refused token's card, if that is of an earlier instance and there is room for the token.
+    private func endRefusedCard(_ placer: TokenPlacer, in keyState: KeyState) {
+        guard let late = planner.plan(forRefused: placer, in: keyState) else { return }
         retention.evictOldInstances(keyState, for: late.instance)
-        guard events.tokens.hasRoom(for: input.destination, keyState, late.instance) else { return }
+        guard events.tokens.hasRoom(for: late.input.destination, keyState, late.instance) else { return }
         editor.add(late, to: keyState)
     }
 

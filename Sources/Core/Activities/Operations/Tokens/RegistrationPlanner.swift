@@ -162,7 +162,10 @@ final class RegistrationPlanner {
         let rules = KnownTokenRules(
             storedName: storedName, name: name, hasFormerID: phones.hasFormerID(row, of: input),
             lacksEnd: wasSentEnd(known),
-            changesHost: wasInOtherEnvironment != context.settings.isInOtherEnvironment(known.destination))
+            changesHost: wasInOtherEnvironment != context.settings.isInOtherEnvironment(known.destination),
+            awaitsOtherRun: keyState.protected.map {
+                known.settledThrough < $0.originalSequence && keyState.isForOtherRun($0, than: known)
+            } ?? false)
         let owner = TokenOwner(keyState: keyState, instance: row.instance, user: name.user, device: name.device)
         return rules.decide(
             isOutdated: cards.succession.role(of: input, in: keyState, instance: row.instance) == .outdated,
@@ -190,14 +193,16 @@ final class RegistrationPlanner {
         return hasRoom || takesPredecessorsPlace(new, in: keyState) ? new : nil
     }
 
-    /// A token that has arrived only after `replace` began a later instance, and whose card is to be ended; nil for any
-    /// other. The registration must name a generation, which shows that the card has a `CardLabel`: otherwise its
-    /// instance may just be a client's default.
-    func plan(forReplaced input: RegisterInput, in keyState: KeyState) -> NewToken? {
+    /// A token that has arrived only after a later instance began, and whose card is to be ended; nil for any other.
+    /// Its instance may be a client's default, so a generation or the device's start must show that it is the card's.
+    func plan(forRefused placer: TokenPlacer, in keyState: KeyState) -> NewToken? {
+        let input: RegisterInput = placer.input
         let token: Destination = input.destination
-        guard keyState.hasReplacedEarlierRuns, input.generation != nil, let instance = input.instance,
-            instance < keyState.instance
-        else { return nil }
+        guard let instance = input.instance, instance < keyState.instance else { return nil }
+        let isLabeled: Bool = input.namesPushedCard || input.generation != nil && keyState.hasReplacedEarlierRuns
+        // With the default instance, it may be of a card that the app has started for the open run.
+        let mayBeCurrent: Bool = placer.awaitsToken || instance == 1 && placer.isOpen && !placer.isOutsideAudience
+        guard isLabeled || placer.earlierStart?.instance == instance && !mayBeCurrent else { return nil }
         let isKnown: Bool = events.tokens.active[token] != nil || events.tokens.quarantine[token] != nil
         guard !isKnown, !events.cardRemovals.isReplacing(token) else { return nil }
         guard confusion(in: input) == nil, phones.refusal(ofOthers: input) == nil else { return nil }

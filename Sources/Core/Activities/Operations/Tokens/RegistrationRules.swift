@@ -49,6 +49,8 @@ struct KnownTokenRules {
     var lacksEnd: Bool
     /// Whether the token moves between the app's two APNs environments.
     var changesHost: Bool
+    /// Whether the token, which now names its run, was still to get an event of the run before.
+    var awaitsOtherRun: Bool = false
 
     func decide(isOutdated: @autoclosure () -> Bool, nameHasToken: @autoclosure () -> Bool) -> Decision {
         let changesHands: Bool = !storedName.user.isEmpty && storedName.user != name.user
@@ -57,6 +59,6 @@ struct KnownTokenRules {
         let isSamePerson: Bool = hasFormerID || storedName.user == name.user
         let keepsName: Bool = name == storedName || isSamePerson && nameHasToken()
         guard keepsName else { return changesHands ? .transfer(to: name) : .rename(to: name) }
-        return lacksEnd || changesHost ? .rejoin : .store
+        return lacksEnd || changesHost || awaitsOtherRun ? .rejoin : .store
     }
 }

@@ -113,11 +113,16 @@ final class TokenEditor {
         } else if context.featureLevel.supports(.tokenSources) {
             row.source = input.producer.isOfPhones ? .phone : .backend
         }
-        if new.placement.wait != nil { row.label = TokenRow.Label(of: input) }
+        row.label = new.waitingRow?.label ?? label(of: input, awaitsRun: new.placement.wait != nil)
         row.environment = environment
         row.isReplaced = new.role == .outdated
         if new.role != .givenUp { row.formerTokens = events.tokens.predecessors(of: input.destination, on: owner) }
         return row
+    }
+
+    private func label(of input: RegisterInput, awaitsRun: Bool) -> TokenRow.Label? {
+        let isStorable: Bool = awaitsRun && input.run != nil || context.featureLevel.supports(.storedIdentities)
+        return isStorable ? TokenRow.Label(of: input) : nil
     }
 
     // MARK: Known tokens
@@ -126,7 +131,8 @@ final class TokenEditor {
     func renew(_ known: TokenEntry, by input: RegisterInput, isOwn: Bool) {
         known.renew(
             now: context.arrival, environment: isOwn ? input.destination.environment : nil,
-            run: isOwn ? input.run : nil, label: isOwn ? TokenRow.Label(of: input) : nil)
+            run: isOwn ? input.run : nil,
+            label: isOwn ? label(of: input, awaitsRun: known.instance == TokenPlacement.noInstance) : nil)
         retention.noteUse(known.keyState)
     }
 

@@ -154,8 +154,8 @@ struct TokenRules<Facts: TokenFacts> {
 
     /// The card decides which state its end carries, so it must be the one that was started, whatever the caller says.
     private func end(_ named: CardID) -> Verdict {
-        var card: CardID = named
-        card.run = facts.earlierStart?.run
+        let start: EarlierStart? = facts.earlierStart
+        let card = CardID(run: start?.run, instance: start?.instance, generation: named.generation ?? 0)
         return Verdict(card: card, placement: .end)
     }
 
@@ -190,8 +190,28 @@ struct TokenRules<Facts: TokenFacts> {
         result.limitsTokens = card.run != nil
         // Only the newest instance has a record of each card. Dropping an old token would leave its card running.
         guard role == .ordinary, card.isPushed, instance < facts.newestInstance else { return result }
-        result.ends = .latest
+        switch compare(card, withLatest: facts.latestCard(in: instance)) {
+        case .newer: result.ends = .latest
+        case .older: return .outdated
+        case .unrelated: break
+        }
         return result
+    }
+
+    private enum Age {
+        case newer, older
+        /// Both are the same card, or cards of different runs.
+        case unrelated
+    }
+
+    /// A pushed card is taken for the renewal of one whose token has named no generation.
+    private func compare(_ card: CardID, withLatest latest: CardID?) -> Age {
+        guard let latest else { return .unrelated }
+        if let run = card.run, let other = latest.run, run != other { return .unrelated }
+        guard let generation = latest.generation else { return .newer }
+        let own: (UInt32, UInt16) = (card.instance ?? latest.instance ?? 0, card.generation ?? 0)
+        let other: (UInt32, UInt16) = (latest.instance ?? 0, generation)
+        return own == other ? .unrelated : own > other ? .newer : .older
     }
 
     /// Whether a token may be of an earlier card than the device's current token. Both are then sent to, and APNs

@@ -7,7 +7,7 @@ extension StoredKind {
     /// take their version from here.
     package var newestLayout: UInt8 {
         switch self {
-        case .record, .beside: EventRecordFields.lifecycleLayoutVersion
+        case .record, .beside: EventRecordFields.runLayoutVersion
         case .intent, .settlement: SmallRows.layoutVersion
         case .token: TokenRow.layoutVersion
         case .behind: UnalertedRow.layoutVersion

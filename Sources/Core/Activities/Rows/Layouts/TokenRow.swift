@@ -17,7 +17,7 @@ package struct TokenRow: Hashable {
             self.init(instance: instance, generation: generation)
         }
 
-        init(instance: UInt32, generation: UInt16) {
+        package init(instance: UInt32, generation: UInt16) {
             self.instance = instance
             self.generation = generation
         }
@@ -48,7 +48,7 @@ package struct TokenRow: Hashable {
     package var instance: UInt32
     /// The hash of the `run` that the token was registered for.
     package var run: UInt64?
-    /// Kept while the token waits for its `run`, so that it still ends the card that its own has renewed.
+    /// Nil unless a registration has named it. Up to release 0.10, only a token that waits for its `run` keeps it.
     package var label: Label?
     package var registeredAtMilliseconds: WallTime
     package var user: [UInt8]
@@ -137,16 +137,17 @@ package struct TokenRow: Hashable {
         coder.bytes(&device, limit: DeviceName.bytesMax)
         coder.fault(&fault, environment: &environment)
         // Later releases have appended the rest. The row stops after the last field that is set.
-        guard coder.isReading ? coder.remaining > 0 : flags != 0 || !formerTokens.isEmpty || run != nil else { return }
+        let namesCard: Bool = run != nil || label != nil
+        guard coder.isReading ? coder.remaining > 0 : flags != 0 || !formerTokens.isEmpty || namesCard else { return }
         codeFlags(&coder)
-        guard coder.isReading ? coder.remaining > 0 : !formerTokens.isEmpty || run != nil else {
+        guard coder.isReading ? coder.remaining > 0 : !formerTokens.isEmpty || namesCard else {
             return coder.require(flags != 0)
         }
         coder.list(&formerTokens, limit: Self.formerTokensMax, smallest: 4, blank: 0) { $1.field(&$0) }
-        guard coder.isReading ? coder.remaining > 0 : run != nil else { return coder.require(!formerTokens.isEmpty) }
-        run = coder.coded(run ?? 0)
-        coder.require(run != 0)
-        guard coder.isReading ? coder.remaining > 0 : label != nil else { return }
+        guard coder.isReading ? coder.remaining > 0 : namesCard else { return coder.require(!formerTokens.isEmpty) }
+        let storedRun: UInt64 = coder.coded(run ?? 0)
+        run = storedRun == 0 ? nil : storedRun
+        guard coder.isReading ? coder.remaining > 0 : label != nil else { return coder.require(run != nil) }
         label = Label(instance: coder.coded(label?.instance ?? 0), generation: coder.coded(label?.generation ?? 0))
     }
 

@@ -24,6 +24,7 @@ extension TransferRecord.Event {
         payload = Array(record.payload)
         fallback = record.flags.contains(.fallback)
         lifecycle = record.lifecycle
+        run = record.run
         isOfFormerRun = record.flags.contains(.ofFormerRun)
         guard let options = StartAudience(packed: record.audience) else { return }
         user = options.user

@@ -188,6 +188,7 @@ package struct Exporter {
         record.isBehind = isBehind
         record.environment = TokenEnvironment(row.environment)
         record.run = row.run
+        record.label = row.label.map { TransferRecord.CardLabel(instance: $0.instance, generation: $0.generation) }
         record.isFromPhone = row.source.map { $0 == .phone }
         return .token(record)
     }

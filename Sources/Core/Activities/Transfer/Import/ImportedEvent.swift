@@ -36,7 +36,7 @@ struct ImportedEvent {
             expiresAtMilliseconds: event.expiresAt.map(WallTime.init(milliseconds:)),
             acceptedAtMilliseconds: WallTime(milliseconds: event.acceptedAt), eventID: event.id,
             producer: event.producer, layout: layout, payload: report.payloadWithoutNulls ?? payload,
-            lifecycle: event.lifecycle)
+            lifecycle: event.lifecycle, run: event.run)
         outcome = try EventOutcome(name: event.outcome, reason: event.reason)
         mayBeSent = event.mayBeSent
         let record = EventRecord(fields)

@@ -21,6 +21,9 @@ extension RecordImporter {
         row.fault = try fault(named: token.quarantine)
         row.environment = Destination.Environment(token.environment)
         row.run = token.run
+        if let label = token.label, row.awaitsRun || context.featureLevel.supports(.storedIdentities) {
+            row.label = TokenRow.Label(instance: label.instance, generation: label.generation)
+        }
         if context.featureLevel.supports(.tokenSources) {
             row.source = token.isFromPhone.map { $0 ? .phone : .backend }
         }
@@ -60,8 +63,12 @@ extension RecordImporter {
         return true
     }
 
-    /// Whether the device has replaced the token or closed the activity since the export.
+    /// Whether another run has the token's instance, or the device has replaced the token or closed the activity since
+    /// the export.
     private func isObsolete(_ row: TokenRow, of keyState: KeyState) -> Bool {
+        if row.instance == keyState.instance, let newest = keyState.newest, newest.record.isOfOtherRun(than: row.run) {
+            return true
+        }
         let owner = TokenOwner(keyState: keyState, instance: row.instance, user: row.user, device: row.device)
         if let other = events.tokens.active[owner],
             other.registeredAtMilliseconds > WallTime(milliseconds: options.exportedAt)

@@ -66,6 +66,7 @@ struct RecordImporter {
     /// Throws unless all nodes can store the events whole.
     func checkLayouts(of events: [TransferRecord.Event]) throws(Fault) {
         if events.contains(where: { $0.lifecycle?.idleTime != nil }) { try require(.idleTimes) }
+        if events.contains(where: { $0.run != nil }) { try require(.storedIdentities) }
     }
 
     /// The key's state on this node; nil if it has none. Throws if its app is not configured.

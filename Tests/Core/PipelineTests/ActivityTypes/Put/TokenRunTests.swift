@@ -147,6 +147,9 @@ import Wire
     @Test(arguments: [false, true]) func aLateTokenGetsASilentEndAndNoOtherRunsState(isSplit: Bool) throws {
         try open(isSplit: isSplit, Self.audience)
         try poller.end(Self.a, Poller.alert("Done"))
+        // A younger alert would still ring.
+        poller.wait(seconds: 121)
+        _ = pushes()
         #expect(try forward(53, Self.a) == "ended" && pushes() == ["53 end 1"])
         try poller.put(2, Self.b, Self.audience)
         _ = pushes()
@@ -206,6 +209,17 @@ import Wire
             test.poller.wait(seconds: 5)
             #expect(test.pushes() == ["52 update 4", "53 update 4", "61 update 2 Old", "61 update 4"])
         }
+    }
+
+    @Test(arguments: [false, true]) func eachRecordNamesItsRunAfterAFailover(isSplit: Bool) throws {
+        try open(isSplit: isSplit)
+        try poller.put(2, Self.b)
+        try poller.cluster.publish("update")
+        poller.cluster.moveAll()
+        let runs = (poller.cluster.split?.parts ?? [nil]).flatMap {
+            poller.node.rows(of: poller.cluster.key.with(partitionShard: $0))
+        }.filter { $0.kind == StoredKind.record.rawValue }.map { EventRecord.decode($0)?.record.run }
+        #expect(Set(runs) == [StableHash.of("b")])
     }
 
     // MARK: An unknown run

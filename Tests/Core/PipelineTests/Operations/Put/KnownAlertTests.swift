@@ -51,6 +51,15 @@ import Wire
         #expect(hasRung)
     }
 
+    @Test func aRunThatGoesOnAfterItsAutomaticEndKeepsItsAlerts() throws {
+        try sendGoalAndMore(usesPut: false)
+        poller.wait(seconds: 8 * 3_600 + 100)
+        try send(30, id: "again", alerts: false, usesPut: false)
+        try poller.startCard(2)
+        try send(1, id: "goal", usesPut: false)
+        #expect(!hasRung)
+    }
+
     @Test func aResetFreesTheID() throws {
         try sendGoalAndMore(usesPut: false)
         try poller.reset()

@@ -79,6 +79,25 @@ import Wire
         #expect(pushes() == ["51 end 1"])
     }
 
+    @Test(arguments: ["", #","generation":1"#])
+    func aTokenThatIsRefusedForItsInstanceHasItsCardRemoved(generation: String) throws {
+        try poller.cluster.publish("start", #","user":"u50""#)
+        try poller.cluster.publish("end")
+        try poller.cluster.publish("start", #","user":"u60""#)
+        _ = pushes()
+        #expect(try poller.startCard(51, user: 50, #","instance":1"# + generation) == nil)
+        #expect(pushes() == ["51 end 2"])
+    }
+
+    @Test func theLateTokenOfAnEventsCardGetsItsOwnLastState() throws {
+        try poller.cluster.publish("start", #","user":"u50""#)
+        try poller.cluster.publish("end")
+        try poller.cluster.publish("start", #","user":"u60""#)
+        _ = pushes()
+        try poller.startCard(51, user: 50)
+        #expect(pushes() == ["51 end 2"])
+    }
+
     @Test func theStartOutlastsFailoversLaterRunsAndARetry() throws {
         try passToOtherUser()
         try poller.end(#""run":2"#)

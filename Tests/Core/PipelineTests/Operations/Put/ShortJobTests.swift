@@ -59,6 +59,28 @@ import Wire
         #expect(poller.pushes() == ["2 notification Last"])
     }
 
+    @Test func aPhoneThatCanEndItsCardGetsOneForTheEndsAlert() throws {
+        try poller.addNotificationToken(user: 3)
+        try runJob(#""users":["u2","u3"],"fallback":true,\#(Poller.alert("Done"))"#, end: ",\(Poller.alert("Last"))")
+        #expect(poller.pushes().sorted() == ["2 notification Done", "3 start 1 Done"])
+        try poller.startCard(3, user: 3, #","instance":1,"generation":1"#)
+        poller.wait(seconds: 3)
+        #expect(poller.pushes().count { $0.hasSuffix("Last") } == 1)
+    }
+
+    @Test(arguments: [false, true]) func aLaterAlertWithFallbackTakesThePlaceOfTheUnsentOne(ends: Bool) throws {
+        let calls = [
+            ("put", #"{"state":{"n":1},"attributes_type":"T","users":["u2"],\#(Poller.alert("First"))}"#),
+            ("put", #"{"state":{"n":2},"fallback":true,\#(Poller.alert("Next"))}"#), ("end", "{}"),
+        ]
+        let requests = try calls.prefix(ends ? 3 : 2).enumerated().map {
+            try poller.cluster.request(#""\#($1.0)","activity":"match""#, lines: [$1.1], sequence: $0 + 1)
+        }
+        _ = poller.node.submit(together: requests)
+        poller.wait(seconds: 4)
+        #expect(poller.pushes() == [ends ? "2 notification Next" : "2 start 2 Next"])
+    }
+
     @Test func theNextRunWaitsForTheNotification() throws {
         let responses = try runJob(#""users":["u2"],"fallback":true,\#(Poller.alert("Done"))"#, next: true)
         #expect(responses == ["1/3 overloaded"] && poller.pushes() == ["2 notification Done"])

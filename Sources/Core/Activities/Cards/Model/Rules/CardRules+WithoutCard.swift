@@ -23,11 +23,13 @@ extension CardRules {
         guard wanted.isOriginalMember, !sent.isRetired, takesDevice, mayTryAgain, !wanted.isMuted, deservesAlert,
             !hasOwnCard
         else { return .wait(.activityEnded) }
-        if wanted.hasFallback, finish.hasOrdinaryToken, !seen.phone.subscribesAtStart {
+        let canBeEnded: Bool = seen.phone.subscribesAtStart || seen.listsCards && !finish.followsOwnChannel
+        let takesCard: Bool = canBeEnded && obstacle == nil && seen.room != .full
+        let prefersCard: Bool = seen.phone.subscribesAtStart || takesCard && finish.hasLaterAlert
+        if wanted.hasFallback, finish.hasOrdinaryToken, !prefersCard {
             return CardDecision(.fail(.refused(reason: "ended")), .activityEnded)
         }
-        let canBeEnded: Bool = seen.phone.subscribesAtStart || seen.listsCards && !finish.followsOwnChannel
-        guard canBeEnded, obstacle == nil, seen.room != .full else { return .wait(.activityEnded) }
+        guard takesCard else { return .wait(.activityEnded) }
         return CardDecision(.start(.first, isQuiet: false), .starting)
     }
 

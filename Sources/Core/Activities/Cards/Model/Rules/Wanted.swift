@@ -39,6 +39,8 @@ struct Wanted {
     struct Finish {
         /// Whether the card would follow the producer's own channel, on which Carillon cannot end it.
         var followsOwnChannel: Bool
+        /// Whether a newer alert follows, which only a card can show.
+        var hasLaterAlert: Bool = false
         var hasOrdinaryToken: Bool = false
     }
 
