@@ -196,7 +196,7 @@ struct CardStatus {
                 ?? DiagnosisFinding(
                     isCause: false,
                     fact: "The start of \(key.link) is queued or on its way to \(device.platform.service).",
-                    advice: "`carillon budget` shows how many starts are waiting.")
+                    advice: "`carillon status` shows an outage, and `carillon budget` how many starts are waiting.")
         case "awaiting-phone":
             let age: String = Format.duration(now - (card.startedAt ?? start?.since ?? now))
             let sent: String = start?.state == "unknown" ? "APNs may have accepted" : "APNs accepted"

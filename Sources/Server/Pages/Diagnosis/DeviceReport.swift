@@ -166,9 +166,10 @@ struct DeviceReport {
         }
         var fact: HTML = "The device is registered, but has no activity."
         if !used.isEmpty { fact += " It follows \(device.topics()), while \(Format.list(used))." }
+        let ended: String = " For a run that has ended, pass the activity's name to `carillon why`."
         let tokens: String = device.platform == .android ? "" : " Register update tokens with `user` and `device`."
         return DiagnosisFinding(
-            isCause: false, fact: fact, advice: "A start must name its user or one of its topics." + tokens)
+            isCause: false, fact: fact, advice: "A start must name its user or one of its topics." + tokens + ended)
     }
 
     /// The label that says what a finding is about: the user and device, `what`, the app, and the key's last event ID.

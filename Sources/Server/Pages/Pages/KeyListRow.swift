@@ -182,6 +182,10 @@ struct KeyListRow {
         }
         guard report.isTokenless else { return "Publish the state again with a later `expires_at_ms`." }
         if platform == .android { return "Its devices have dismissed the card, signed out or lost their FCM tokens." }
+        if report.event == "end" {
+            return "No card had a token when the run ended. A token that comes later still gets the end. "
+                + "To alert a phone whose card has not started yet, pass `fallback`."
+        }
         let register = "If the activity is running, the app must register the tokens from `pushTokenUpdates`."
         guard report.details.startCounts != nil, startTotal == 0 else { return register }
         return "If you published a start, the activity's page in the console shows its outcome. " + register
