@@ -26,8 +26,9 @@ extension World {
         }
     }
 
-    /// A sign-out's end is no published event, and may go only to a fan that has asked for it.
+    /// A removal is no published event. It may go only to an earlier instance's card, or a fan that has asked for it.
     mutating func checkSignOutEnd(_ node: SimulatedNode, _ place: Destination) {
+        if let phone = audience[place]?.first, phone.instance < producers[phone.producer].instance { return }
         let device: Int? = audience[place]?.first?.device
         guard !fans.contains(where: { $0.device.device == device && $0.requests[.signOut] != nil }) else { return }
         fail(.audienceIsStarted, node, "ends an activity on a device that has not signed out")
