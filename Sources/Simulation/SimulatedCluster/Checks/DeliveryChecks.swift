@@ -2,7 +2,7 @@ internal import CarillonDelivery
 internal import LiveActivity
 
 /// Checks I16 and part of I15 on requests written to APNs. For every name, timestamps grow with versions, a version
-/// always has the same event and timestamp, timestamps are at most 30 s ahead of the clock, and nothing newer follows
+/// always has the same event and timestamp, timestamps are at most 30 s ahead of the clock, and no later event follows
 /// an end.
 struct DeliveryChecks: Sendable {
     private struct Version: Sendable {
@@ -11,6 +11,7 @@ struct DeliveryChecks: Sendable {
         var timestamp: Int64
         var mark: EventMark
         var event: EventKind
+        var hasAlert: Bool
 
         var sequence: UInt64 { (position + 1) / 2 }
     }
@@ -60,7 +61,7 @@ struct DeliveryChecks: Sendable {
         let isAlertOfEnd: Bool = item.endAlert == .isThisUpdate
         let new = Version(
             position: 2 * item.sequence - (isAlertOfEnd ? 1 : 0), timestamp: item.timestampSeconds, mark: mark,
-            event: isAlertOfEnd ? .end : item.event)
+            event: isAlertOfEnd ? .end : item.event, hasAlert: item.layout.hasAlert)
         let at = known.firstIndex { $0.position >= new.position } ?? known.count
         if at < known.count, known[at].position == new.position {
             let before = known[at]
@@ -118,7 +119,9 @@ struct DeliveryChecks: Sendable {
                         + " version \(known[older].sequence) had \(known[older].timestamp)"
                 )
             }
-            if known[older].event == .end, known[newer].event != .end {
+            // An end waits for an alert on each token, which may need a fresh timestamp after others have the end.
+            let isAwaitedAlert: Bool = known[newer].hasAlert && known[newer].mark < known[older].mark
+            if known[older].event == .end, known[newer].event != .end, !isAwaitedAlert {
                 return (.deviceNeverGoesBack, "\(known[newer].mark) was sent as newer than the end of its instance")
             }
         }
