@@ -31,7 +31,9 @@
             for match in open {
                 let card = cards.last { $0.match == match.number && $0.stage == .running }
                 var loss = losses[index]?[match.number]
-                let isMember = !match.audiences(dueBy: timeline.now).isDisjoint(with: person.audiences)
+                var audiences = person.audiences
+                if case .phone(index, .signInByBackend(let user)) = action { audiences.insert(.user(user)) }
+                let isMember = !match.audiences(dueBy: timeline.now).isDisjoint(with: audiences)
                 if loss == nil, card == nil, !isMember, !holder.inspector.starts.hasStarted(match) { continue }
                 if let card, card.startedAt > loss?.latestAt ?? .min { loss = Loss() }
                 var causes = causes(of: action, for: holder, match)
