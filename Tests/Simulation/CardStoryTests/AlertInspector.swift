@@ -28,7 +28,7 @@
     /// Another person, or a new installation that nothing links to the old one, may hear an alert again.
     func forget() { heard = [] }
 
-    /// A later change may overtake an alert. Nil stands for all matches.
+    /// A newer alert or a change of the phone may overtake an alert. Nil stands for all matches.
     func release(_ match: Match?) { watched = watched.filter { $0.key != match?.number ?? $0.key } }
 
     func noteDue(_ start: Match.Start) {

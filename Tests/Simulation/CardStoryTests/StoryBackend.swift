@@ -223,8 +223,9 @@ import Foundation
     private func expect(_ title: String, _ event: String, of match: Match, _ alerting: Alerting) {
         let (fallback, isScheduled) = (alerting == .alertWithFallback, match.firstDueAt > timeline.now)
         for holder in holders {
+            guard alerting != .quiet else { continue }
             holder.inspector.alerts.release(match)
-            guard alerting != .quiet, !isScheduled || event == "end" else { continue }
+            guard !isScheduled || event == "end" else { continue }
             holder.inspector.alerts.expect(
                 title, of: match, among: matches, fallback: fallback, isEarlyEnd: isScheduled)
         }

@@ -35,13 +35,24 @@ struct StoryWriter {
         return writer.story
     }
 
-    /// The seed's story, and then a run that may be left without any card, for the check of verdicts. It draws from its
-    /// own generator and reuses a name, so that the steps before it play as they do without it.
+    /// The seed's story, a short job, and a run that may be left without any card, for the check of verdicts. They draw
+    /// from their own generator and reuse names, so that the steps before them play as they do without them.
     static func withLastScene(seed: UInt64) -> Story {
         var writer = StoryWriter(random: SplitMix64(seed: ~seed), story: story(seed: seed), isCrowded: false)
         let names = writer.story.steps.compactMap { if case .backend(let name, _) = $0.action { name } else { nil } }
-        if !names.isEmpty { writer.writeLastScene(of: writer.pick(names)) }
+        guard !names.isEmpty else { return writer.story }
+        writer.writeShortJob(of: writer.pick(names))
+        writer.writeLastScene(of: writer.pick(names))
         return writer.story
+    }
+
+    /// A run whose calls are 0 to 2 s apart.
+    private mutating func writeShortJob(of name: String) {
+        func moment() -> Int64 { chance(40) ? 0 : random.below(2 * Time.second) }
+        add(.backend(name, .end(.quiet)), after: 2 * Time.minute)
+        add(.backend(name, .start(pickAudience(), inMinutes: 0, fallback: chance(50))), after: 2 * Time.minute)
+        if chance(40) { add(.backend(name, .update(pick(Alerting.allCases))), after: moment()) }
+        add(.backend(name, .end(pick([.quiet, .quiet, .alert, .alertWithFallback]))), after: moment())
     }
 
     /// Its audience is new, because the cluster may still count a deleted app to an earlier one.

@@ -107,9 +107,9 @@ import Testing
         let late = PhoneCards.Card(address: "late", isOnChannel: false, origin: nil, run: 1, startedAt: 0)
         (late.number, late.joinedInstance) = (0, ledger()?.latestInstance)
         own.add(late)
-        #expect(own.problemAtRest(mayHaveLostStarts: false)?.hasPrefix("shows the states [0], not []") == true)
+        #expect(own.problemAtRest()?.hasPrefix("shows the states [0], not []") == true)
         late.joinedInstance? += 1
-        #expect(own.problemAtRest(mayHaveLostStarts: false) == nil)
+        #expect(own.problemAtRest() == nil)
     }
 
     @Test func aLateTokenExcusesNeitherASecondRingOfItsCardNorAnotherUsersRun() throws {
@@ -134,7 +134,7 @@ import Testing
         let alert = StoryPush(to: "late", body: Array(body.utf8))
         #expect(outsider.update(alert) == nil)
         #expect(outsider.update(alert) == "sounds alert 7 twice")
-        #expect(outsider.problemAtRest(mayHaveLostStarts: true)?.contains("not []") == true)
+        #expect(outsider.problemAtRest()?.contains("not []") == true)
     }
 
     @Test func theChecksNoticeWhatAFaultyClusterWouldDo() throws {
@@ -156,7 +156,7 @@ import Testing
         #expect(own.update(alert) == "sounds alert 7 twice")
         #expect(start(generation: 1) == "has generation 1 of instance 1 twice")
         #expect(start(generation: 2) == "gets a second card of run 1")
-        #expect(phone.problemAtRest(mayHaveLostStarts: true)?.contains("shows the states [0, 0, 0]") == true)
+        #expect(phone.problemAtRest()?.contains("shows the states [0, 0, 0]") == true)
         world.story?.client.clockError = 25 * 3_600_000
         #expect(start(generation: 3) == nil)
     }

@@ -22,7 +22,11 @@ import Testing
                 if with.allSatisfy({ $0.contains(second) }) { needs.append("\(first) \(second)") }
             }
         }
-        #expect(needs == ["renewal identifyCards", "android identifyCards", "kit identifyCards"])
+        #expect(
+            needs == [
+                "renewal identifyCards", "android identifyCards", "kit identifyCards", "deadTokens identifyCards",
+                "deadTokens kit",
+            ])
     }
 
     @Test func aNamedPlanKeepsItsOwnWorkload() {

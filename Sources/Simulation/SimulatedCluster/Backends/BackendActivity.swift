@@ -22,7 +22,7 @@ final class BackendActivity {
             index: index, style: style, use: use, requests: RequestGroup(client: client),
             interruptions: Interruptions(endsWhenIdle: use.drawn.contains(.idleEnds), client: client))
         caller = style.publishesEvents ? EventCaller(context) : PutCaller(context)
-        feed = Feed(hasSeveralRuns: style.namesRuns)
+        feed = Feed(hasSeveralRuns: style.namesRuns, hasShortJobs: use.drawn.contains(.shortJobs))
         reader = use.drawn.contains(.get) ? StateReader(context) : nil
     }
 
@@ -82,14 +82,15 @@ final class BackendActivity {
     private func beginRepairIfDue(_ dice: inout Dice) {
         let features: FeatureSet = context.use.drawn
         var kinds: [Repair.Kind] = features.contains(.resets) ? [.reset, .removal] : []
+        if features.contains(.adminEnds) { kinds.append(.end) }
         if features.contains(.forget) { kinds.append(.forget) }
         if features.contains(.idleEnds) { kinds.append(.outage) }
         guard !kinds.isEmpty, caller.openedRun >= firstRun else { return }
         guard let due = nextRepairAt else { return nextRepairAt = context.requests.now + dice.between(2_000, 30_000) }
         guard context.requests.now >= due else { return }
         let kind: Repair.Kind = kinds[dice.below(kinds.count)]
-        if kind == .reset || kind == .removal {
-            interruptions.recordReset(of: openRuns, removesCards: kind == .removal)
+        if [.reset, .removal, .end].contains(kind) {
+            interruptions.recordReset(of: openRuns, removesCards: kind != .reset)
         }
         repair = Repair(kind, context)
         nextRepairAt = nil

@@ -20,6 +20,8 @@ final class BackendAndroid {
     private let use: FeatureUse
     private let client: StoryClient
     private var screens: [Screen]
+    /// One for each screen. They judge what FCM accepts, since its reordering is beyond the cluster.
+    private var audits: [AlertAudit]
     private var arriving: [(at: Int64, screen: Int, data: [String: String])] = []
 
     init(_ place: Int, of activities: [BackendActivity], use: FeatureUse, client: StoryClient) {
@@ -29,6 +31,7 @@ final class BackendAndroid {
         user = activities[0].context.user(place)
         token = "fcm-token-of:\(user)"
         screens = activities.map { Screen(activity: $0) }
+        audits = activities.map { AlertAudit(of: $0, place: place, ringsForEnds: true) }
         register()
     }
 
@@ -54,6 +57,9 @@ final class BackendAndroid {
         let data: [String: String] = Dictionary(uniqueKeysWithValues: message.data.map { ($0.key, $0.value) })
         guard let screen = screens.firstIndex(where: { $0.activity.name == data["activity"] }) else { return nil }
         use.record(.android)
+        var body: [UInt8] = []
+        _ = item.layout.render(item.payload.span, stampSeconds: item.timestampSeconds, quiet: item.quiet, into: &body)
+        audits[screen].record(StoryPush(to: token, body: body))
         arriving.append((client.now + delay, screen, data))
         return screens[screen].activity
     }
@@ -67,6 +73,16 @@ final class BackendAndroid {
             screens[message.screen].phone.receive(message.data, at: now)
         }
         arriving.removeAll { $0.at <= client.now }
+    }
+
+    var missedAlert: String? {
+        for (screen, audit) in zip(screens, audits) {
+            guard let text = audit.problem(cards: audit.startedCards, addresses: [], endsCardsSince: .min) else {
+                continue
+            }
+            return "\(screen.activity.name) for \(user) \(text)"
+        }
+        return nil
     }
 
     func problemAtRest() -> String? {

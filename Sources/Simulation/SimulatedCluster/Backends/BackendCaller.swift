@@ -29,6 +29,7 @@ struct CallerContext {
     let use: FeatureUse
     let requests: RequestGroup
     let interruptions: Interruptions
+    let alerts = AlertLedger()
 
     var name: String { StoryActivity.name(index) }
 

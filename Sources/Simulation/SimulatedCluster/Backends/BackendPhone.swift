@@ -23,6 +23,8 @@ final class BackendPhone {
     private var needsProfile: Bool = true
     private var needsList: Bool = false
     private var listedAt: Int64?
+    /// When the first list was acknowledged.
+    private var listsSince: Int64?
     /// Whether the user has deleted their account, after which the app does nothing.
     private var hasLeft: Bool = false
 
@@ -62,10 +64,19 @@ final class BackendPhone {
         return true
     }
 
-    func problemAtRest(mayHaveLostStarts: Bool) -> String? {
+    var missedAlert: String? {
         guard !hasLeft else { return nil }
         for own in activities {
-            if let text = own.problemAtRest(mayHaveLostStarts: mayHaveLostStarts) { return "\(own.subject) \(text)" }
+            guard let text = own.missedAlert(startToken: startToken, listsSince: listsSince) else { continue }
+            return "\(own.subject) \(text)"
+        }
+        return nil
+    }
+
+    func problemAtRest() -> String? {
+        guard !hasLeft else { return nil }
+        for own in activities {
+            if let text = own.problemAtRest() { return "\(own.subject) \(text)" }
         }
         return nil
     }
@@ -98,6 +109,7 @@ final class BackendPhone {
         guard !needsProfile else { return registerProfile() }
         for own in activities {
             removeOutdatedCards(of: own)
+            if isChanging, kind.app == .kit, use.drawn.contains(.deadTokens) { expireToken(of: own, apple: &apple) }
             startCardIfNeeded(own, apple: &apple)
             guard !own.activity.isClosing,
                 let card = own.running.first(where: { $0.needsRegistration && !isHeldBack($0, of: own, isChanging) })
@@ -118,11 +130,27 @@ final class BackendPhone {
                 return other.run == card.run && new.instance == old.instance && new.generation > old.generation
             }
             let isGivenUp: Bool = card.origin == nil && card.number == nil && own.isLeftWaiting(card)
-            guard isForgotten || isGivenUp || isRenewed && (card.isOnChannel || kind.app == .kit) else { continue }
+            // The kit's check finds that the card's run is over, or that it has been replaced.
+            let isCheckedOut: Bool =
+                card.hasDeadToken && (own.activity.feed.isOver(card.run) || own.cards.last !== card)
+            guard isForgotten || isGivenUp || isCheckedOut || isRenewed && (card.isOnChannel || kind.app == .kit) else {
+                continue
+            }
             card.hasEnded = true
             card.isRemoved = true
             if isForgotten, listedAt != nil { needsList = true }
         }
+    }
+
+    /// In every other run, the token of the first card dies once its registration has settled.
+    private func expireToken(of own: PhoneCards, apple: inout AppleSide) {
+        guard let card = own.running.last, card.origin?.label?.generation == 1, !card.hasDeadToken,
+            (card.run + place).isMultiple(of: 2), let since = card.registeredAt,
+            requests.now > since + RequestGroup.settlingMilliseconds
+        else { return }
+        own.noteDeadToken(of: card)
+        apple.kill(token: Array(card.address.utf8), now: SimulatedClock.start + requests.now)
+        use.record(.deadTokens)
     }
 
     private func startCardIfNeeded(_ own: PhoneCards, apple: inout AppleSide) {
@@ -177,11 +205,11 @@ final class BackendPhone {
         let noteList: () -> Void = { for (own, card) in listed { own.noteList(of: card) } }
         noteList()
         let line: String = #"{"user":"\#(user)","device":"d","cards":[\#(list.joined(separator: ","))]}"#
-        update(Array(line.utf8), mayApply: noteList)
+        update(Array(line.utf8), mayApply: noteList) { [unowned self] in listsSince = listsSince ?? requests.now }
     }
 
     /// Calls `mayApply` at each attempt, since one can take effect without its ack, and again at the ack.
-    private func update(_ line: [UInt8], mayApply: @escaping () -> Void = {}) {
+    private func update(_ line: [UInt8], mayApply: @escaping () -> Void = {}, completion: @escaping () -> Void = {}) {
         var lines = JSONLines()
         lines.append(line)
         requests.send { [lines] in
@@ -189,6 +217,7 @@ final class BackendPhone {
             return .devices(DeviceRequest(sequence: $0, app: Story.app, .update(lines)))
         } completion: { _ in
             mayApply()
+            completion()
         }
     }
 

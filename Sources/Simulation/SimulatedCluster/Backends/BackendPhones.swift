@@ -82,9 +82,12 @@ final class BackendPhones {
 
     // MARK: At rest
 
-    /// `mayHaveLostStarts` says whether a node may have lost a start before it was offered to a sender.
-    func problemAtRest(mayHaveLostStarts: Bool) -> String? {
-        iPhones.lazy.compactMap { $0.problemAtRest(mayHaveLostStarts: mayHaveLostStarts) }.first
+    var missedAlert: String? {
+        iPhones.lazy.compactMap(\.missedAlert).first ?? androids.lazy.compactMap(\.missedAlert).first
+    }
+
+    func problemAtRest() -> String? {
+        iPhones.lazy.compactMap { $0.problemAtRest() }.first
             ?? androids.lazy.compactMap { $0.problemAtRest() }.first
     }
 

@@ -55,6 +55,7 @@ final class Backends {
         phones.step(isChanging: isChanging, &dice, apple: &apple)
         guard phones.areReady else { return }
         for activity in activities {
+            if admin?.mayBePaused == true { activity.interruptions.recordPause() }
             let isHeld: Bool = eraser?.isErasing == true && activity.style.startsUsersByEvent
             activity.step(isChanging: isChanging, isHeld: isHeld, &dice)
         }
@@ -81,6 +82,17 @@ final class Backends {
         guard activities.contains(where: \.awaitsRecovery) else { return }
         phones.registerAgain()
         for activity in activities { activity.repairLoss() }
+    }
+
+    /// Call it when a node writes a request to APNs.
+    func recordWriting(_ request: AlertLedger.Request, of push: StoryPush, now: Int64) {
+        guard push.hasAlert, let activity = activities.first(where: { $0.index == push.activity }) else { return }
+        activity.context.alerts.recordWriting(request, to: push.address, now: now)
+    }
+
+    /// Call it when a node has learned whether APNs has carried a request out.
+    func recordResponse(to request: AlertLedger.Request) {
+        for activity in activities { activity.context.alerts.recordResponse(to: request) }
     }
 
     /// Gives the phones a push that APNs has accepted, and returns what is wrong with it.

@@ -28,7 +28,7 @@ final class EventCaller: BackendCaller {
         guard !isBusy, let latest = feed.readings.last else { return }
         let isNew: Bool = latest.number > acknowledgedNumber ?? -1
         if latest.isEnd {
-            if instance != nil { publish(.end, latest, alerts: true) }
+            if instance != nil { publish(.end, latest, alerts: latest.alertID != nil) }
         } else if instance == nil || latest.run > openedRun {
             publish(context.style.cards == .startedByApp ? .update : .start, latest, alerts: true, opens: true)
         } else if isNew || expectsIdleEnds && context.requests.now >= sentAt + Self.keepAliveMilliseconds {
@@ -58,6 +58,7 @@ final class EventCaller: BackendCaller {
         let number: Int = count
         isBusy = true
         sentAt = context.requests.now
+        if alerts { context.alerts.recordSending(of: 2 * number, in: reading, now: sentAt) }
         context.requests.send(expecting: [.ended]) { sequence in
             request.sequence = sequence
             return .publish(request)
@@ -71,6 +72,7 @@ final class EventCaller: BackendCaller {
                 return
             }
             context.recordAck(ofCallSentAt: sentAt)
+            context.alerts.recordAck(of: 2 * number, in: reading, opensRun: opens, now: context.requests.now)
             if kind == .start { instancesByStart[number] = ack.instance }
             instance = kind == .end ? nil : ack.instance
             openedRun = reading.run

@@ -20,10 +20,15 @@ struct Feed {
 
     private(set) var readings: [Reading] = []
     private let hasSeveralRuns: Bool
+    /// Whether changes often come within 2 s of each other, and some runs last no longer.
+    private let hasShortJobs: Bool
     private var nextAt: Int64 = 0
     private var runTime: Range<Int64> = 0..<0
 
-    init(hasSeveralRuns: Bool) { self.hasSeveralRuns = hasSeveralRuns }
+    init(hasSeveralRuns: Bool, hasShortJobs: Bool = false) {
+        self.hasSeveralRuns = hasSeveralRuns
+        self.hasShortJobs = hasShortJobs
+    }
 
     /// The number in an alert's text, which is unique over all runs.
     static func alertNumber(_ id: Int, run: Int) -> Int { run * 1_000 + id }
@@ -37,7 +42,7 @@ struct Feed {
     /// A run lasts at least until it is `acknowledgedRun`, since a late call of an unknown run would look new.
     mutating func step(now: Int64, acknowledgedRun: Int, _ dice: inout Dice) {
         guard now >= nextAt else { return }
-        nextAt = now + dice.between(500, 7_000)
+        nextAt = now + (hasShortJobs && dice.chance(perMille: 500) ? Self.moment(&dice) : dice.between(500, 7_000))
         guard let last = readings.last else { return beginRun(1, now: now, &dice) }
         if last.isEnd {
             if hasSeveralRuns { beginRun(last.run + 1, now: now, &dice) }
@@ -49,7 +54,7 @@ struct Feed {
             readings.append(
                 Reading(
                     number: readings.count, run: last.run, isEnd: true, runBeganAt: last.runBeganAt, age: last.age + 1,
-                    alertID: Self.endAlertID,
+                    alertID: hasShortJobs && dice.chance(perMille: 500) ? nil : Self.endAlertID,
                     entries: []))
         }
     }
@@ -63,8 +68,14 @@ struct Feed {
 
     private mutating func beginRun(_ run: Int, now: Int64, _ dice: inout Dice) {
         runTime = now..<now + dice.between(3_000, hasSeveralRuns ? 25_000 : 50_000)
+        if hasShortJobs, dice.chance(perMille: 400) {
+            runTime = now..<now + Self.moment(&dice)
+            nextAt = now + Self.moment(&dice)
+        }
         addReading(run: run, age: 0, now: now, &dice)
     }
+
+    private static func moment(_ dice: inout Dice) -> Int64 { dice.chance(perMille: 400) ? 0 : dice.below(2_000) }
 
     private mutating func addReading(run: Int, age: Int, now: Int64, _ dice: inout Dice) {
         let period = Int((now - runTime.lowerBound) / Self.alertMilliseconds)

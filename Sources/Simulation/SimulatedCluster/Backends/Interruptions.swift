@@ -1,4 +1,5 @@
-/// What has interrupted the runs of one activity, and so excuses a second card or alert. Times are the world's.
+/// What has interrupted the runs of one activity, and so excuses a card or alert too many or too few.
+/// Times are the world's.
 final class Interruptions {
     /// A call that changes nothing restarts the idle timer only after a third of it.
     private static let silenceMilliseconds: Int64 = Backends.idleMilliseconds * 2 / 3
@@ -14,9 +15,11 @@ final class Interruptions {
     private var silentAt: Int64?
     /// The runs for which the present silence has been counted.
     private var countedRuns: Set<Int> = []
-    /// The epoch of the activity's shard, and the times at which it was found to have changed.
-    private var epoch: UInt64 = 0
-    private var epochChanges: [Int64] = []
+    /// Identifies the owners of the activity and its partitions; nil before the first step.
+    private var owners: [UInt64]?
+    /// When they were found to have changed.
+    private var ownerChanges: [(at: Int64, isOrderly: Bool)] = []
+    private var pausedTimes: [Int64] = []
     private let endsWhenIdle: Bool
     private let client: StoryClient
 
@@ -37,15 +40,26 @@ final class Interruptions {
 
     func wasReset(in run: Int) -> Bool { resetRuns.contains(run) }
 
-    /// A change is found only at the next step, and a start can arrive long after it was sent.
-    func hasChangedOwner(from start: Int64, to end: Int64) -> Bool {
-        epochChanges.contains { $0 >= start - Story.latencyMilliseconds && $0 <= end + Story.latencyMilliseconds }
+    func hasChangedOwner(during time: ClosedRange<Int64>) -> Bool { ownerChanges.contains { isNear($0.at, time) } }
+
+    /// Whether an owner has gone without telling its successor what it had sent.
+    func hasFailedOver(during time: ClosedRange<Int64>) -> Bool {
+        ownerChanges.contains { !$0.isOrderly && isNear($0.at, time) }
     }
 
-    func record(epoch latest: UInt64) {
-        if latest != epoch, epoch != 0 { epochChanges.append(client.now) }
-        epoch = latest
+    func wasPaused(during time: ClosedRange<Int64>) -> Bool { pausedTimes.contains(where: time.contains) }
+
+    /// A change is found only at the next step, and a push can arrive long after it was sent.
+    private func isNear(_ change: Int64, _ time: ClosedRange<Int64>) -> Bool {
+        change >= time.lowerBound - Story.latencyMilliseconds && change <= time.upperBound + Story.latencyMilliseconds
     }
+
+    func record(owners latest: [UInt64], isOrderly: Bool) {
+        if let owners, latest != owners { ownerChanges.append((client.now, isOrderly)) }
+        owners = latest
+    }
+
+    func recordPause() { pausedTimes.append(client.now) }
 
     func recordCall(sentAt time: Int64) {
         calledAt = max(calledAt ?? time, time)

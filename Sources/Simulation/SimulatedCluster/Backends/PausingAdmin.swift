@@ -23,6 +23,9 @@ final class PausingAdmin {
         nextAt = dice.between(3_000, 12_000)
     }
 
+    /// Whether the app is paused, or a request is on its way.
+    var mayBePaused: Bool { pausedAt != nil || nextAt == .max }
+
     func step() {
         let pauses: Bool = pausedAt == nil
         guard client.now >= nextAt, !pauses || client.now < until else { return }

@@ -41,6 +41,8 @@ final class PhoneCards {
         var hasEnded: Bool = false
         /// Whether the app has taken it off the screen.
         var isRemoved: Bool = false
+        /// Whether APNs refuses its token, although it runs.
+        var hasDeadToken: Bool = false
         let isOnChannel: Bool
 
         init(address: String, isOnChannel: Bool, origin: Origin?, run: Int, startedAt: Int64) {
@@ -75,11 +77,13 @@ final class PhoneCards {
     private var unansweredOffers: [Int: Int] = [:]
     /// The runs whose card a list may have lacked, so that their start may be repeated.
     private var lackingRuns: Set<Int> = []
+    private var audit: AlertAudit
     private let place: Int
 
     init(of activity: BackendActivity, place: Int) {
         self.activity = activity
         self.place = place
+        audit = AlertAudit(of: activity, place: place, ringsForEnds: false)
         subject = "\(activity.name) for \(activity.context.user(place))"
     }
 
@@ -103,6 +107,12 @@ final class PhoneCards {
         }
     }
 
+    /// The card may now be replaced.
+    func noteDeadToken(of card: Card) {
+        card.hasDeadToken = true
+        lackingRuns.insert(card.run)
+    }
+
     private func restartsAllowed(in run: Int) -> Int { activity.interruptions.restartsAllowed(in: run) }
 
     // MARK: Pushes
@@ -121,6 +131,7 @@ final class PhoneCards {
         card.timestamp = push.timestamp
         if card.isOnChannel { card.binding = .instance }
         cards.append(card)
+        audit.record(push)
         unansweredOffers[reading.run] = nil
         guard isPromised(reading) else { return nil }
         if let label, earlier.contains(where: { $0.origin?.label.map { $0 == label } == true }) {
@@ -169,6 +180,7 @@ final class PhoneCards {
             card.hasEnded = push.isEnd
             card.number = push.number ?? card.number
         }
+        if !reached.isEmpty { audit.record(push) }
         guard !reached.isEmpty, let reading, isPromised(reading) else { return nil }
         if push.isEnd, !push.isRemoval, !reading.isEnd, features.contains(.idleEnds) {
             activity.context.use.record(.idleEnds)
@@ -228,14 +240,24 @@ final class PhoneCards {
         activity.feed.readings.last.map { !$0.isEnd && place < activity.style.audienceSize(at: $0) } ?? false
     }
 
-    func problemAtRest(mayHaveLostStarts: Bool) -> String? {
+    /// `listsSince` is when the phone's first list of cards was acknowledged.
+    func missedAlert(startToken: String, listsSince: Int64?) -> String? {
+        let known: [AlertAudit.Card] = cards.compactMap { card in
+            let since: Int64? = card.origin == nil ? card.registeredAt : card.startedAt
+            let reachableAt: Int64? = card.isOnChannel ? card.startedAt : card.registeredAt
+            return since.map { AlertAudit.Card(run: card.run, since: $0, reachableAt: reachableAt) }
+        }
+        return audit.problem(cards: known, addresses: [startToken] + cards.map(\.address), endsCardsSince: listsSince)
+    }
+
+    func problemAtRest() -> String? {
         guard let latest = activity.feed.readings.last else { return "has not begun" }
         let shown: [Card] = withoutPredecessors(
             running.filter { $0.number != nil && !isLeftWaiting($0) && !(latest.isEnd && awaitsNextRun($0)) })
         let states: [Int] = shown.compactMap(\.number)
         let wanted: [Int] = isOwed ? [latest.number] : []
         guard states != wanted else { return nil }
-        if shown.isEmpty, mayLackCard(of: latest.run, mayHaveLostStarts: mayHaveLostStarts) { return nil }
+        if shown.isEmpty, mayLackCard(of: latest) { return nil }
         if Set(states) == Set(wanted), shown.count(where: { !$0.mayBeSurplus }) <= 1 { return nil }
         if Set(states) == [latest.number], !latest.isEnd, shown.allSatisfy(mayHaveUnknownStart) { return nil }
         let addresses: String = shown.map { $0.address.prefix(8) }.joined(separator: " ")
@@ -245,7 +267,7 @@ final class PhoneCards {
     /// Until an upgrade is complete, only the shard's owner knows which starts of earlier runs lack their token.
     private func mayHaveUnknownStart(_ card: Card) -> Bool {
         guard features.contains(.olderNodes), card.binding == .none, card.origin != nil else { return false }
-        return activity.interruptions.hasChangedOwner(from: card.startedAt, to: card.registeredAt ?? now)
+        return activity.interruptions.hasChangedOwner(during: card.startedAt...(card.registeredAt ?? now))
     }
 
     /// After a reset, the late token of a finished run looks like an early one, and is removed only after hours.
@@ -262,11 +284,13 @@ final class PhoneCards {
     }
 
     /// Only a list shows that a start was lost, and only identified cards are listed.
-    private func mayLackCard(of run: Int, mayHaveLostStarts: Bool) -> Bool {
+    private func mayLackCard(of reading: Feed.Reading) -> Bool {
+        let run: Int = reading.run
         let hasMissedStart: Bool = startCount(of: cards.filter { $0.run == run }) <= restartsAllowed(in: run)
         guard activity.style.cards != .startedByApp, hasMissedStart else { return false }
         let offers: Int = unansweredOffers[run] ?? 0
-        return features.contains(.identifyCards) ? offers > Self.quickRepeatsMax : offers > 0 || mayHaveLostStarts
+        if features.contains(.identifyCards) { return offers > Self.quickRepeatsMax }
+        return offers > 0 || activity.interruptions.hasFailedOver(during: reading.runBeganAt...now)
     }
 
     /// Leaves out the cards that a renewal of the last seconds has yet to end.

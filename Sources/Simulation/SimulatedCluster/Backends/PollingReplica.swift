@@ -10,19 +10,25 @@ struct PollingReplica {
     }
 
     private let revisesEveryPoll: Bool
+    /// Whether it calls as soon as its data changes.
+    private let isEager: Bool
     private var known: Call?
     private var stuckUntil: Int64 = 0
     private var nextAt: Int64 = 0
     private var isWaiting: Bool = false
     private var stragglers: [(at: Int64, call: Call)] = []
 
-    init(revisesEveryPoll: Bool) { self.revisesEveryPoll = revisesEveryPoll }
+    init(revisesEveryPoll: Bool, isEager: Bool = false) {
+        self.revisesEveryPoll = revisesEveryPoll
+        self.isEager = isEager
+    }
 
     /// Returns the calls that reach the cluster now.
     mutating func step(latest: Feed.Reading, now: Int64, _ dice: inout Dice) -> [Call] {
         let late: [Call] = stragglers.filter { $0.at <= now }.map(\.call)
         stragglers.removeAll { $0.at <= now }
-        guard !isWaiting, now >= nextAt else { return late }
+        let hasNews: Bool = isEager && now >= stuckUntil && latest.number != known?.reading.number
+        guard !isWaiting, now >= nextAt || hasNews else { return late }
         nextAt = now + dice.between(300, 1_500)
         if now >= stuckUntil {
             known = Call(reading: latest, revision: revisesEveryPoll ? now : Int64(latest.number))

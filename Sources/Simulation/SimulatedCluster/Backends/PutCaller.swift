@@ -32,6 +32,7 @@ final class PutCaller: BackendCaller {
         guard let latest = feed.readings.last, !latest.isEnd,
             var request = request(for: PollingReplica.Call(reading: latest, revision: CallerContext.tooHighRevision))
         else { return }
+        recordAlerts(in: latest)
         context.requests.send(expecting: [.ended]) { sequence in
             request.sequence = sequence
             return .publish(request)
@@ -39,7 +40,9 @@ final class PutCaller: BackendCaller {
     }
 
     func restart(keepsCards: Bool) {
-        replicas = Array(repeating: PollingReplica(revisesEveryPoll: context.style.revisesEveryPoll), count: 2)
+        let replica = PollingReplica(
+            revisesEveryPoll: context.style.revisesEveryPoll, isEager: context.use.drawn.contains(.shortJobs))
+        replicas = [replica, replica]
         ledger.restart()
         // Only a fault that a loss of data has excused can still be here.
         problem = nil
@@ -52,13 +55,17 @@ final class PutCaller: BackendCaller {
         var floor: Int64 = .min
         let sentAt: Int64 = context.requests.now
         ledger.recordSending(call)
+        recordAlerts(in: call.reading)
         context.requests.send(expecting: call.reading.isEnd ? [] : [.ended, .superseded]) { [unowned self] sequence in
             request.sequence = sequence
             floor = ledger.revision
             return .publish(request)
         } completion: { [unowned self] response in
             replicas[replica].complete(call)
-            if case .ack = response { context.recordAck(ofCallSentAt: sentAt) }
+            if case .ack(let ack) = response {
+                context.recordAck(ofCallSentAt: sentAt)
+                recordAlert(of: call.reading, acknowledgedAs: ack.put?.result)
+            }
             let found: String? =
                 switch response {
                 case .ack(let ack): ledger.problem(with: ack, for: call, floor: floor, context.interruptions)
@@ -68,6 +75,22 @@ final class PutCaller: BackendCaller {
                 }
             problem = problem ?? found
         }
+    }
+
+    private func recordAlerts(in reading: Feed.Reading) {
+        let planned: [Int] = context.style.hasTimeline ? reading.entries.map(\.alertID) : []
+        for id in planned + [reading.alertID].compactMap(\.self) {
+            let number: Int = Feed.alertNumber(id, run: reading.run)
+            context.alerts.recordSending(of: number, in: reading, now: context.requests.now)
+        }
+    }
+
+    private func recordAlert(of reading: Feed.Reading, acknowledgedAs result: PutReport.Result?) {
+        // An end that changes nothing may have come after another's.
+        guard let id = reading.alertID, !reading.isEnd || result == .ended else { return }
+        context.alerts.recordAck(
+            of: Feed.alertNumber(id, run: reading.run), in: reading, opensRun: result == .opened,
+            now: context.requests.now)
     }
 
     // MARK: The body of a call

@@ -9,6 +9,8 @@ final class Repair {
         case reset
         /// A reset that also removes the cards.
         case removal
+        /// An admin ends the cards, which keep their last state, and resets the name.
+        case end
         case forget
         /// The backend is down for longer than its activity may be idle.
         case outage
@@ -17,6 +19,7 @@ final class Repair {
     private enum Phase {
         case stopping
         case misbehaving
+        case ending
         case commanding
         case silent(until: Int64)
     }
@@ -38,11 +41,20 @@ final class Repair {
         case (.stopping, .reset):
             caller.sendTooHighRevision(feed)
             phase = .misbehaving
-        case (.stopping, _), (.misbehaving, _): command()
+        case (.stopping, .end): end()
+        case (.stopping, _), (.misbehaving, _), (.ending, _): command()
         case (.commanding, _): return true
         case (.silent(let until), _): return context.requests.now >= until
         }
         return false
+    }
+
+    private func end() {
+        guard let target = context.target() else { return }
+        phase = .ending
+        context.requests.send(isAdmin: true, expecting: [.ended]) {
+            .devices(DeviceRequest(sequence: $0, app: Story.app, .operate(target, .endActivity(removesCards: false))))
+        }
     }
 
     private func command() {
@@ -54,7 +66,7 @@ final class Repair {
                 ? .forget(Forget(sequence: $0, target: target))
                 : .devices(DeviceRequest(sequence: $0, app: Story.app, .operate(target, reset)))
         } completion: { [unowned self] _ in
-            context.use.record(kind == .forget ? .forget : .resets)
+            context.use.record(kind == .forget ? .forget : kind == .end ? .adminEnds : .resets)
         }
     }
 }

@@ -1,8 +1,10 @@
+internal import CarillonActivityTypes
 internal import CarillonCluster
 internal import CarillonCoordination
 internal import CarillonCoreTypes
 internal import CarillonDelivery
 internal import CarillonOwner
+internal import LiveActivity
 internal import Wire
 
 /// Connects the backends of a set of features to the world, and checks them at rest.
@@ -14,16 +16,33 @@ extension World {
         if !scheme.lostShards.isEmpty, backends.activities.contains(where: \.awaitsRecovery), isWhole {
             backends.repairLoss()
         }
-        if backends.use.drawn.contains(.olderNodes) { recordEpochs(of: backends) }
+        for activity in backends.activities { recordOwners(of: activity) }
         backends.step(now: time, apple: &apple)
     }
 
-    private func recordEpochs(of backends: Backends) {
-        guard let core = leader?.core else { return }
-        for activity in backends.activities {
-            guard let key = activity.context.target()?.name else { continue }
-            activity.interruptions.record(epoch: core.state.placement[core.owner.shard(of: key)].epoch)
+    private func recordOwners(of activity: BackendActivity) {
+        guard let key = activity.context.target()?.name else { return }
+        let running: [SimulatedNode] = nodes.filter(\.isUp)
+        let partitions: [UInt16] = running.lazy.compactMap { $0.core.owner.split(of: key) }.first?.shards ?? []
+        var owners: [UInt64] = []
+        for shard in [shardNumber(of: key)] + partitions {
+            for node in running where node.core.owner.owns(shard) {
+                owners += [UInt64(node.index), UInt64(node.run), node.core.state.placement[shard].epoch]
+            }
         }
+        activity.interruptions.record(owners: owners, isOrderly: hasOnlyOrderlyHandoffs)
+    }
+
+    func recordWriting(_ request: PushRequest, by node: SimulatedNode) {
+        guard let backends = story?.backends, request.item.layout.hasAlert, !request.item.quiet else { return }
+        let push = StoryPush(to: String(decoding: request.destination.address, as: UTF8.self), body: request.body)
+        let id = AlertLedger.Request(node: node.index, run: node.run, flight: request.id.rawValue)
+        backends.recordWriting(id, of: push, now: time)
+    }
+
+    func recordResponse(to id: FlightID, by node: SimulatedNode) {
+        guard node.loop.awaits(id) else { return }
+        story?.backends?.recordResponse(to: AlertLedger.Request(node: node.index, run: node.run, flight: id.rawValue))
     }
 
     /// Call it after each response.
@@ -53,10 +72,8 @@ extension World {
         while violation == nil, time <= min(story.calmAt, backoffEnd) { advance(to: time + 1_000) }
         advance(to: time + Story.latencyMilliseconds)
         repeatLostStarts(backends)
-        let mayHaveLostStarts: Bool = report.crashes + nemesis.failovers > 0
-        if let text = backends.phones.problemAtRest(mayHaveLostStarts: mayHaveLostStarts) {
-            fail(.putsAreIdempotent, nil, text)
-        }
+        if let text = backends.phones.problemAtRest() { fail(.putsAreIdempotent, nil, text) }
+        if let text = backends.phones.missedAlert { fail(.alertsRing, nil, text) }
         for case let text? in backends.channels.map(\.problemAtRest) { fail(.channelsKeepTheirEvents, nil, text) }
         for node in nodes {
             let rows: [[UInt8]] = node.disk.rows.map { $0.key.key + $0.value }

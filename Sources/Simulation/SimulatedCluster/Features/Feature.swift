@@ -9,6 +9,8 @@ package enum Feature: String, CaseIterable, Sendable {
     case ownChannels = "own-channels"
     case topics
     case timelines
+    /// Calls come 0 to 2 s apart, some runs last no longer, and some ends have no alert.
+    case shortJobs = "short-jobs"
     case batch
     case get
 
@@ -18,6 +20,7 @@ package enum Feature: String, CaseIterable, Sendable {
     case export
     case pauses
     case resets
+    case adminEnds = "admin-ends"
     case forget
 
     // Settings. The defaults have none of them.
@@ -43,6 +46,8 @@ package enum Feature: String, CaseIterable, Sendable {
     case kit
     /// Backends forward their apps' update tokens, and name the run.
     case forwardedTokens = "forwarded-tokens"
+    /// APNs calls the tokens of some running cards dead, on phones with the kit.
+    case deadTokens = "dead-tokens"
     case appStarts = "app-starts"
     /// Users have turned frequent updates off.
     case rareUpdates = "rare-updates"

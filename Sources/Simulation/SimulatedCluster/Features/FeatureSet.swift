@@ -6,6 +6,7 @@ package struct FeatureSet: Hashable, Sendable {
         var all: Set<Feature> = wanted
         if all.isDisjoint(with: [.events, .put]) { all.insert(.put) }
         if all.isDisjoint(with: [.ios17, .ios18]) { all.formUnion([.ios17, .ios18]) }
+        if all.contains(.deadTokens) { all.insert(.kit) }
         if !all.isDisjoint(with: [.renewal, .android, .kit]) { all.insert(.identifyCards) }
         features = all
     }

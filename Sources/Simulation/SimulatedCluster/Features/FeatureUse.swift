@@ -2,7 +2,7 @@
 final class FeatureUse {
     /// These are in force from the start, and leave no mark of their own on a push or response.
     private static let settings: [Feature] = [
-        .identifyCards, .defaultDates, .priorityLimit, .repeatPriority5, .reserveChannels, .makesChannels,
+        .shortJobs, .identifyCards, .defaultDates, .priorityLimit, .repeatPriority5, .reserveChannels, .makesChannels,
     ]
 
     let drawn: FeatureSet

@@ -16,6 +16,10 @@ extension World {
         let node = nodes[scheme.dice.below(nodes.count)]
         guard !node.leaves, node.gateway.stage == .serving else { return }
         node.leaves = nodes.count > 3 && scheme.dice.chance(perMille: 300)
+        if story?.backends != nil, isGentle {
+            scheme.startsPutOffUntil = time + scheme.dice.below(4_000)
+            scheme.tokensPutOffUntil = time + scheme.dice.below(13_000)
+        }
         drain(node)
     }
 
@@ -41,8 +45,13 @@ extension World {
 
     private var isGentle: Bool { scheme.plan == .drains && faults.isDisjoint(with: Self.ungentle) }
 
+    /// Whether no shard has moved but by a planned handoff.
+    var hasOnlyOrderlyHandoffs: Bool {
+        isGentle && scheme.clockRefusedAt == .min && scheme.scenario.features?.contains(.olderNodes) != true
+    }
+
     func isPutOff(_ place: Destination) -> Bool {
-        place.kind == .startToken && time < scheme.startsPutOffUntil
+        place.kind == .ordinaryToken && putsOffFallbacks || place.kind == .startToken && time < scheme.startsPutOffUntil
             || place.kind == .token && time < scheme.tokensPutOffUntil && (place.address.last ?? 0) % 2 == 1
     }
 

@@ -10,6 +10,9 @@ extension World {
         apple.kill(token: device.token, now: SimulatedClock.start + time)
     }
 
+    /// For three seconds of eight, so that crashes and handoffs meet notifications that wait for their retry.
+    var putsOffFallbacks: Bool { scheme.plan == .fallbacks && time < options.chaosMilliseconds && time % 8_000 < 3_000 }
+
     mutating func addOrdinaryToken(_ device: StartDevice) {
         let app = producers[device.producer].app
         device.ordinaryToken = apple.addOrdinaryToken(app: app, device: device.device)

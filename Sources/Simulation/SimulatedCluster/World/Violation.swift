@@ -89,6 +89,9 @@ package struct Violation: Hashable, Sendable {
         case channelsKeepTheirEvents = "I43"
         /// An update token serves one activity: its latest, unless a phone has named another device's token.
         case tokensServeOneActivity = "I44"
+        /// An acknowledged alert rings on each phone that should get it, unless a newer one does, its run is cut short,
+        /// or a push with it may have arrived.
+        case alertsRing = "I45"
         /// Nothing rings twice.
         case alertsOnce = "P5"
         /// A request is answered in the end.

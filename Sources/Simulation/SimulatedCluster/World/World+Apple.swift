@@ -153,6 +153,9 @@ extension World {
             links[number] = AppleLink(node: node.index, run: node.run, connection: id)
         } else if case .answered(let id, _) = news, node.loop.awaits(id) {
             checks.receipts.read(id, node: node.index, run: node.run)
+            recordResponse(to: id, by: node)
+        } else if case .reset(let id, isRefused: true) = news {
+            recordResponse(to: id, by: node)
         }
         node.receive(news, at: time)
         carryOutSending(node)

@@ -76,6 +76,7 @@ extension World {
         let place = request.destination
         let item = request.item
         report.sends += 1
+        recordWriting(request, by: node)
         hash.mix(parts: [place.address, request.body, [item.priority]])
         hash.mix(item.expirationSeconds)
         hash.mix(item.collapseID)
