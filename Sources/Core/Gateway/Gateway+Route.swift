@@ -231,6 +231,10 @@ extension Gateway {
         if let fault = settings.environments(ofApp: app).channelRefusal(for: channel.environment) {
             return refuse(pending(sequence, kind, call), fault)
         }
+        // A successor may have been elected, and have deleted a channel that this catalog still holds.
+        if case .here = core.routeCoordinator(), !core.hasQuorum(now: now) {
+            return refuse(pending(sequence, kind, call), Fault(.noCoordinator))
+        }
         if channel.action == .list {
             // Ask for one channel more than a page holds, to learn whether another page follows.
             let limit = min(channel.limit ?? .max, ProducerProtocol.channelsPerAnswerMax) + 1

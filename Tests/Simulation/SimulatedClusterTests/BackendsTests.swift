@@ -56,6 +56,20 @@ import Testing
         #expect(report.crashes == 0 && report.failovers > 0)
     }
 
+    /// The coordinator is cut off, its successor deletes a channel, and the backend asks the former for the name's ID.
+    @Test func aFormerCoordinatorShowsNoDeletedChannel() {
+        var options = SimulationOptions()
+        (options.nodes, options.plan) = (3, .votes)
+        options.features = FeatureSet([
+            .put, .ownChannels, .pauses, .resets, .forget, .identifyCards, .defaultDates, .idleEnds, .priorityLimit,
+            .repeatPriority5, .reserveChannels, .makesChannels, .ios17, .kit, .deadTokens, .rareUpdates,
+            .splitAudiences,
+        ])
+        var world = World(seed: 179_952_817_729_865, options: options)
+        world.advance(to: 27_000)
+        #expect(world.violation?.text == nil)
+    }
+
     @Test func aPhoneWhoseOnlyCardAwaitsAFinishedRunReportsTheMissingOne() throws {
         var world = world([.put, .identifyCards], seed: 1, nodes: 1)
         world.advance(to: 4_000)
