@@ -94,6 +94,20 @@ import Wire
         #expect(rings == ["ann1 Goal"])
     }
 
+    @Test mutating func ringsOnTheRepeatOfALostStart() throws {
+        try stadium.put(Self.call(1, "Go"))
+        stadium.run(after: Stadium.hour)
+        for _ in 0..<2 {
+            stadium.listCards(of: "ann", [])
+            stadium.run(after: 5_000)
+        }
+        try #require(stadium.cards == ["ann1", "ann2"])
+        try stadium.put(Self.call(2, "Goal"))
+        stadium.report("ann", 2)
+        stadium.run()
+        #expect(rings == ["ann2 Goal"])
+    }
+
     @Test mutating func outlastsAFailoverWhileItIsTheNewestEvent() throws {
         try stadium.put(Self.call(1, "Go", users: #""ann","ben""#))
         register("ben")

@@ -41,10 +41,11 @@ extension CardRecord {
         return generation == 1 && card?.isConfirmed == true
     }
 
-    /// Whether the device's first card was started by the time of an alert, and has had no way to get it. A start that
-    /// is under way by then may leave a little later.
+    /// Whether the device's first card, or its repeat, was started by the time of an alert, and has had no way to get
+    /// it. A start that is under way by then may leave a little later.
     func hasMissedAlert(dueAt time: WallTime) -> Bool {
-        guard phase == .sending || phase.isSent, marks.contains(.sent), !isOnChannel, generation <= 1 else {
+        guard phase == .sending || phase.isSent, marks.contains(.sent), !isOnChannel, card?.isFirstOrItsRepeat ?? true
+        else {
             return false
         }
         return !marks.contains(.tokenReported) && (card?.sentAt ?? since) <= time + Tolerance.startArrival

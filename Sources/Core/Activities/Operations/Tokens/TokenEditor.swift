@@ -56,7 +56,7 @@ final class TokenEditor {
         let token: TokenEntry = events.tokens.addToken(destination, keyState, row)
         guard !row.isReplaced else { return signOuts.stop(token, ends: true) }
         retention.noteUse(keyState)
-        if mayLackAlert, new.role == .ordinary { cards.passLateAlert(to: token) }
+        if mayLackAlert, new.role != .givenUp { cards.passLateAlert(to: token) }
         if new.role != .givenUp { cards.reports.noteToken(token, of: new.instance, input) }
         context.buffer.write(keyState.shard, token.stored)
         events.settler.welcome(token)
