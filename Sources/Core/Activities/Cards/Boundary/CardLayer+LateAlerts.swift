@@ -33,12 +33,13 @@ extension CardLayer {
         }
     }
 
-    /// Keeps the alert of an update that a quiet event has replaced before its release. That happens while the
-    /// protected slot is taken, as by the previous run's end.
-    package func carryIfDisplaced(_ update: StoredEvent, in keyState: KeyState) {
+    /// Keeps the alert of an update that a quiet event has replaced before all subscribers had it. That happens while
+    /// the protected slot is taken, as by the previous run's end.
+    package func carryIfDisplaced(_ update: StoredEvent, wasReleased: Bool, in keyState: KeyState) {
         guard let newest = keyState.newest, update !== newest, update !== keyState.protected,
             !newest.record.layout.hasAlert, !newest.isEnd || keyState.hasFinishedJob, update.isDue(now: context.now),
-            !update.isOfFormerRun, !keyState.hasIntent(for: update), case let alert = LateAlert(of: update),
+            !update.isOfFormerRun, wasReleased || !keyState.hasIntent(for: update),
+            case let alert = LateAlert(of: update),
             alert.isFresh(in: keyState.instance, now: context.now)
         else { return }
         keyState.lateAlert = alert
@@ -46,15 +47,15 @@ extension CardLayer {
         let isInStart: Bool =
             records[keyState]?.someRequests().contains { update.precedes(start: $0.storedEvent) } == true
         for subscriber in keyState.audience(of: update) where !isInStart || subscriber is TokenEntry {
-            subscriber.oweLateAlert()
+            if wasReleased { subscriber.carryAlert(of: update) } else { subscriber.oweLateAlert() }
         }
-        if update.record.flags.contains(.fallback) { eventFallbacks.begin(update, of: keyState) }
+        if update.record.flags.contains(.fallback), !wasReleased { eventFallbacks.begin(update, of: keyState) }
     }
 
     /// Has an end that was just accepted leave a timestamp free, if an update with an alert must go before it.
     package func makeRoomForOwedAlert(before end: StoredEvent, _ keyState: KeyState) {
         guard let alert = keyState.lateAlert, keyState.hasFinishedJob, !alert.fits(before: end),
-            keyState.audience(of: end).contains(where: \.isOwedLateAlert)
+            keyState.audience(of: end).contains(where: { $0.isOwedLateAlert || $0.isHeldByLateAlert })
         else { return }
         end.requireFreshTimestamp()
     }

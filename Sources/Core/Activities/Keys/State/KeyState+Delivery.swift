@@ -17,7 +17,12 @@ extension KeyState {
         guard let newest, isWanted(newest, by: subscriber, now: now), !subscriber.hasUnderWay(newest) else {
             return nil
         }
-        return newest
+        return subscriber.isHeldByLateAlert && waitsForLateAlert(newest) ? nil : newest
+    }
+
+    /// Whether the newest record waits for the lanes that have the `LateAlert`, as it would for a protected alert.
+    private func waitsForLateAlert(_ newest: StoredEvent) -> Bool {
+        lateAlert != nil && !newest.record.layout.hasAlert && (!newest.isEnd || hasFinishedJob)
     }
 
     /// Whether a subscriber still needs `event`, which must be released, unexpired, and either `newest` or `protected`.
@@ -149,7 +154,7 @@ extension KeyState {
     }
 
     /// Marks an event as released, and returns the subscribers that can be offered it now. The others must first get
-    /// `protected`, and are added to `pendingSubscribers` once their lanes have reported.
+    /// `protected` or an alert, and are added to `pendingSubscribers` once their lanes have reported.
     @discardableResult package func release(_ event: StoredEvent, now: Moment) -> [Subscriber] {
         var lacking = audience(of: event)
         if !lacking.allSatisfy({ $0.lacks(event) }) { lacking.removeAll { !$0.lacks(event) } }
@@ -157,7 +162,7 @@ extension KeyState {
         stateBeforePause = nil
         event.markReleased(as: offerCount, to: lacking.count)
         if event === newest { releasedAtMilliseconds = now.wall }
-        return protected == nil ? lacking : lacking.filter { next(for: $0, now: now) === event }
+        return protected == nil && lateAlert == nil ? lacking : lacking.filter { next(for: $0, now: now) === event }
     }
 
     /// Removes and returns the pending subscribers whose next record is `event`. Those that lack nothing are removed

@@ -17,11 +17,11 @@ extension KeyState {
         return lacksResults || event.isEnd && subscribers.hasTokensBehind(event.record.instance)
     }
 
-    /// The latest update with an alert, if it is to be protected and has not been released.
-    package var unreleasedAlert: StoredEvent? {
+    /// The latest update with an alert, if it is to be protected and its subscribers still need it.
+    package var awaitedAlert: StoredEvent? {
         guard let event = newest?.record.layout.hasAlert == true ? newest : protected else { return nil }
         let isAlert: Bool = event.record.event == .update && event.record.layout.hasAlert
-        return isAlert && event.needsProtectedSlot && !event.isReleased && !event.isSettled ? event : nil
+        return isAlert && event.needsProtectedSlot && !event.isSettled && isAwaited(event) ? event : nil
     }
 
     /// The record that is the current state while the newest one waits for its `not_before_ms`.

@@ -117,6 +117,15 @@ package class Subscriber {
 
     package final func oweLateAlert() { marks.insert(.owedLateAlert) }
 
+    /// Whether the subscriber's lane has the key's `LateAlert`, and a newer offer could replace it there.
+    package final var isHeldByLateAlert: Bool { holds && marks.contains(.offeredLateAlert) }
+
+    /// Call it when `event` has become the key's `LateAlert` after its release.
+    package final func carryAlert(of event: StoredEvent) {
+        guard awaitsAlert(of: event) else { return }
+        if hasUnderWay(event) { noteLateAlert(isOffered: true) } else if event.counts(self) { oweLateAlert() }
+    }
+
     /// Records whether an offer has the late alert. Call it for every offer, since only the first may have it.
     package final func noteLateAlert(isOffered: Bool) {
         marks.subtract([.owedLateAlert, .offeredLateAlert])

@@ -112,9 +112,11 @@ final class EventAcceptor {
         }
         let hasHistory: Bool = event.timeline != nil && event.event == .update && !isNext
         let historyEnd: WallTime = hasHistory ? keyState.historyEnd(now: now.wall) : .distantPast
-        let unsentAlert: StoredEvent? = keyState.unreleasedAlert
+        let awaitedAlert: StoredEvent? = keyState.awaitedAlert
+        // Read it now, because an event counts as released once it is settled.
+        let wasReleased: Bool = awaitedAlert?.isReleased == true
         let stored: StoredEvent = events.recorder.replaceState(with: event, keyState, instance: instance)
-        if let unsentAlert { cards.carryIfDisplaced(unsentAlert, in: keyState) }
+        if let awaitedAlert { cards.carryIfDisplaced(awaitedAlert, wasReleased: wasReleased, in: keyState) }
         if stored.isEnd { cards.makeRoomForOwedAlert(before: stored, keyState) }
         events.timelines.follow(event, in: keyState, beginsInstance: isNext, historyEnd: historyEnd)
         if let earlier {
