@@ -93,7 +93,8 @@ import Testing
     }
 
     @Test(.enabled(if: given == nil)) func everyPhoneShowsTheRightCards() async throws {
-        let seeds = try (Self.environment["CARILLON_STORIES"] ?? "1..36,901..903,500003..500006").split(separator: ",")
+        let usual = "1..36,901..903,500003..500006,179953235200001"
+        let seeds = try (Self.environment["CARILLON_STORIES"] ?? usual).split(separator: ",")
             .flatMap {
                 let bounds = $0.split(separator: "..").compactMap { UInt64($0) }
                 return Array(try #require(bounds.first)...#require(bounds.last))

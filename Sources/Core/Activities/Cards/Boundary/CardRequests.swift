@@ -131,7 +131,8 @@ package struct CardRequests {
     private func check(_ generation: UInt16, _ input: CardInput, _ keyState: KeyState?) -> CardResponse {
         guard let keyState else {
             let phone = Seen.Capabilities(registry.table.provider(of: input.name))
-            return CardResponse(CardRules.decideCheck(ofForgottenOn: phone), latest: nil)
+            guard case .remove(let reason) = CardRules.decideCheck(ofForgottenOn: phone) else { return .keep(nil) }
+            return .remove(reason)
         }
         let instance: UInt32 = input.instance ?? keyState.instance
         var began: WallTime?
@@ -146,9 +147,15 @@ package struct CardRequests {
         }
         let last: StoredEvent? = instance == keyState.instance ? keyState.current : keyState.protected
         let isLost: Bool = generation > 0 && goesOnBelow(instance, keyState)
-        return CardResponse(
-            CardRules.decideCheck(in: isLost ? .lost : state(of: instance, last, keyState)),
-            latest: context.isAppPaused(keyState) ? nil : last, began: began)
+        switch CardRules.decideCheck(in: isLost ? .lost : state(of: instance, last, keyState)) {
+        case .remove(let reason): return .remove(reason)
+        case .refresh where !context.isAppPaused(keyState):
+            let state: CardResponse.State? = last.map {
+                .init(payload: Array($0.record.payload), timestampSeconds: keyState.timestampForCheck(of: $0))
+            }
+            return .keep(state, began: began)
+        case .keep, .refresh: return .keep(nil, began: began)
+        }
     }
 
     /// Whether `put` has served an earlier instance since any restore. A backend of events may still begin this one,
@@ -166,16 +173,5 @@ package struct CardRequests {
         return .released(
             isEnd: last.isEnd, isExpired: last.isExpired(now: context.now),
             awaitsOlder: keyState.unsettled.contains { $0.originalSequence < last.originalSequence && !$0.isStart })
-    }
-}
-
-extension CardResponse {
-    fileprivate init(_ verdict: CardVerdict, latest: StoredEvent?, began: WallTime? = nil) {
-        switch (verdict, latest?.record) {
-        case (.remove(let reason), _): self = .remove(reason)
-        case (.refresh, let record?):
-            self = .keep(State(payload: Array(record.payload), timestampSeconds: record.timestampSeconds), began: began)
-        case (.keep, _), (.refresh, nil): self = .keep(nil, began: began)
-        }
     }
 }

@@ -105,6 +105,13 @@ extension KeyState {
     /// event may use the same timestamp.
     package func dismissalTimestamp(now: Moment) -> Int64 { timestamps.preview(.next, clockSeconds: now.wallSeconds) }
 
+    /// The timestamp with which a phone applies the event by itself, after a check of its card. A start that lacks the
+    /// event's state may have had the event's own, and the phone would then ignore it.
+    package func timestampForCheck(of event: StoredEvent) -> Int64 {
+        let mayFollowStart: Bool = event.isTooOld || event === newest && hasFinishedJob
+        return mayFollowStart ? timestamps.last + 1 : event.record.timestampSeconds
+    }
+
     /// A start's timestamp is not stored, so it may depend only on what the next owner finds: this instance's records.
     /// The previous instance's end can have a higher timestamp than those, and its row goes once it has been sent.
     private var startRule: KeyTimestamps.Rule {
