@@ -302,4 +302,20 @@ import Wire
             $0.apply(.offered(Card(sentAt: now, generation: 2), .replacement))
         }
     }
+
+    @Test func aStartKeepsItsTimeIfTheClockIsSetBackBeforeTheResponse() {
+        var record = CardRecord(.sending, marks: .sent, since: now + 20_000)
+        _ = record.apply(.answerLost, now: now)
+        #expect(record.phase == .sent(.unknown) && record.since == now + 20_000)
+    }
+
+    /// A first card skips the generations that its phone has listed, as before the activity was forgotten.
+    @Test func aLaterGenerationMissesAnAlertUnlessAnEarlierCardMayHaveRung() {
+        func hasMissed(_ card: Card) -> Bool {
+            CardRecord(.sent(.accepted), marks: .sent, since: now, card: card).hasMissedAlert(dueAt: now)
+        }
+        #expect(hasMissed(Card(sentAt: now - 50, generation: 2)))
+        #expect(!hasMissed(Card(sentAt: now + 50, generation: 2)))
+        #expect(!hasMissed(Card(sentAt: now - 50, generation: 2, notes: .predecessor)))
+    }
 }

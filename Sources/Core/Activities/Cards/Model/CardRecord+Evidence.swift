@@ -41,14 +41,14 @@ extension CardRecord {
         return generation == 1 && card?.isConfirmed == true
     }
 
-    /// Whether the device's first card, or its repeat, was started by the time of an alert, and has had no way to get
-    /// it. A start that is under way by then may leave a little later.
+    /// Whether the device's card was started by the time of an alert, and the phone has had no way to get that.
     func hasMissedAlert(dueAt time: WallTime) -> Bool {
-        guard phase == .sending || phase.isSent, marks.contains(.sent), !isOnChannel, card?.isFirstOrItsRepeat ?? true
-        else {
-            return false
-        }
-        return !marks.contains(.tokenReported) && (card?.sentAt ?? since) <= time + Tolerance.startArrival
+        guard phase == .sending || phase.isSent, marks.contains(.sent), !isOnChannel, !marks.contains(.tokenReported)
+        else { return false }
+        // An earlier card may have rung, unless it was gone when this one left.
+        if let card, !card.isFirstOrItsRepeat { return !card.isReplacing && card.sentAt <= time }
+        // A start that is under way by then may leave a little later.
+        return (card?.sentAt ?? since) <= time + Tolerance.startArrival
     }
 
     /// Whether the latest card had an update token, and was closed or sent an end.

@@ -124,9 +124,10 @@ struct CardRecord: Hashable {
     private mutating func enter(_ next: CardPhase, adding added: CardMarks = [], now: WallTime) -> CardEffects {
         // An offer sets the mark `sent`, and is the only way for a parked start to leave.
         if next != .sending || added.contains(.sent) { isParked = false }
+        // The next owner's timestamps must exceed that of a start which left before the clock was set back.
+        since = phase == .sending && next.isSent ? max(since, now) : now
         phase = next
         marks = marks.union(added)
-        since = now
         return .store
     }
 
