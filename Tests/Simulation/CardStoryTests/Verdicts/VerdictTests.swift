@@ -43,4 +43,11 @@ extension CardStoryTests {
         let outcome = await StoryRun.play(try Story(text: "\(opening); \(steps)"))
         #expect(outcome.failure == nil && outcome.tally.checked[.verdicts] == 1, "\(outcome.failure ?? "")")
     }
+
+    @Test(.enabled(if: given == nil)) func aCancelledStartDoesNotHideThatNoDeviceIsRegistered() async throws {
+        let opening = "iOS 18; a3 starts for user alice in 600 min; a3 is cancelled"
+        let steps = [opening, "after 1 h, a3 starts for user bruno"] + Array(repeating: "a3 updates", count: 18)
+        let outcome = await StoryRun.play(try Story(text: steps.joined(separator: "; ")))
+        #expect(outcome.failure == nil && outcome.tally.checked[.verdicts] == 1, "\(outcome.failure ?? "")")
+    }
 }

@@ -232,12 +232,13 @@ extension StartPlan {
     private static let examinedRequestsMax: Int = 64
 
     /// The first start's outcome, if every start has failed because it found no device with a push-to-start token.
+    /// Cancelled starts do not count.
     var failureOfAllStarts: EventOutcome? {
-        guard let first = anchor?.outcome, first.foundNoDevice, hasAllRecords,
-            ledger.totals.allSatisfy({ $0.status.state == .tokenless }),
-            someRequests(Self.examinedRequestsMax).allSatisfy(\.outcome.foundNoDevice)
+        guard anchor?.outcome.foundNoDevice == true || anchor?.isCancelled == true, hasAllRecords,
+            ledger.totals.allSatisfy({ $0.status.state == .tokenless })
         else { return nil }
-        return first
+        let outcomes: [EventOutcome] = someRequests(Self.examinedRequestsMax).filter { !$0.isCancelled }.map(\.outcome)
+        return outcomes.allSatisfy(\.foundNoDevice) ? outcomes.first : nil
     }
 }
 
