@@ -125,10 +125,25 @@ final class FallbackSender {
                 finish(fallback, as: .expired)
                 continue
             }
+            guard !isOvertakenByStart(fallback) else {
+                finish(fallback, as: .superseded)
+                continue
+            }
             store.delete(fallback)
             fallback.keyState.queueOffer(after: context.buffer.batchNumber)
             context.buffer.afterWrites(fallback.keyState.shard, .offer(fallback.item, [fallback.destination]))
         }
+    }
+
+    /// Whether the start that it stands in for has left since, with the alert, because its token has come late. Only
+    /// an app that identifies its cards gets such a start without the alert.
+    private func isOvertakenByStart(_ fallback: Fallbacks.Fallback) -> Bool {
+        guard let plan = fallback.event?.request?.plan, let device = registry.table.owner(of: fallback.destination),
+            let ordinal = plan.ledger.ordinal(of: device)
+        else { return false }
+        let record: CardRecord = plan.ledger.record(at: ordinal)
+        let isStarted: Bool = record.phase == .sending || record.phase.mayHaveCard
+        return isStarted && record.marks.contains(.sent) && record.card == nil
     }
 
     func recall(from token: Destination) {

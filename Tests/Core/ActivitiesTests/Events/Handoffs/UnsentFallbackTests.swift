@@ -66,4 +66,12 @@ import Testing
             DeviceTokenInput(origin: 2, name: DeviceName(app: 0, user: [7], device: [7]), destination: token))
         #expect(sentAfterRestart() == [])
     }
+
+    @Test mutating func oneThatWasPutOffIsDroppedIfTheStartHasRungSince() {
+        report(.deferred(reason: "503"))
+        driver.registerStart("phone", "s1")
+        #expect(notifications().isEmpty)
+        report(.stale)
+        #expect(notifications().isEmpty)
+    }
 }
