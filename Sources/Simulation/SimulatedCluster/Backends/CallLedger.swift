@@ -11,6 +11,8 @@ struct CallLedger {
     private(set) var newestNumber: Int?
     private(set) var results: [PutReport.Result: Int] = [:]
     private(set) var refusals: Int = 0
+    /// The runs of which a `put` was acknowledged since the last reset.
+    private(set) var knownRuns: Set<Int> = []
     private var sentRevision: Int64 = .min
     private var unproven: Int?
     /// The readings for which a call has reported a change.
@@ -23,6 +25,7 @@ struct CallLedger {
     /// An admin has reset the name, so the calls before no longer limit the later ones.
     mutating func restart() {
         revision = .min
+        knownRuns = []
         changes = []
         numbersByEvent = [:]
         instancesByRun = [:]
@@ -62,6 +65,7 @@ struct CallLedger {
         }
         guard !reading.isEnd else { return nil }
         run = max(run, reading.run)
+        knownRuns.insert(reading.run)
         if call.revision < floor { return "\(text) with revision \(call.revision), after an ack of revision \(floor)" }
         if let other = numbersByEvent.updateValue(reading.number, forKey: report.id), other != reading.number {
             return "\(text), but the ack names the event of state \(other)"

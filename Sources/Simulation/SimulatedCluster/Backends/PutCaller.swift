@@ -23,7 +23,14 @@ final class PutCaller: BackendCaller {
         self.feed = feed
         for replica in replicas.indices {
             for call in replicas[replica].step(latest: latest, now: context.requests.now, &dice) {
-                send(call, from: replica)
+                // A reset forgets the ended runs, so the first call of one that comes after its successor looks like a
+                // new run (Docs/Reference/Rules.md).
+                let looksNew: Bool = call.reading.run < latest.run && !ledger.knownRuns.contains(call.reading.run)
+                if looksNew, !call.reading.isEnd {
+                    replicas[replica].complete(call)
+                } else {
+                    send(call, from: replica)
+                }
             }
         }
     }
