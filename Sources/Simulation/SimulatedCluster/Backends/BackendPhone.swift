@@ -278,6 +278,8 @@ final class BackendPhone {
             }
             card.needsRegistration = false
             card.registeredAt = requests.now
+            card.looksLikeNewCard =
+                card.isTokenLate && card.binding == .none && activity.hasIncluded(place: place, after: card.run)
             let wasRestarted: Bool = activity.interruptions.restartsAllowed(in: card.run) > 0
             card.mayBeSurplus = card.binding == .none && card.origin != nil || card.binding != .instance && wasRestarted
         }

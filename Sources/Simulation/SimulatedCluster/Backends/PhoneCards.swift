@@ -34,6 +34,9 @@ final class PhoneCards {
         var mayBeSurplus: Bool = false
         /// Whether a push has started it, and a later run was open when its token was sent.
         var isTokenLate: Bool = false
+        /// Whether its late token named no run, and was registered only after a later run had started the phone too.
+        /// It then looks like the new card's first token, which the next one replaces.
+        var looksLikeNewCard: Bool = false
         /// When its token was acknowledged.
         var registeredAt: Int64?
         /// The alerts that it has sounded.
@@ -252,8 +255,9 @@ final class PhoneCards {
 
     func problemAtRest() -> String? {
         guard let latest = activity.feed.readings.last else { return "has not begun" }
+        let current: [Card] = running.filter { !$0.looksLikeNewCard || $0.number == latest.number }
         let shown: [Card] = withoutPredecessors(
-            running.filter { $0.number != nil && !isLeftWaiting($0) && !(latest.isEnd && awaitsNextRun($0)) })
+            current.filter { $0.number != nil && !isLeftWaiting($0) && !(latest.isEnd && awaitsNextRun($0)) })
         let states: [Int] = shown.compactMap(\.number)
         let wanted: [Int] = isOwed ? [latest.number] : []
         guard states != wanted else { return nil }
