@@ -251,6 +251,8 @@
         replaceApp(keepsTokens: keepsTokens)
         if person.user != user { noteSignIn(user) }
         if keepsTokens, former?.user != user { unlinked = former }
+        // Until the new installation reports, the server starts the former user's cards on these tokens.
+        if unlinked?.user.isEmpty == false { inspector.alerts.heardForFormerUser = [] }
         app.signIn(user)
         open()
     }
