@@ -3,6 +3,11 @@ import Testing
 
 /// What a run of the kill test is made of.
 struct KillPlan: Sendable, CustomTestStringConvertible {
+    /// Only the soak, which sets `CARILLON_KILLS`, runs both readings.
+    static let all = (getenv("CARILLON_KILLS") == nil ? ["strict"] : ["strict", "equal"]).map {
+        KillPlan(timestampReading: $0)
+    }
+
     /// `strict` or `equal`: what devices do with a timestamp that equals the one they show.
     let timestampReading: String
     /// How often the node is killed under load; three more follow at the close. `CARILLON_KILLS` overrides it.

@@ -12,9 +12,7 @@ extension EndToEnd {
     /// The promises of Docs/Guarantees.md under `kill -9`: what was acknowledged arrives, nothing goes back, nothing
     /// rings twice.
     @Suite(.serialized) struct KillTests {
-        @Test(
-            .timeLimit(.minutes(8)),
-            arguments: [KillPlan(timestampReading: "strict"), KillPlan(timestampReading: "equal")])
+        @Test(.timeLimit(.minutes(8)), arguments: KillPlan.all)
         func everyAcknowledgedKeyReachesItsNewestState(plan: KillPlan) async throws {
             let seed = SplitMix64.seedOfThisRun()
             print("kill test, \(plan.testDescription): CARILLON_SEED=\(seed) repeats it")
