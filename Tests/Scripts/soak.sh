@@ -7,6 +7,8 @@
 #   --minutes N   how long (10 unless --seeds is given)
 #   --seeds N     how many seeds
 #   --first N     the first seed, to repeat a run; else it is new each time
+#   --nodes N     every seed draws its plan and features on so many nodes. One node cannot fail over, but tests the
+#                 cards and alerts in a fifth of the time
 #   --stories N   instead, so many generated stories of phones and their cards; in a quarter, the backend polls
 #   --incidents N instead, so many histories of mistakes, after which a correct backend must get its cards
 #   --scenarios   instead, the long tests: more seeds, kills, a year of reused names, faults, sabotage, load,
@@ -20,7 +22,7 @@ if [ "${1:-}" = --scenarios ]; then exec Tests/Scripts/scenarios.sh "${@:2}"; fi
 need_swift
 need_packages "${build_packages[@]}" python3
 
-minutes= seeds= first=$(($(date +%s) * 100000 + $$ % 100000))
+minutes= seeds= nodes= first=$(($(date +%s) * 100000 + $$ % 100000))
 if [[ $* =~ ^--stories\ [1-9][0-9]*$ ]]; then
     build_asserting carillonPackageTests
     polling=$(($2 / 4)) first_polling=$((first + 10 ** 15))
@@ -36,8 +38,8 @@ if [[ $* =~ ^--incidents\ [1-9][0-9]*$ ]]; then
 fi
 while [ $# -gt 0 ]; do
     # Bash would read a leading zero as octal, and a range as an error that skips the loop below.
-    if [[ ! "$1 ${2:-}" =~ ^(--(minutes|seeds|first)\ [1-9][0-9]{0,17}|--first\ 0)$ ]]; then
-        echo "usage: Tests/Scripts/soak.sh [--minutes N] [--seeds N] [--first N]" \
+    if [[ ! "$1 ${2:-}" =~ ^(--(minutes|seeds|first)\ [1-9][0-9]{0,17}|--first\ 0|--nodes\ [1-9])$ ]]; then
+        echo "usage: Tests/Scripts/soak.sh [--minutes N] [--seeds N] [--first N] [--nodes N]" \
             "| --stories N | --incidents N | --scenarios [PART...]" >&2
         exit 64
     fi
@@ -45,6 +47,7 @@ while [ $# -gt 0 ]; do
     --minutes) minutes=$2 ;;
     --seeds) seeds=$2 ;;
     --first) first=$2 ;;
+    --nodes) nodes=$2 ;;
     esac
     shift 2
 done
@@ -88,6 +91,7 @@ while [ -z "$minutes" ] || [ $((SECONDS - begun)) -lt $((minutes * 60)) ]; do
     fi
     options=(--nodes $((3 + round % 2 * 2)))
     if ((round % 5 == 4)); then options=(--nodes 5 --plan "${named_plans[round / 5 % ${#named_plans[@]}]}"); fi
+    if [ -n "$nodes" ]; then options=(--nodes "$nodes"); fi
     run "$next" $((next + count - 1)) "${options[@]}" || broken=$((broken + 1))
     next=$((next + count)) round=$((round + 1))
 done
