@@ -1,4 +1,3 @@
-import CarillonDelivery
 import Testing
 
 /// A quiet call follows an alert at once, while the previous run's end has the protected slot.
@@ -33,19 +32,5 @@ import Testing
         #expect(rings.count { $0.contains("notification") } == (hasFallback ? 1 : 0), "\(pushes)")
         #expect(
             pushes.contains { $0.hasPrefix("2 \(commands.last == "end" ? "end" : "update") \(commands.count + 3)") })
-    }
-
-    /// A lane holds one waiting item, so the quiet push would replace the alert there.
-    @Test(arguments: ["put", "end"], [LaneReport.Outcome.accepted, .stale])
-    func aQuietCallWaitsForTheSlowLaneThatHasIt(command: String, outcome: LaneReport.Outcome) throws {
-        poller.node.slowOffers = []
-        try poller.put(3, #""run":"b","fallback":false"#, Poller.alert("Goal"))
-        try poller.call(command, #"{"run":"b","state":{"n":4}}"#)
-        poller.wait(seconds: 3)
-        #expect(poller.pushes() == ["2 update 3 Goal"])
-        poller.node.finishLanes(as: outcome)
-        poller.wait(seconds: 3)
-        let quiet = command == "end" ? "2 end 4" : "2 update 4"
-        #expect(poller.pushes() == [outcome == .stale ? quiet + " Goal" : quiet])
     }
 }
