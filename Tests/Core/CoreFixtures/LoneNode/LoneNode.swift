@@ -48,6 +48,8 @@ final class LoneNode {
     var acceptsPushes: Bool = false
     /// If false, a broadcast is listed in `pushes`, but gets no response.
     var answersBroadcasts: Bool = true
+    /// Unless nil, the offers that stay in their lanes until `finishLanes`.
+    var slowOffers: [(item: PushItem, destination: Destination)]?
     var ageOfNewestUnsent: Int64 { core.ageOfNewestUnsent(now: now) }
     /// What APNs has accepted.
     var pushes: [(item: PushItem, destination: Destination)] = []
@@ -103,6 +105,12 @@ final class LoneNode {
         _ = core.log.apply(ClusterCommand.encode([.enroll(other)]))
         body()
         _ = core.log.install(state, now: .zero)
+    }
+
+    func finishLanes(as outcome: LaneReport.Outcome) {
+        let offers = slowOffers.take() ?? []
+        core.handle(.report(offers.map { LaneReport($0.item, to: $0.destination, outcome) }), now: now)
+        carryOut()
     }
 
     /// APNs makes the channels that it was asked for while `makesChannels` was false.
@@ -302,6 +310,10 @@ final class LoneNode {
             case .offer(let item, let destinations) where acceptsPushes && !item.isRecall:
                 pushes += destinations.map { (item, $0) }
                 if destinations.first?.kind == .channel, !answersBroadcasts { continue }
+                if slowOffers != nil {
+                    slowOffers? += destinations.map { (item, $0) }
+                    continue
+                }
                 core.handle(.report(destinations.map { LaneReport(item, to: $0, .accepted) }), now: now)
             default: break
             }
