@@ -255,7 +255,7 @@ final class PhoneCards {
 
     func problemAtRest() -> String? {
         guard let latest = activity.feed.readings.last else { return "has not begun" }
-        let current: [Card] = running.filter { !$0.looksLikeNewCard || $0.number == latest.number }
+        let current: [Card] = running.filter { !hasLostTokenToNewCard($0) || $0.number == latest.number }
         let shown: [Card] = withoutPredecessors(
             current.filter { $0.number != nil && !isLeftWaiting($0) && !(latest.isEnd && awaitsNextRun($0)) })
         let states: [Int] = shown.compactMap(\.number)
@@ -266,6 +266,12 @@ final class PhoneCards {
         if Set(states) == [latest.number], !latest.isEnd, shown.allSatisfy(mayHaveUnknownStart) { return nil }
         let addresses: String = shown.map { $0.address.prefix(8) }.joined(separator: " ")
         return "shows the states \(states), not \(wanted), on the cards [\(addresses)]"
+    }
+
+    /// Whether the card's token was taken for the first one of a later run's card, whose own token has replaced it.
+    private func hasLostTokenToNewCard(_ card: Card) -> Bool {
+        guard card.looksLikeNewCard, let registeredAt = card.registeredAt else { return false }
+        return cards.contains { $0.run > card.run && $0.registeredAt.map { $0 >= registeredAt } == true }
     }
 
     /// Until an upgrade is complete, only the shard's owner knows which starts of earlier runs lack their token.
