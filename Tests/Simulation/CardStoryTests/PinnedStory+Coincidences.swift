@@ -2,6 +2,22 @@ extension PinnedStory {
     /// Generated stories, shortened. Most need their delays.
     static let coincidences = [
         PinnedStory(
+            "why blames no refusal if a short job finds Live Activities off",
+            on: ["iOS 17, the backend polls, delays 1179955457500105"],
+            """
+            phone 0 signs in as alice; phone 0 turns Live Activities off and then opens the app
+            a3 starts for user alice with fallback; after 0 s, a3 ends
+            """),
+        PinnedStory(
+            "a dropped start that is listed as missing while its activity is stale comes with the next event",
+            on: ["iOS 18, channel starts do not wake the app, delays 179955457500393"],
+            """
+            phone 0 signs in as alice; phone 0 follows red; after 0 s, phone 0 follows blue; a1 starts for topic blue
+            a2 starts for topic red; a3 starts for topic red; a4 starts for topic blue; a5 starts for user alice
+            a6 starts for user alice; a7 starts for topic blue with fallback; after 4 min, a3 ends
+            after 6 h, a6 updates with an alert; after 5 h, phone 0 follows blue; after 1 h, a6 updates
+            """),
+        PinnedStory(
             "a handoff waits for the repeat of a lost start",
             on: ["iOS 17, delays 18000370"],
             """

@@ -20,7 +20,10 @@ extension CardRules {
         case (.running, .contested) where leavesPlaceToOthers(card, dueSince: time):
             return .wait(phone.condition, until: Card.latestEnd(ifSentAt: card.sentAt))
         default:
-            return phone.hasSignOfCard ? start(.renewal(attempt: attempt), .renewing) : .wait(phone.condition)
+            // A list that lacked the card while the activity was stale has led to no repeat.
+            let isOwed: Bool = phone.presence.isMissing && seen.reportedAt > time && mayRepeat(card)
+            guard phone.hasSignOfCard || isOwed else { return .wait(phone.condition) }
+            return start(.renewal(attempt: attempt), .renewing)
         }
     }
 

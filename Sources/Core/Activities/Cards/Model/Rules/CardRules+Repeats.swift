@@ -74,7 +74,7 @@ extension CardRules {
         return time <= now
     }
 
-    private func mayRepeat(_ card: Card) -> Bool {
+    func mayRepeat(_ card: Card) -> Bool {
         // The card is so old that a repeat would renew it.
         if wanted.isStale { return false }
         if wanted.isClosed, card.isFirstOrItsRepeat { return false }

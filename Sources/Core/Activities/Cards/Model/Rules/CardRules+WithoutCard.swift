@@ -27,7 +27,9 @@ extension CardRules {
         let takesCard: Bool = canBeEnded && obstacle == nil && seen.room != .full
         let prefersCard: Bool = seen.phone.subscribesAtStart || takesCard && finish.hasLaterAlert
         if wanted.hasFallback, finish.hasOrdinaryToken, !prefersCard {
-            return CardDecision(.fail(.refused(reason: "ended")), .activityEnded)
+            // `why` names a cause that would have kept the card away anyhow.
+            let cause: StartFailure? = [.activitiesOff, .noStartToken].contains(obstacle) ? obstacle : nil
+            return CardDecision(.fail(cause ?? .refused(reason: "ended")), .activityEnded)
         }
         guard takesCard else { return .wait(.activityEnded) }
         return CardDecision(.start(.first, isQuiet: false), .starting)
