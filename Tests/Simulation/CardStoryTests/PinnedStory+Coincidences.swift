@@ -2,6 +2,13 @@ extension PinnedStory {
     /// Generated stories, shortened. Most need their delays.
     static let coincidences = [
         PinnedStory(
+            "why blames no missing token if a short job without a fallback finds Live Activities off",
+            on: ["iOS 18, the backend polls, delays 1179955457500222"],
+            """
+            phone 0 signs in as bruno; phone 0 follows blue; phone 0 turns Live Activities off and then opens the app
+            a2 starts for topic blue; after 0 s, a2 ends with an alert
+            """),
+        PinnedStory(
             "why blames no refusal if a short job finds Live Activities off",
             on: ["iOS 17, the backend polls, delays 1179955457500105"],
             """

@@ -23,13 +23,15 @@ extension CardRules {
         guard wanted.isOriginalMember, !sent.isRetired, takesDevice, mayTryAgain, !wanted.isMuted, deservesAlert,
             !hasOwnCard
         else { return .wait(.activityEnded) }
+        // `why` names a cause that would have kept the card away anyhow.
+        if let obstacle, [.activitiesOff, .noStartToken].contains(obstacle) {
+            return CardDecision(.fail(obstacle), obstacle.reason)
+        }
         let canBeEnded: Bool = seen.phone.subscribesAtStart || seen.listsCards && !finish.followsOwnChannel
         let takesCard: Bool = canBeEnded && obstacle == nil && seen.room != .full
         let prefersCard: Bool = seen.phone.subscribesAtStart || takesCard && finish.hasLaterAlert
         if wanted.hasFallback, finish.hasOrdinaryToken, !prefersCard {
-            // `why` names a cause that would have kept the card away anyhow.
-            let cause: StartFailure? = [.activitiesOff, .noStartToken].contains(obstacle) ? obstacle : nil
-            return CardDecision(.fail(cause ?? .refused(reason: "ended")), .activityEnded)
+            return CardDecision(.fail(.refused(reason: "ended")), .activityEnded)
         }
         guard takesCard else { return .wait(.activityEnded) }
         return CardDecision(.start(.first, isQuiet: false), .starting)
