@@ -203,7 +203,8 @@ package final class Coordinator {
             facts.takeWaiting(shards, from: header.sender, placement: state.placement, now: now.boot)
         case .bootstrapConfig, .lease, .leaseRefused, .notCoordinator, .handoff, .acceptLoss, .channelLost,
             .channelOver,
-            .channelWanted, .channelUnwanted, .tokenRefused, .tokenUsed, .served, .directoryAsked, .directoryKnown,
+            .channelWanted, .channelUnwanted, .channelSender, .tokenRefused, .tokenUsed, .served, .directoryAsked,
+            .directoryKnown,
             .outline:
             return
         }

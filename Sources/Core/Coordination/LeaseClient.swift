@@ -205,7 +205,8 @@ package final class LeaseClient {
             follow(other, now: now)
             nextRequest = min(nextRequest, now + settings.heartbeatMilliseconds / 4)
         case .bootstrapConfig, .leaseRequest, .progress, .handoff, .acceptLoss, .waiting, .channelLost, .channelOver,
-            .channelWanted, .channelUnwanted, .tokenRefused, .tokenUsed, .served, .directoryAsked, .directoryKnown,
+            .channelWanted, .channelUnwanted, .channelSender, .tokenRefused, .tokenUsed, .served, .directoryAsked,
+            .directoryKnown,
             .outline:
             return
         }

@@ -58,6 +58,8 @@ extension FeatureLevel {
         case idleTimes
         /// Storing the IDs of a run's alerts.
         case knownAlerts
+        /// The fields `channel`, `notification`, `start_at_ms` and `min_interval_s` of `put`.
+        case runOptions
         /// Storing the run of each event, and the label of each update token's card.
         case storedIdentities
         /// Asking the other owners whether they have an update token too, so that it serves one activity.
@@ -79,7 +81,8 @@ extension FeatureLevel {
         /// The lowest feature level that supports the feature.
         package var level: FeatureLevel {
             switch self {
-            case .builtInDefaults, .formerStarts, .idleTimes, .knownAlerts, .storedIdentities, .tokenRivals,
+            case .builtInDefaults, .formerStarts, .idleTimes, .knownAlerts, .runOptions, .storedIdentities,
+                .tokenRivals,
                 .tokenSources, .unsentFallbacks:
                 .release011
             case .incidentCommands: .release08

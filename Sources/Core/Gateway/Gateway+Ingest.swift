@@ -353,6 +353,7 @@ extension Gateway {
         _ publish: Publish, _ put: PutCall, app: UInt16, _ session: Session, _ core: NodeCore, now: Moment
     ) -> Nack? {
         if publish.audience != nil, let nack = refusal(ofStart: publish, app, session) { return nack }
+        if let nack = refusal(of: put.digest.options, in: publish, app, session, core) { return nack }
         let review: PutReview = review(publish, put, app: app, now: now)
         switch review.verdict {
         case .refused(let nack): return nack
@@ -369,6 +370,20 @@ extension Gateway {
                 subject: handled?.subject)
             accept(review.routed, inspection, call, app: app, core, now: now)
             return nil
+        }
+    }
+
+    private func refusal(
+        of options: RunOptions, in publish: Publish, _ app: UInt16, _ session: Session, _ core: NodeCore
+    ) -> Nack? {
+        guard !options.isEmpty else { return nil }
+        guard core.featureLevel.supports(.runOptions) else {
+            let detail: String =
+                "Nodes of 0.10 do not know `channel`, `notification`, `start_at_ms` and `min_interval_s`"
+            return Nack(.upgradeIncomplete, sequence: publish.sequence, detail: detail, retryMilliseconds: 1_000)
+        }
+        return publish.target.name.channel(named: options.channel).flatMap {
+            refusal(of: $0, app, session, publish.sequence)
         }
     }
 

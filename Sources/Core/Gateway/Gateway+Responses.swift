@@ -61,7 +61,9 @@ extension Gateway {
             var response: Response = response
             if case .publish = request.kind {
                 if response.refusal == Code.unknownChannel.slug,
-                    settings.access.makesChannels(user: session.user, role: session.role)
+                    settings.access.makesChannels(user: session.user, role: session.role),
+                    // No call creates the channel that its field `channel` names.
+                    case .nack(let nack) = response.message, nack.field != "channel"
                 {
                     response = .message(.nack(NewChannels.deletedMeanwhile(sequence: request.sequence)))
                 }

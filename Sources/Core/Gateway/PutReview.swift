@@ -92,7 +92,7 @@ struct PutReview {
 
     /// The start's alert is completed, and so is not in doubt.
     var notes: [WireFinding] {
-        PhoneNotes.findings(of: publish, event.report).map(Self.reworded).filter { !isUsual($0) }
+        PhoneNotes.findings(of: publish, event.report).map(Self.reworded).filter { !isUsual($0) } + call.notes
     }
 
     /// A poller states its whole plan in every call, past entries and a past stale date too, and an unset alert is

@@ -291,6 +291,11 @@ extension Code {
         "Have the producer wait for each response before it exits, and repeat a request that gets none.",
         retryable: true, exit: .temporary)
 
+    /// A channel has one sender at a time, so that its pushes keep their order.
+    public static let channelInUse = Code(
+        "CRL-P188", "channel-in-use", "An open activity sends to this channel.",
+        "End that activity first, or use another channel.")
+
     /// The codes of area P: the producer protocol.
     static let producerCodes: [Code] = [
         malformed, unsupportedVersion, unknownApp, notAllowed, unknownChannel, lintFailed, tooLarge, overloaded,
@@ -303,6 +308,6 @@ extension Code {
         ownChannelNotReached, idOfEarlierRun, alertBlank, fallbackUnreachable, fitsNoType, attributesChanged,
         notRenewed, noAttributesType, noAudience, pushesPaused, notApplied, tokenWithoutDevice, ignoredKeyNested,
         openRunUnnamed,
-        senderGone, connectionHeld,
+        senderGone, connectionHeld, channelInUse,
     ]
 }

@@ -47,6 +47,27 @@ class Put(Case):
         self.assertEqual(client.put(name, {"step": 0}, run=8).instance, 2)
 
     @each()
+    def test_a_run_reaches_its_channel_and_starts_its_cards_later(self, variant):
+        client, name = variant.connect(), f"options/{variant.name}"
+        fan, _ = nodes.add_phone(tokens="start", attributes_type="Order")
+        card = {"device": fan, "app": "com.example.cricket", "state": {"step": 0}} | CARD
+        nodes.control("start-activity", channel=client.create_channel(name), **card)
+        phone, token = nodes.add_phone(tokens="start", attributes_type="Order")
+        client.register_devices([{"user": name, "device": "d", "start_token": token}])
+        options = CARD | {"users": [name], "channel": name, "min_interval_s": 1}
+        options |= {"alert": ALERT, "fallback": True, "notification": {"thread-id": name}}
+
+        client.put(name, {"step": 1}, start_at=datetime.now(UTC) + HOUR, **options)
+        client.put(name, {"step": 2}, **options)
+        wait_for("the channel's update", lambda: nodes.card(fan)["state"] == {"step": 2})
+        self.assertEqual(nodes.card(phone), {})
+        client.put(name, {"step": 2}, start_at=datetime.now(UTC), **options)
+        wait_for("the card", lambda: nodes.card(phone).get("state") == {"step": 2})
+        self.assertEqual((nodes.card(fan)["rings"], nodes.card(phone)["rings"]), (1, 1))
+        self.assertEqual(client.end(name, None, notification={"badge": 0}).result, "ended")
+        wait_for("the end", lambda: nodes.card(fan)["status"] == "ended")
+
+    @each()
     def test_an_end_can_allow_the_next_run_at_once(self, variant):
         client, name = variant.connect(), f"reopen/{variant.name}"
         client.put(name, {"step": 1})

@@ -36,7 +36,7 @@ struct ChannelUse {
             all.append(
                 "\(name) has an unsent end, for which the deletion waits."
                     + " If that is paused or scheduled, first run \(end).")
-        case nil where failure == nil && channel.state == .active && !name.hasPrefix("auto/"):
+        case nil where failure == nil && activities.isEmpty && channel.state == .active && !name.hasPrefix("auto/"):
             all.append("\(name) has had no event and no end, so any cards on it keep running. To end them, run \(end).")
         case .ended, nil: break
         }

@@ -56,7 +56,7 @@ extension Invocation {
         return audience
     }
 
-    private func wholeSeconds(_ option: String, _ range: ClosedRange<Int64>) throws(Fault) -> Int32? {
+    func wholeSeconds(_ option: String, _ range: ClosedRange<Int64>) throws(Fault) -> Int32? {
         guard let milliseconds = milliseconds(option) else { return nil }
         guard milliseconds <= range.upperBound * 1000 else {
             throw Fault(.badOptionValue, "expected at most \(range.upperBound / 3600)h", at: "--\(option)")

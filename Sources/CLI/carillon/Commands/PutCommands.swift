@@ -14,6 +14,7 @@ enum PutCommands {
         .text("alert", "JSON", "The alert, with `title` and `body`. It is sent if it differs from the previous one."),
         .text("alert-id", "ID", "Send the alert once per run, whatever its text."),
         .flag("fallback", "Send the alert as a notification to devices that have no card."),
+        .text("notification", "JSON", "Further keys of that notification, such as `thread-id` and your app's own."),
         .word("priority", ["5", "10"], "The apns-priority."),
         .text("relevance-score", "NUMBER", "Orders the app's cards; the highest comes first."),
         .text("revision", "NUMBER", "Refuse the call if a higher revision was already accepted."),
@@ -41,6 +42,9 @@ enum PutCommands {
             .word("channel-storage", ["none", "newest"], "What the channel for --topic stores; newest by default."),
             .text("user", "ID", "All devices of this user, or those of --device.").repeatable(),
             .text("device", "ID", "A device of the only --user, or of the --user at the same position.").repeatable(),
+            .text("channel", "NAME", "One of your channels. The run also reaches the cards on it."),
+            .text("start-at", "TIME", "Start the cards at a time like 2027-03-01T18:30:00Z, or in seconds since 1970."),
+            .duration("min-interval", "The shortest time between pushes without an alert."),
             .duration("stale-after", "Set stale-date this far ahead; 0s for none."),
             .text("stale-at", "TIME", "Set stale-date to a time like 2027-03-01T18:30:00Z, or in seconds since 1970."),
             .flag("stale-from-event", "Count --stale-after from this call, not from the timeline's next entry."),
@@ -72,9 +76,9 @@ enum PutCommands {
 
     static func put(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         try invocation.checkAudience()
-        try checkStandardInput(invocation, options: ["alert", "attributes", "timeline"])
+        try checkStandardInput(invocation, options: ["alert", "attributes", "notification", "timeline"])
         let state: [UInt8]? = try state(program, invocation)
-        let alert: JSONValue? = try alert(invocation)
+        let alert: JSONValue? = try tree("alert", invocation)
         var request = try PutRequest(
             activity: program.activity(invocation), state: state ?? [], alert: alert,
             alertID: invocation.text("alert-id"), run: invocation.text("run"), audience: invocation.audience(),
@@ -85,6 +89,9 @@ enum PutCommands {
         request.options = try options(invocation, lifecycle: invocation.lifecycle())
         request.ignoreChanges = invocation.all("ignore-changes")
         request.staleAtMilliseconds = try invocation.seconds("stale-at").map { $0 * 1_000 }
+        request.channel = invocation.text("channel")
+        request.startAtMilliseconds = try invocation.seconds("start-at").map { $0 * 1_000 }
+        request.minIntervalSeconds = try invocation.wholeSeconds("min-interval", RunOptions.intervals)
         request.usesClockRevision = false
         if let path = invocation.text("timeline") {
             request.encodedTimeline = try TimelineFile.putEntries(path: path, nowMilliseconds: Clock.wallMilliseconds())
@@ -93,9 +100,9 @@ enum PutCommands {
     }
 
     static func end(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        try checkStandardInput(invocation, options: ["alert"])
+        try checkStandardInput(invocation, options: ["alert", "notification"])
         let state: [UInt8]? = try state(program, invocation)
-        let alert: JSONValue? = try alert(invocation)
+        let alert: JSONValue? = try tree("alert", invocation)
         var request = EndRequest(
             activity: try program.activity(invocation), state: state, alert: alert, run: invocation.text("run"),
             missingOK: true)
@@ -126,8 +133,8 @@ enum PutCommands {
         return state
     }
 
-    private static func alert(_ invocation: Invocation) throws(Fault) -> JSONValue? {
-        guard let bytes = try object(invocation.text("alert"), at: "--alert") else { return nil }
+    private static func tree(_ option: String, _ invocation: Invocation) throws(Fault) -> JSONValue? {
+        guard let bytes = try object(invocation.text(option), at: "--\(option)") else { return nil }
         return try? JSONValue(parsing: bytes.span)
     }
 
@@ -159,9 +166,11 @@ enum PutCommands {
         guard score?.isFinite != false else {
             throw Fault(.badOptionValue, "expected a number, such as 0.5", at: "--relevance-score")
         }
-        return DeliveryOptions(
+        var options = DeliveryOptions(
             priority: invocation.text("priority").flatMap(UInt8.init), relevanceScore: score,
             fallback: invocation.flag("fallback"), lifecycle: lifecycle)
+        options.notification = try tree("notification", invocation)
+        return options
     }
 
     // MARK: Output

@@ -1,3 +1,4 @@
+public import LiveActivity
 public import Wire
 
 /// The options that a `PutRequest`, its timeline's entries and an `EndRequest` share.
@@ -8,6 +9,8 @@ public struct DeliveryOptions: Sendable {
     public var relevanceScore: Double?
     /// Sends the alert as an ordinary notification to the devices of the audience that have no card.
     public var fallback: Bool
+    /// Further keys of that notification, such as `thread-id`, `apns-collapse-id` and your app's own.
+    public var notification: JSONValue?
     /// Overrides the app's lifecycle settings.
     public var lifecycle: LifecycleOptions
 

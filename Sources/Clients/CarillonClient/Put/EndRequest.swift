@@ -23,7 +23,8 @@ public struct EndRequest: Sendable {
     public var revision: Int64?
     /// Nil uses a random ID, so that a retry cannot end a run that has opened since the first attempt.
     public var id: EventID?
-    /// How the end is delivered. Of the lifecycle, it takes only `dismissAfterSeconds`.
+    /// How the end is delivered. Of the lifecycle, it takes only `dismissAfterSeconds`. A `notification` implies
+    /// `missingOK`.
     public var options = DeliveryOptions()
 
     /// Creates the request.
@@ -44,7 +45,8 @@ public struct EndRequest: Sendable {
         let random: EventID? = EventID("end-" + String(UInt64.random(in: .min ... .max), radix: 36))
         body.identity(run: run, id: id ?? random, revision: revision)
         body.flag("allow_reopen", allowReopen)
-        if missingOK || allowReopen || run != nil { return try body.event(.end, for: activity) }
+        let isCall: Bool = missingOK || allowReopen || run != nil || options.notification != nil
+        if isCall { return try body.event(.end, for: activity) }
         guard alertID == nil else { throw Fault(.badField, "needs `run` or `missingOK`", at: "alert_id") }
         var event: Publish = try body.decoded(.end, for: activity)
         event.put = nil

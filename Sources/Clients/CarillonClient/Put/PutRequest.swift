@@ -55,6 +55,12 @@ public struct PutRequest: Sendable {
     public var ignoreChanges: [String] = []
     /// When the cards turn stale, in milliseconds since 1970. It takes the place of `staleAfterSeconds`.
     public var staleAtMilliseconds: Int64?
+    /// One of your channels. The run then also reaches the cards that the app has started on it.
+    public var channel: String?
+    /// When the cards appear, in milliseconds since 1970. A call without it keeps the time.
+    public var startAtMilliseconds: Int64?
+    /// The shortest time between pushes without an alert. The last state always follows.
+    public var minIntervalSeconds: Int32?
     /// Future states, the earliest first. A call without them clears the pending ones.
     public var timeline: [Entry] = []
     /// Your version of the state, if several processes call for one name. Nil uses the time in microseconds.
@@ -92,6 +98,9 @@ public struct PutRequest: Sendable {
         body.flag("revision_is_clock", isClock)
         body.texts("ignore_changes", ignoreChanges)
         body.integer("stale_at_ms", staleAtMilliseconds)
+        body.text("channel", channel)
+        body.integer("start_at_ms", startAtMilliseconds)
+        body.integer("min_interval_s", minIntervalSeconds)
         if let audience { body.audience(audience) }
         body.text("attributes_type", attributesType)
         try body.json("attributes", attributes)

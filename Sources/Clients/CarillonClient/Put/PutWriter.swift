@@ -38,6 +38,7 @@ struct PutWriter {
         integer("priority", options.priority)
         value("relevance_score", options.relevanceScore.map(JSONValue.decimal))
         flag("fallback", options.fallback)
+        value("notification", options.notification)
         integer("stale_after_s", options.lifecycle.staleAfterSeconds)
         flag("stale_from_event", options.lifecycle.isStaleFromEvent)
         integer("dismiss_after_s", options.lifecycle.dismissAfterSeconds)

@@ -119,6 +119,8 @@ class EndOptions(_Options, total=False):
     """Lets a `put` without `run` open the next run at once, instead of after a minute. It implies `missing_ok`."""
     alert_id: _Label | None
     """As for `put`. It needs `run` or `missing_ok`."""
+    notification: Mapping[str, object] | None
+    """As for `put`. It implies `missing_ok`."""
 
 
 class PutOptions(TypedDict, total=False):
@@ -136,7 +138,15 @@ class PutOptions(TypedDict, total=False):
     attributes_type: str
     """Starts cards for `topics`, `users` and `devices`. Without it, the app starts them."""
     attributes: _Object
+    channel: str | Channel | None
+    """One of your channels. The run then also reaches the cards that the app has started on it."""
+    start_at: datetime | None
+    """When the cards appear. A call without it keeps the time."""
+    min_interval_s: Seconds
+    """The shortest time between pushes without an alert. The last state always follows."""
     fallback: bool
+    notification: Mapping[str, object] | None
+    """Further keys of the fallback notification, such as "thread-id", "apns-collapse-id" and your app's own."""
     revision: int | datetime
     """Default: the current time. Set it if several processes call for one name."""
     id: str
@@ -159,6 +169,8 @@ class EntryOptions(TypedDict, total=False):
     priority: Literal[5, 10]
     """Default: 10."""
     fallback: bool
+    notification: Mapping[str, object] | None
+    """As for `put`. Only its timeline takes it."""
     relevance_score: float
     stale_after_s: Seconds
     end_after_idle_s: Seconds
@@ -188,8 +200,9 @@ def put(activity: str, state: _Object, *, alert: Alert | None = None, **options:
         fields |= {"revision": _clock.next_revision(), "revision_is_clock": True}
     if fields.get("timeline") is not None:
         fields["timeline"] = [_plain_entry(entry) for entry in _entries(fields["timeline"])]
-    if (moment := fields.pop("stale_at", None)) is not None:
-        fields["stale_at_ms"] = unix_microseconds(moment) // 1000
+    if isinstance(channel := fields.get("channel"), Channel):
+        fields["channel"] = channel.name
+    _convert_times(fields, "stale_at", "start_at")
     return _plain_event("put", activity, {"state": state, "alert": alert, **fields})
 
 
@@ -227,7 +240,8 @@ def end(
     """
     if not options.get("allow_reopen"):
         options.pop("allow_reopen", None)
-    if options.pop("missing_ok", False) or options.get("run") is not None or "allow_reopen" in options:
+    is_call = "allow_reopen" in options or options.get("run") is not None or options.get("notification") is not None
+    if options.pop("missing_ok", False) or is_call:
         return _repeatable_end(target, state, alert, _checked("end", options, EndOptions.__optional_keys__))
     if options.get("alert_id") is not None:
         raise TypeError("end() takes alert_id only with run or missing_ok")
@@ -291,16 +305,22 @@ def _event(
         fields["id"] = str(uuid4())
     if isinstance(revision := fields.get("revision"), datetime):
         fields["revision"] = unix_microseconds(revision)
-    for name in ("not_before", "expires_at"):
-        if (moment := fields.pop(name, None)) is not None:
-            fields[f"{name}_ms"] = unix_microseconds(moment) // 1000
+    _convert_times(fields, "not_before", "expires_at")
     entries: list[TimelineEntry] = []
     if fields.get("timeline") is not None:
         entries = _entries(fields["timeline"])
+        if any("notification" in entry._fields for entry in entries):
+            raise TypeError("Only the timeline of put() takes notification")
         fields["timeline"] = [entry._fields for entry in entries]
     payload = _take_payload(aps, fields)
     entry_payloads = tuple(entry._payload for entry in entries)
     return Event(target, fields["id"], request_fields(fields), payload, entry_payloads, takes_default)
+
+
+def _convert_times(fields: dict[str, Any], *names: str) -> None:
+    for name in names:
+        if (moment := fields.pop(name, None)) is not None:
+            fields[f"{name}_ms"] = unix_microseconds(moment) // 1000
 
 
 def _checked(function: str, options: Mapping[str, Any], known: frozenset[str]) -> dict[str, Any]:

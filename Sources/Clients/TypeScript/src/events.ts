@@ -69,6 +69,8 @@ export interface EndOptions extends Options {
   allow_reopen?: boolean;
   /** As for `put`. It needs `run` or `missing_ok`. */
   alert_id?: string | number;
+  /** As for `put`. It implies `missing_ok`. */
+  notification?: object;
 }
 
 type ContentOption = "alert" | "fallback" | "priority" | "relevance_score";
@@ -82,6 +84,14 @@ export interface PutOptions extends Partial<Pick<StartOptions, ContentOption | L
   alert_id?: string | number;
   /** When the cards turn stale. It takes the place of `stale_after_s`. */
   stale_at?: Date;
+  /** One of your channels. The run then also reaches the cards that the app has started on it. */
+  channel?: string;
+  /** When the cards appear. A call without it keeps the time. */
+  start_at?: Date;
+  /** The shortest time between pushes without an alert. The last state always follows. */
+  min_interval_s?: number;
+  /** Further keys of the fallback notification, such as "thread-id", "apns-collapse-id" and your app's own. */
+  notification?: object;
   /** Keys of the state whose change alone sends nothing. */
   ignore_changes?: readonly string[];
   /** Entries from `events.at`, the earliest first. A call without them clears the pending ones. */
@@ -103,6 +113,8 @@ export interface EntryOptions {
   /** Default: 10. */
   priority?: 5 | 10;
   fallback?: boolean;
+  /** As for `put`. Only its timeline takes it. */
+  notification?: object;
   relevance_score?: number;
   stale_after_s?: number;
   end_after_idle_s?: number;
@@ -131,9 +143,10 @@ export const events = {
   put(activity: string, state: object, options: PutOptions = {}): CarillonEvent {
     const revision = options.revision == null ? { revision: nextRevision(), revision_is_clock: true } : {};
     const timeline = checkedTimeline(options.timeline)?.map(plainEntry);
-    const { stale_at, ...others } = options;
-    const date = stale_at == null ? {} : { stale_at_ms: unixMilliseconds(stale_at, "stale_at") };
-    return plainEvent("put", activity, { ...others, ...revision, ...date, timeline, state });
+    const { stale_at, start_at, ...others } = options;
+    const stale = stale_at == null ? {} : { stale_at_ms: unixMilliseconds(stale_at, "stale_at") };
+    const start = start_at == null ? {} : { start_at_ms: unixMilliseconds(start_at, "start_at") };
+    return plainEvent("put", activity, { ...others, ...revision, ...stale, ...start, timeline, state });
   },
   start(activity: string, state: object, options: StartOptions): CarillonEvent {
     return createEvent("start", activity, state, options);
@@ -150,9 +163,10 @@ export const events = {
       );
     }
     if (options === undefined) warnOfNewOptions("end(name, ", state, REPEATABLE_END_OPTIONS, END_OPTIONS);
-    const { run, missing_ok, allow_reopen, alert_id, ...others } = options ?? {};
-    if (allow_reopen) return repeatableEnd(target, state, { ...others, run, alert_id, allow_reopen });
-    if (missing_ok || run != null) return repeatableEnd(target, state, { ...others, run, alert_id });
+    const { run, missing_ok, allow_reopen, alert_id, notification, ...others } = options ?? {};
+    if (missing_ok || allow_reopen || run != null || notification != null) {
+      return repeatableEnd(target, state, { ...others, run, alert_id, allow_reopen, notification });
+    }
     if (alert_id != null) throw new TypeError("end() takes alert_id only with run or missing_ok");
     return createEvent("end", target, state, others);
   },

@@ -252,6 +252,7 @@ package final class ChannelCatalog {
         case .unwanted(let key):
             guard let entry = entries[key.base], entry.state != .deleting, !entry.isPermanent else { break }
             delete(origin: 0, key: key.base, because: .activityOver)
+        case .sender(let key, let sender): change(senderOf: key.base, to: sender)
         }
         advance(now: now)
     }
@@ -306,6 +307,7 @@ package final class ChannelCatalog {
         entry.producer = producer.name
         entry.marks = marks
         entry.revision = known?.revision ?? 0
+        entry.sender = known?.sender ?? ChannelSender()
         entry.createdAt = known?.createdAt ?? wallMilliseconds
         entry.keptUntil = settings.endedChannelMilliseconds[app].map { wallMilliseconds + $0 } ?? .zero
         entry.waiters = [ChannelEntry.Waiter(origin: origin)]
@@ -326,6 +328,8 @@ package final class ChannelCatalog {
         guard var entry = entries[key] else {
             return effects.append(.response(origin: origin, .channelDeleted(wasKnown: false)))
         }
+        // No push could end the channel's cards afterwards. The sender may have ended a moment ago.
+        if let fault = entry.sender.fault { return refuse(origin, .overloaded, fault.detail, retry: true) }
         if entry.state != .deleting { entry.deletionCause = cause }
         if cause != .ended { entry.isDeletionRevocable = false }
         switch entry.state {
@@ -369,9 +373,9 @@ package final class ChannelCatalog {
     /// Deletes a channel whose owner reports that it ended long ago. This node's settings and catalog must agree,
     /// because the owner's may be outdated.
     private func deleteEnded(_ key: Key) {
-        guard let entry = entries[key], !entry.isPermanent, settings.endedChannelMilliseconds[entry.app] != nil else {
-            return
-        }
+        guard let entry = entries[key], !entry.isPermanent, entry.sender.isFree,
+            settings.endedChannelMilliseconds[entry.app] != nil
+        else { return }
         // The last `create` was not recorded and may have been a moment ago, so the retention starts now.
         guard entry.keptUntil != .zero else { return keep(key) }
         // No caller waits for a response.

@@ -21,6 +21,7 @@ package final class EventLayer {
     package let scheduler: SendScheduler
     package let repeats: PriorityRepeats
     package let settler: Settler
+    package let namedChannels: NamedChannels
     package let recorder: EventRecorder
     package let dispatcher: Dispatcher
     package let rejections: TokenRejections
@@ -43,6 +44,7 @@ package final class EventLayer {
         settler = Settler(
             context: context, keys: keys, tokens: tokens, monitor: monitor, scheduler: scheduler,
             logFeed: LogFeed(context: context, registry: registry))
+        namedChannels = NamedChannels(context: context, keys: keys, settler: settler)
         recorder = EventRecorder(context: context, keys: keys, monitor: monitor, scheduler: scheduler, settler: settler)
         let offers = OfferBuilder(
             context: context, writer: writer, registry: registry, monitor: monitor, scheduler: scheduler, mutes: mutes,
@@ -58,7 +60,7 @@ package final class EventLayer {
             context: context, keys: keys, tokens: tokens, settler: settler, rejections: rejections)
         recovery = KeyRecovery(
             context: context, keys: keys, monitor: monitor, scheduler: scheduler, handoff: handoff, timers: timers,
-            timelines: timelines, repeats: repeats)
+            timelines: timelines, repeats: repeats, namedChannels: namedChannels)
     }
 
     /// Breaks the reference cycles between keys, tokens and starts, because a node may restart within its process.

@@ -49,7 +49,8 @@ extension OwnerCore {
     }
 
     private var queuedInputDeadline: BootTime {
-        min(min(atOnce(if: devices.hasWork), soon(if: events.handoff.hasRecalled)), partRequests.deadline)
+        let requests: BootTime = min(partRequests.deadline, putHandler.deadline)
+        return min(min(atOnce(if: devices.hasWork), soon(if: events.handoff.hasRecalled)), requests)
     }
 
     // MARK: 2. Audiences
@@ -65,6 +66,7 @@ extension OwnerCore {
         rivals.takeTurn()
         fullPhones.takeTurn()
         cards.followRegistry()
+        events.namedChannels.takeTurn()
         retention.forgetFormerChannelsWithLaterDates()
         assert(!context.maySend || !retention.mayHoldFormerChannels, "a former channel's state could be released")
     }
@@ -74,7 +76,7 @@ extension OwnerCore {
         let erasure: BootTime = context.buffer.storeIsFailing ? .distantFuture : max(eraser.deadline, now.boot)
         let tokens: BootTime = min(waitingTokens.deadline, rivals.deadline)
         let phones: BootTime = min(fullPhones.deadline, soon(if: cards.isBehindRegistry))
-        return min(min(signOut, erasure), min(tokens, phones))
+        return min(min(signOut, erasure), min(tokens, phones), events.namedChannels.deadline)
     }
 
     // MARK: 3. Release

@@ -147,7 +147,7 @@ package final class OwnerCore {
         case .forPart(let request): if partRequests.admits(request) { serve(request) }
         case .partitionMessage(let bytes):
             if !fullPhones.receive(bytes), !rivals.receive(bytes) { partitions.receive(bytes) }
-        case .publish(let event): publisher.publish(event)
+        case .publish(let event): putHandler.publish(event)
         case .put(let input): putHandler.serve(input)
         case .publishToBoth(let channel, let activity):
             publisher.publish(channel, and: activity)

@@ -152,6 +152,7 @@ package final class ShardLoader {
                 if mayLose, !keyState.stem.isOfPartition { lostCount += cards.lostPlans(of: keyState).count }
             }
         }
+        events.namedChannels.noteLoad()
         if lostCount > 0 { context.outbox.emit(.notice(.plansLost(count: lostCount))) }
         let isWhole = summary.rowsUnreadable == 0 && !adoptions.contains(where: \.isPartial)
         guard isWhole else { return }

@@ -78,7 +78,7 @@ final class CoordinationReceiver {
             guard term == log.consensus?.term, trust.mayCoordinate(header.sender, now) else { return }
             beginWithLoss(items)
         case .served(let shards): handoff.receiveServed(shards, now: now)
-        case .channelLost, .channelOver, .channelWanted, .channelUnwanted:
+        case .channelLost, .channelOver, .channelWanted, .channelUnwanted, .channelSender:
             if let input = channelInput(message) { channels.channel(input, now: now) }
         case .tokenRefused(let kind, let app, let address, let fault):
             guard let kind = Destination.Kind(rawValue: kind), let app = owner.appIndex[app],
@@ -102,6 +102,7 @@ final class CoordinationReceiver {
         // started again since.
         case .channelOver(let name) where !settings.isRestored: return Key(nameBytes: name).map { .over($0) }
         case .channelUnwanted(let name) where !settings.isRestored: return Key(nameBytes: name).map { .unwanted($0) }
+        case .channelSender(let name, let sender): return Key(nameBytes: name).map { .sender($0, sender) }
         case .channelWanted(let name, let storesMessage, let producer, let channelsMax, let rank):
             guard let key = Key(nameBytes: name), key.kind == .channel, let app = owner.appIndex[key.app] else {
                 return nil

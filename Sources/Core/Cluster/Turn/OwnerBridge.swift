@@ -81,6 +81,8 @@ final class OwnerBridge {
                         name: Array(key.nameBytes), storesMessage: policy == .mostRecent, producer: producer.name,
                         channelsMax: UInt32(clamping: producer.channelsMax), rank: producer.rank))
             case .channelUnwanted(let key): peers.tellCoordinator(.channelUnwanted(name: Array(key.nameBytes)))
+            case .channelSender(let key, let sender):
+                peers.tellCoordinator(.channelSender(name: Array(key.nameBytes), sender))
             case .deviceTokenRefused(let destination, let fault):
                 tellRegistry(of: destination) {
                     .tokenRefused(kind: $0, app: $1, address: $2, fault: fault?.rawValue ?? 0)

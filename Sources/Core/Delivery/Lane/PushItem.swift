@@ -24,6 +24,8 @@ public struct PushItem: Sendable, Hashable {
     public var traceMark: UInt64 = 0
     /// For a start: a hash of the activity, its instance and the card's generation, sent as `apns-collapse-id`.
     public var collapseID: UInt64 = 0
+    /// For a fallback notification: the `apns-collapse-id` that its producer has asked for; empty for none.
+    package var notificationID: [UInt8] = []
     /// Sequence number of the version within the key: a higher one is newer.
     public var sequence: UInt64
     /// `aps.timestamp`, in whole seconds since 1970.

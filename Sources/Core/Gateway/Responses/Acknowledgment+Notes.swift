@@ -48,6 +48,16 @@ extension Omission {
                 "The cards keep the state and dismissal of the run's first end, because an ended card takes no more "
                     + "pushes or alerts. Where a result may still change, do not call `end`: `put` the result with a "
                     + "later end in its `timeline`.")
+        case .laterStart:
+            Self.finding(
+                "start-passed", at: "start_at_ms",
+                "The start was not moved, because the run's cards have been started or are about to be. To remove "
+                    + "them and start again later, give a new `run`.")
+        case .namesakeChannel:
+            Self.finding(
+                "channel-not-named", at: "channel",
+                "The call does not reach the cards on the channel that has the same name. To reach them, pass that "
+                    + "name as `channel`.")
         case .cancelledStart:
             Self.finding(
                 "start-cancelled", at: "id",

@@ -113,6 +113,6 @@ extension Code {
         .superseded: 409, .ended: 409, .dismissed: 409, .tooLarge: 413, .bodyTooLong: 413, .lintFailed: 422,
         .reusedID: 422, .producerLimit: 429, .internalTrouble: 500, .channelFailed: 502, .noAnswer: 504,
         .unknownMember: 404, .memberLives: 409, .memberNeeded: 409, .unsupportedEncoding: 415,
-        .placementRefused: 409, .channelOtherEnvironment: 409,
+        .placementRefused: 409, .channelOtherEnvironment: 409, .channelInUse: 409,
     ]
 }

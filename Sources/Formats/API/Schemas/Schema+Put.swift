@@ -15,6 +15,13 @@ extension Schema {
             .integer(
                 "stale_at_ms", ActivityOperation.timesMilliseconds,
                 "When the cards turn stale, in milliseconds since 1970. It takes the place of `stale_after_s`."),
+            .text("channel", Key.nameBytesMax, "One of your channels. The run also reaches the cards on it."),
+            .integer(
+                "start_at_ms", ActivityOperation.timesMilliseconds,
+                "When the cards appear, in milliseconds since 1970. A call without it keeps the time."),
+            .integer(
+                "min_interval_s", RunOptions.intervals,
+                "The shortest time between pushes without an alert. The last state always follows."),
             RouteMember(
                 name: "ignore_changes", kind: .array(.text(ProducerProtocol.textBytesMax)),
                 meaning: "Keys of the state, such as a time of day, whose change alone sends nothing."),
@@ -39,15 +46,18 @@ extension Schema {
     private static let newAlert: Schema = alert.meaning("Sent if it differs from that of the previous call.")
     private static let relevance: Schema = .number.meaning("Orders the app's cards; the highest comes first.")
 
+    private static let notification: Schema = .anyObject.meaning(
+        "Further keys of the fallback notification, such as `thread-id`, `apns-collapse-id` and your app's own.")
+
     private static let putEntry: Schema = Schema.request(
         members(named: PutBody.entryFields),
-        optional: ["state": shownState, "alert": alert, "relevance_score": relevance]
+        optional: ["state": shownState, "alert": alert, "relevance_score": relevance, "notification": notification]
     ).named("PutEntry")
 
     static let putRequest: Schema = Schema.request(
         members(named: PutBody.putFields, preferring: [putPriority]), requiring: ["state": shownState],
         optional: [
-            "alert": newAlert, "relevance_score": relevance,
+            "alert": newAlert, "relevance_score": relevance, "notification": notification,
             "attributes": .anyObject.meaning("The app's `ActivityAttributes`. A card keeps its first."),
             "timeline": Schema.list(putEntry).with("maxItems", .count(TimelineEntry.countMax))
                 .meaning("Future states in ascending order. A call without them clears the earlier ones."),
@@ -56,7 +66,7 @@ extension Schema {
 
     static let endRequest: Schema = Schema.request(
         members(named: PutBody.endFields),
-        optional: ["state": shownState, "alert": newAlert, "relevance_score": relevance]
+        optional: ["state": shownState, "alert": newAlert, "relevance_score": relevance, "notification": notification]
     ).named("EndRequest")
 
     private static let call: Schema = Schema.request(

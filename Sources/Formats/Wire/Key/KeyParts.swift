@@ -1,7 +1,7 @@
 /// Builds and reads a key's parts as bytes, without creating strings.
 extension Key {
     /// Builds instance 1 of a name from UTF-8 that a decoder has checked; nil when a length is out of range.
-    init?(appBytes app: ArraySlice<UInt8>, kind: Kind, nameBytes name: ArraySlice<UInt8>) {
+    package init?(appBytes app: ArraySlice<UInt8>, kind: Kind, nameBytes name: ArraySlice<UInt8>) {
         guard (1...Self.appBytesMax).contains(app.count), (1...Self.nameBytesMax).contains(name.count) else {
             return nil
         }

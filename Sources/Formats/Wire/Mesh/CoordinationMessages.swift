@@ -50,6 +50,8 @@ public enum CoordinationMessage: Hashable, Sendable {
     case channelWanted(name: [UInt8], storesMessage: Bool, producer: [UInt8], channelsMax: UInt32, rank: UInt32 = .max)
     /// To the coordinator: delete this channel if it exists.
     case channelUnwanted(name: [UInt8])
+    /// To the coordinator: this is the channel's next sender, unless its sender has changed meanwhile.
+    case channelSender(name: [UInt8], ChannelSender)
     /// To the owner of the device registry: APNs refused the device token `address`. `kind` is a raw
     /// `Destination.Kind`. `fault` is a raw `TokenFault`, or 0 if the token is dead.
     case tokenRefused(kind: UInt8, app: String, address: [UInt8], fault: UInt8)

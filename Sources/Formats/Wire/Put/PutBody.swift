@@ -7,7 +7,7 @@ package struct PutBody {
     static let limits = JSONLimits(bytesMax: PutCall.bodyBytesMax)
 
     private static let contentFields: [String] = [
-        "state", "alert", "alert_id", "relevance_score", "priority", "fallback", "dismiss_after_s",
+        "state", "alert", "alert_id", "relevance_score", "priority", "fallback", "notification", "dismiss_after_s",
     ]
     private static let runningFields: [String] = ["stale_after_s", "stale_from_event", "end_after_idle_s"]
     package static let entryFields: [String] = contentFields + runningFields + ["at_ms", "end"]
@@ -16,7 +16,8 @@ package struct PutBody {
     package static let putFields: [String] =
         callFields + runningFields + [
             "revision_is_clock", "ignore_changes", "timeline", "topics", "users", "devices", "channel_storage",
-            "attributes_type", "attributes", "start_expiration_s", "stale_at_ms",
+            "attributes_type", "attributes", "start_expiration_s", "stale_at_ms", "channel", "start_at_ms",
+            "min_interval_s",
         ]
     /// Stands in for the ID of a call that has none, until the owner names its event.
     private static let missingID = EventID(checked: Array("put".utf8))
@@ -25,6 +26,7 @@ package struct PutBody {
     private var event: Publish
     private var digest = PutDigest()
     private let content: PutContent
+    private var notes: [WireFinding] = []
 
     /// Decodes a body into the update or end that it stands for.
     package static func decode(_ body: [UInt8], as kind: EventKind, for target: Target) throws(WireFault) -> Publish {
@@ -60,12 +62,20 @@ package struct PutBody {
         digest.alert = content.blankAlert.map { StableHash.of(json: $0) } ?? content.alertHash.written
         digest.hasBlankAlert = content.blankAlert != nil
         digest.alertID = alert == nil ? 0 : StableHash.of(content.alertID)
+        digest.options = try RunOptions(&fields)
+        noteNotification(of: content, at: "notification")
+    }
+
+    private mutating func noteNotification(of content: PutContent, at path: String) {
+        if content.sentNotification != nil { digest.options.hasNotification = true }
+        guard notes.isEmpty, let text = content.notificationNote else { return }
+        notes = [WireFinding(rule: "notification-ignored", severity: .info, path: path, text: text, line: 0, column: 0)]
     }
 
     private mutating func end() throws(WireFault) -> Publish {
         digest.allowsReopen = try fields.flag("allow_reopen")
         noteOtherSpelling(shownContent: 0)
-        event.put = PutCall(body: fields.bytes, digest: digest, start: [], attributesType: [])
+        event.put = PutCall(body: fields.bytes, digest: digest, start: [], attributesType: [], notes: notes)
         return event
     }
 
@@ -83,12 +93,28 @@ package struct PutBody {
         digest.ignoresNestedKey = content.nests(anyOf: ignored)
         let timeline: AlertHash = try readTimeline(ignoring: ignored)
         let own: AlertHash = content.hash(ignoring: ignored)
-        let lifecycle: UInt64 = event.lifecycle.stableHash
+        var lifecycle: UInt64 = event.lifecycle.stableHash
+        // A call without the interval keeps the hash that earlier releases have stored for it.
+        if digest.options.minIntervalSeconds > 0 {
+            lifecycle = StableHash.of(words: lifecycle, UInt64(digest.options.minIntervalSeconds))
+        }
         digest.content = StableHash.of(words: own.written, lifecycle, timeline.written)
         noteOtherSpelling(shownContent: StableHash.of(words: own.shown, lifecycle, timeline.shown))
         let (type, start): (String, [UInt8]) = try readAudience()
-        event.put = PutCall(body: fields.bytes, digest: digest, start: start, attributesType: Array(type.utf8))
+        try checkStartTime()
+        event.put = PutCall(
+            body: fields.bytes, digest: digest, start: start, attributesType: Array(type.utf8), notes: notes)
         return event
+    }
+
+    private mutating func checkStartTime() throws(WireFault) {
+        guard let time = digest.options.startAtMilliseconds else { return }
+        guard fields.has("attributes_type") else {
+            throw fields.fault("start_at_ms", "needs `attributes_type`, because the call starts no cards without it")
+        }
+        if let last = event.timeline?.last, last.atMilliseconds <= time, last.summary.event == .end {
+            throw fields.fault("start_at_ms", "must be before the timeline's end")
+        }
     }
 
     private mutating func noteOtherSpelling(shownContent: UInt64) {
@@ -125,6 +151,7 @@ package struct PutBody {
         var written = StableHash()
         var shown = StableHash()
         var index: Int = -1
+        var contents: [PutContent] = []
         let entries: [TimelineEntry] = try fields.objects(
             "timeline", entries: TimelineEntry.countMax, limits: Self.limits
         ) { fields throws(WireFault) in
@@ -136,13 +163,21 @@ package struct PutBody {
                 var entry = try TimelineEntry(&fields)
                 entry.payload = content.payload(of: isEnd ? .end : .update, alert: content.alert)
                 if content.blankAlert != nil { entry.alertID = "" }
-                let hash: AlertHash = content.hash(ignoring: keys)
+                var hash: AlertHash = content.hash(ignoring: keys)
+                // Other keys must replace those of a stored entry.
+                if let sent = content.sentNotification {
+                    hash = hash.map { StableHash.of(words: $0, StableHash.of(json: sent)) }
+                }
+                contents.append(content)
                 written.add(entry, content: hash.written, isEnd: isEnd)
                 shown.add(entry, content: hash.shown, isEnd: isEnd)
                 return entry
             } catch {
                 throw WireFault(error.code, error.detail, field: TimelineEntry.path(index, error.field))
             }
+        }
+        for (index, content) in contents.enumerated() where content.notification != nil {
+            noteNotification(of: content, at: TimelineEntry.path(index, "notification"))
         }
         event.timeline = entries.isEmpty ? nil : entries
         return AlertHash(written: written.value, shown: shown.value)

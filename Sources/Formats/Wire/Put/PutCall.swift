@@ -13,8 +13,13 @@ package final class PutCall: Hashable, Sendable {
     /// The payload that starts the audience's cards; empty if the call starts none.
     package let start: [UInt8]
     package let attributesType: [UInt8]
+    /// What its body gives reason to tell the caller. Empty once the gateway has checked the call.
+    package let notes: [WireFinding]
 
-    package init(body: [UInt8] = [], digest: PutDigest, start: [UInt8], attributesType: [UInt8]) {
+    package init(
+        body: [UInt8] = [], digest: PutDigest, start: [UInt8], attributesType: [UInt8], notes: [WireFinding] = []
+    ) {
+        self.notes = notes
         self.body = body
         self.digest = digest
         self.start = start
@@ -62,6 +67,7 @@ package struct PutDigest: Hashable, Sendable {
     /// The other kind of `content` and `alert`, which the name may remember from before or after an upgrade. Nil if the
     /// kinds agree. A decoded call has the written kind in those fields, and the shown kind here.
     package var otherSpelling: Spelling?
+    package var options = RunOptions()
 
     package init() {}
 
@@ -80,7 +86,7 @@ package struct PutDigest: Hashable, Sendable {
 
 /// The mesh encoding.
 extension PutCall {
-    static func code(_ call: inout PutCall?, _ coder: inout Coder) {
+    static func code(_ call: inout PutCall?, hasOptions: Bool, _ coder: inout Coder) {
         var digest: PutDigest = call?.digest ?? PutDigest()
         var start: [UInt8] = call?.start ?? []
         var type: [UInt8] = call?.attributesType ?? []
@@ -102,6 +108,7 @@ extension PutCall {
         }
         coder.bytes(&start, limit: ProducerProtocol.payloadBytesMax)
         coder.bytes(&type, limit: ProducerProtocol.attributesTypeBytesMax)
+        if hasOptions { digest.options.code(&coder) }
         if coder.isReading { call = PutCall(digest: digest, start: start, attributesType: type) }
     }
 }

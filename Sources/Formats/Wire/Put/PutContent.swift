@@ -14,6 +14,8 @@ struct PutContent {
     let alertID: String
     /// In seconds since 1970, as APNs takes it.
     let staleDate: Int64?
+    let notification: NotificationKeys?
+    private let wantsFallback: Bool
     private let relevanceScore: [UInt8]?
 
     init(_ fields: inout HeaderReader) throws(WireFault) {
@@ -24,15 +26,21 @@ struct PutContent {
         alertHash = AlertHash(of: alert)
         alertID = fields.isUnset("alert_id") ? "" : try fields.label("alert_id")
         relevanceScore = try fields.number("relevance_score")
-        staleDate = try Self.staleDate(&fields)
+        staleDate = try fields.time("stale_at_ms").map { ($0 + 999) / 1_000 }
+        notification = try NotificationKeys(&fields)
+        wantsFallback = try fields.flag("fallback")
     }
 
-    private static func staleDate(_ fields: inout HeaderReader) throws(WireFault) -> Int64? {
-        guard let time = try fields.integer("stale_at_ms", in: Int64.min...Int64.max) else { return nil }
-        guard ActivityOperation.timesMilliseconds.contains(time) else {
-            throw fields.fault("stale_at_ms", "must be a time in milliseconds since 1970")
+    /// The keys that the payload carries, which are of use only with a fallback.
+    var sentNotification: [UInt8]? { alert != nil && wantsFallback ? notification?.json : nil }
+
+    /// What the caller should know about its `notification`; nil if nothing.
+    var notificationNote: String? {
+        guard let notification, alert != nil else { return nil }
+        guard wantsFallback else { return "No notification is sent, because `fallback` is not set." }
+        return notification.misspelling.map {
+            "`\($0.written)` is sent as one of your app's own keys. For Apple's, write `\($0.meant)`."
         }
-        return (time + 999) / 1_000
     }
 
     func hash(ignoring keys: [String]) -> AlertHash {
@@ -61,9 +69,7 @@ struct PutContent {
 
     /// The APNs payload of an update or end.
     func payload(of event: EventKind, alert: [UInt8]?) -> [UInt8] {
-        var payload: [UInt8] = fields(of: event, alert: alert)
-        payload += "}}".utf8
-        return payload
+        closing(fields(of: event, alert: alert))
     }
 
     /// The APNs payload of a start, which is silent if there is no alert.
@@ -71,7 +77,14 @@ struct PutContent {
         var payload: [UInt8] = fields(of: .start, alert: alert)
         if alert == nil { payload += Self.silence.utf8 }
         payload += #","attributes-type":\#(JSONValue.string(type).line),"attributes":"#.utf8
-        return payload + attributes + "}}".utf8
+        return closing(payload + attributes)
+    }
+
+    private func closing(_ payload: consuming [UInt8]) -> [UInt8] {
+        payload.append(UInt8(ascii: "}"))
+        if let keys = sentNotification { payload += #","\#(NotificationKeys.payloadField)":"#.utf8 + keys }
+        payload.append(UInt8(ascii: "}"))
+        return payload
     }
 
     private func fields(of event: EventKind, alert: [UInt8]?) -> [UInt8] {

@@ -21,6 +21,27 @@ package struct RunRecord: LineCoded, Hashable, Sendable {
         }
     }
 
+    /// The backend's own channel that a run has named, until that has had the run's end.
+    package struct Channel: LineCoded, Hashable, Sendable {
+        /// The latest run's, and that of the run whose end is still being sent.
+        package static let countMax: Int = 2
+
+        package var name: [UInt8] = []
+        package var instance: UInt32 = 1
+
+        package init() {}
+
+        package init(_ name: [UInt8], instance: UInt32) {
+            self.name = name
+            self.instance = instance
+        }
+
+        mutating func code(_ coder: inout LineCoder) {
+            coder.text("name", &name, 1...Key.nameBytesMax)
+            coder.integer("instance", &instance, 1...UInt32.max)
+        }
+    }
+
     package var instance: UInt32 = 1
     package var usesPut: Bool = false
     package var run: UInt64 = 0
@@ -38,6 +59,9 @@ package struct RunRecord: LineCoded, Hashable, Sendable {
     package var endedAt: Int64 = 0
     package var recentAlerts: [SentAlert] = []
     package var alertIDs: [UInt64] = []
+    package var startAt: Int64?
+    /// Oldest first.
+    package var channels: [Channel] = []
 
     package init() {}
 
@@ -61,6 +85,8 @@ package struct RunRecord: LineCoded, Hashable, Sendable {
         coder.time("ended_at_ms", &endedAt)
         coder.objects("recent_alerts", &recentAlerts, atMost: Self.recentAlertsMax)
         coder.hashes("alert_ids", &alertIDs, atMost: Self.alertIDsMax)
+        coder.optional("start_at_ms", &startAt, LineCoder.times)
+        coder.objects("channels", &channels, atMost: Channel.countMax)
     }
 }
 

@@ -14,6 +14,8 @@ package struct StoredLifecycle: LineCoded, Hashable, Sendable {
     package var payloadHash: UInt16 = 0
     /// The idle time that led to `idleEndSeconds`, or to this end. Nil in the rows of 0.10, which cannot read it.
     package var idleTime: IdleTime?
+    /// When `min_interval_s` lets the update leave, in milliseconds since 1970; nil if it need not wait.
+    package var pacedUntil: Int64?
 
     package init() {}
 
@@ -23,9 +25,15 @@ package struct StoredLifecycle: LineCoded, Hashable, Sendable {
         coder.field(&dismissAfterSeconds)
         coder.field(&startExpirationSeconds)
         coder.field(&payloadHash)
-        guard coder.isReading ? coder.remaining > 0 : idleTime != nil else { return }
-        idleTime = idleTime ?? IdleTime()
-        idleTime?.code(row: &coder)
+        // The lifecycle ends its record, and the two optional fields differ in length.
+        let paceBytes: Int = MemoryLayout<Int64>.size
+        if coder.isReading ? ![0, paceBytes].contains(coder.remaining) : idleTime != nil {
+            idleTime = idleTime ?? IdleTime()
+            idleTime?.code(row: &coder)
+        }
+        guard coder.isReading ? coder.remaining > 0 : pacedUntil != nil else { return }
+        pacedUntil = coder.coded(pacedUntil ?? 0)
+        coder.require(LineCoder.times.contains(pacedUntil ?? 0))
     }
 
     mutating func code(_ coder: inout LineCoder) {
@@ -34,5 +42,6 @@ package struct StoredLifecycle: LineCoded, Hashable, Sendable {
         coder.integer("start_expiration_s", &startExpirationSeconds, 0...Int32.max)
         coder.integer("payload_hash", &payloadHash, 0...UInt16.max)
         coder.optional("idle_time", &idleTime)
+        coder.optional("paced_until_ms", &pacedUntil, LineCoder.times)
     }
 }

@@ -67,6 +67,8 @@ extension TransferRecord {
         package var isLasting: Bool = false
         /// For a scheduled start: its `stale_from_event`.
         package var isStaleFromEvent: Bool = false
+        /// For a start: its `StartAudience.channelCardsSince`.
+        package var channelCardsSince: Int64?
         package var lifecycle: StoredLifecycle?
         package var payload: [UInt8] = []
 
@@ -97,6 +99,7 @@ extension TransferRecord {
             coder.flag("fallback", &fallback)
             coder.flag("lasting", &isLasting)
             coder.flag("stale_from_event", &isStaleFromEvent)
+            coder.optional("channel_cards_since_ms", &channelCardsSince, LineCoder.times)
             coder.optional("lifecycle", &lifecycle)
             coder.text("payload", &payload, 1...ProducerProtocol.payloadBytesMax)
         }

@@ -24,8 +24,8 @@ struct PushForm {
     }
 
     /// `POST /3/device/<token>` with an ordinary notification: the topic is the bundle ID (Docs/APNs.md 3.1).
-    init(alert app: APNsApp, bearer: String, priority: Int) {
-        self.init(app, bearer, priority, topic: app.bundleID, pushType: "alert")
+    init(alert app: APNsApp, bearer: String, priority: Int, collapses: Bool = false) {
+        self.init(app, bearer, priority, topic: app.bundleID, pushType: "alert", collapses: collapses)
     }
 
     private init(
@@ -79,7 +79,9 @@ struct PushForm {
         request[identifierSlot].withUnsafeMutableBufferPointer { buffer in
             if let base = buffer.baseAddress { RequestIdentifiers.write(halves, to: base) }
         }
-        if let collapseSlot, item.collapseID != collapseID {
+        if let collapseSlot, destination.kind == .ordinaryToken {
+            request[collapseSlot] = item.notificationID
+        } else if let collapseSlot, item.collapseID != collapseID {
             collapseID = item.collapseID
             request[collapseSlot] = Array(String(item.collapseID, radix: 16).utf8)
         }

@@ -28,6 +28,7 @@ struct SendRequests {
             + Self.priorities.map { PushForm(broadcast: app, bearer: bearer, priority: $0) }
             + Self.priorities.map { PushForm(alert: app, bearer: bearer, priority: $0) }
         forms += Self.priorities.map { PushForm(device: app, bearer: bearer, priority: $0, starts: true) }
+        forms += Self.priorities.map { PushForm(alert: app, bearer: bearer, priority: $0, collapses: true) }
     }
 
     /// The index in `forms` for an item. APNs knows the priorities 10, 5 and 1; any other is sent as 5, which does not
@@ -37,7 +38,7 @@ struct SendRequests {
             switch destination.kind {
             case .token: 0
             case .channel: priorities.count
-            case .ordinaryToken: 2 * priorities.count
+            case .ordinaryToken: (item.notificationID.isEmpty ? 2 : 4) * priorities.count
             case .startToken: 3 * priorities.count
             }
         return switch item.priority {

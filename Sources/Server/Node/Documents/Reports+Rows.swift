@@ -88,6 +88,8 @@ extension KeyDetails {
         noChannelReason = diagnosis.noChannel?.rawValue
         idOfEarlierRun = diagnosis.silencedEventID.map { String(decoding: $0, as: UTF8.self) }
         staleAt = diagnosis.staleAt?.milliseconds
+        namedChannel = diagnosis.namedChannel
+        followedChannel = diagnosis.followedChannel
         timeline = diagnosis.timeline
         notes = diagnosis.doubts.map(\.rawValue)
         frozen = diagnosis.frozen

@@ -434,6 +434,7 @@ struct NodeHealth {
         case .devices: return "the start is waiting for device tokens"
         case .lease: return "the node has no lease"
         case .pause: return "the app is paused"
+        case .pace: return "waiting for `min_interval_s`"
         case .disk: return "disk writes are failing"
         case .replicas: return "waiting for replication"
         case .move: return "the shard is moving to another node"

@@ -87,8 +87,11 @@ struct Diagnosis {
         let unknown: RefusalReport? = refusals.first { $0.isAnonymous && now - $0.time < 3_600_000 }
         let hint: String? = unknown.map { " " + $0.finding(of: "an unknown phone", now: now).fact.plain }
         stranger = devices.isEmpty && keyRows.isEmpty ? hint ?? "" : ""
+        // A channel that its namesake activity sends to has no events of its own.
+        let isPublished: Bool = keyRows.contains { !$0.event.isEmpty }
+        let shown: [KeyListRow] = keyRows.filter { !isPublished || $0.kind != "channel" || !$0.event.isEmpty }
         let found: [Group] =
-            keyRows.map { Self.group(of: $0, events: $0.isTokenless ? events($0) : [], refusals, now: now) } + devices
+            shown.map { Self.group(of: $0, events: $0.isTokenless ? events($0) : [], refusals, now: now) } + devices
             + Self.unregistered(in: documents, besides: devices, now: now)
         disputed = DisputedName.all(in: keys + documents.flatMap(\.unregistered).map { KeyListRow($0.key, node: "") })
         lead = disputed.first { !$0.dispute.isRoutine }?.finding(now: now)

@@ -384,6 +384,13 @@ extension DiagnosisFinding {
     }
 
     static func channelHint(_ key: KeyListRow) -> String {
+        if let name = key.details.namedChannel {
+            return "It also goes to the channel \(name). The cards that apps have started there cannot be counted."
+        }
+        if let name = key.details.followedChannel, key.platform != .android {
+            return "Its cards show what is published to the channel \(name). For their state, run "
+                + "`carillon why \(ShellWord.argument(name))`."
+        }
         guard key.platform != .android, key.startCount(in: "channel") > 0,
             !key.details.hasAutomaticChannel
         else {

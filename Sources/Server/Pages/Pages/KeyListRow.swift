@@ -17,11 +17,13 @@ struct KeyListRow {
     /// The same for the pacing of Android devices, whose intervals reach 5 s.
     private static let pacedMilliseconds: Int64 = 15_000
 
-    /// Whether the newest state has waited unusually long, other than for its `not_before_ms`.
+    /// Whether the newest state has waited unusually long, other than as its producer has asked.
     var isLate: Bool {
         report.unsent ?? 0 > (isPaced ? Self.pacedMilliseconds : Self.momentMilliseconds)
-            && report.delay != "not-before"
+            && !waitsAsAsked
     }
+
+    var waitsAsAsked: Bool { ["not-before", "min-interval"].contains(report.delay) }
 
     /// Whether the wait is for Carillon's own limit on the messages to one Android device.
     private var isPaced: Bool { report.awaitedService == "android-pacing" }

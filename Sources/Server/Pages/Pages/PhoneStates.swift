@@ -43,7 +43,7 @@ struct PhoneStates {
             return newest.card("Latest state", row.startsAt == nil ? "\(published); no active token" : published)
         }
         if row.absence != nil, row.event != "end" { return newest.card("Latest state", "\(published); no card") }
-        let waits = row.isLate || row.delay == "not-before"
+        let waits = row.isLate || row.waitsAsAsked
         if row.isPartial, !waits { return newest.card("Latest state", "\(published); failed for some devices") }
         let title = waits ? "Pending" : row.miss == nil ? "Not confirmed" : "Not delivered"
         guard waits || row.miss != nil || row.outcome == "unknown" else {

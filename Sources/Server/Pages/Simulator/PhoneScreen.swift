@@ -118,9 +118,11 @@ struct PhoneScreen {
     /// none.
     private var notification: HTML {
         guard let last = phone.notification, let time = last.time else { return "" }
+        let keys: String = (last.keys?.object ?? []).map { "\($0.name): \($0.value.string ?? $0.value.line)" }
+            .joined(separator: ", ")
         return """
             <li class="banner"><div class="about"><span>Notification</span>\(Format.time(time))</div>
-            <p><bdi>\(LockScreen.text(ofAlert: last.alert))</bdi></p></li>
+            <p><bdi>\(LockScreen.text(ofAlert: last.alert))</bdi></p><p><small><bdi>\(keys)</bdi></small></p></li>
             """
     }
 }

@@ -10,6 +10,7 @@ enum Words {
         case "app-budget": "the app has reached its rate limit"
         case "app-paused": "an admin has paused the app"
         case "not-before": "it is scheduled for later"
+        case "min-interval": "it waits for its `min_interval_s`"
         case "withheld": "its producer no longer has permission to publish it"
         case "start-tokens": "its node's copy of the device registry is behind, or rejected tokens are being retried"
         case "turn": "it is next in the queue"

@@ -32,6 +32,7 @@ struct AppReport {
             var notification = SimulatedPhoneReport.Notification()
             notification.alert = Self.alert(of: banner)
             notification.time = banner.acceptedAtMilliseconds
+            notification.keys = Self.keys(of: banner)
             return notification
         }
         report.cards = cards(of: phone)
@@ -94,6 +95,15 @@ struct AppReport {
             report.alertedAt = last.timestamp * 1_000
         }
         return report
+    }
+
+    private static func keys(of banner: Message) -> JSONValue? {
+        guard let (body, collapseID) = banner.notification, case let root = ControlReport.state(body) else {
+            return nil
+        }
+        let members: [JSONValue.Member] = (root["aps"]?.object ?? []) + (root.object ?? [])
+        let header: [JSONValue.Member] = collapseID.map { [.init("apns-collapse-id", .string($0))] } ?? []
+        return .object(members.filter { !["aps", "alert", "timestamp"].contains($0.name) } + header)
     }
 
     /// A message keeps an alert that is a string without its quotes.

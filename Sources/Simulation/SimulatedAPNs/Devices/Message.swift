@@ -21,6 +21,8 @@ package final class Message: Sendable {
     package let acceptedAtMilliseconds: Int64
     /// Whether the content state decodes, for each schema that the receivers use.
     let verdicts: [Verdict]
+    /// For an ordinary notification: its whole body and its `apns-collapse-id`.
+    package let notification: (body: [UInt8], collapseID: String?)?
     let timing: Timing
     let doubts: [PhoneDoubt]
 
@@ -42,8 +44,10 @@ package final class Message: Sendable {
     init(
         sequence: UInt64, event: EventKind?, timestampSeconds: Int64?, state: [UInt8], alertIdentity: UInt64?,
         alert: [UInt8],
-        acceptedAtMilliseconds: Int64, timing: Timing, verdicts: [Verdict]
+        acceptedAtMilliseconds: Int64, timing: Timing, verdicts: [Verdict],
+        notification: (body: [UInt8], collapseID: String?)? = nil
     ) {
+        self.notification = notification
         self.sequence = sequence
         self.event = event
         self.timestampSeconds = timestampSeconds

@@ -53,7 +53,7 @@ extension SimulatedAPNs {
             }
         case .start(let device, let type): start(reading, on: device, type, inquiry)
         case .ordinary(let device):
-            let message = message(reading, schemas: [], inquiry)
+            let message = message(reading, schemas: [], inquiry, isOrdinary: true)
             send(Delivery(target: .banner(device: device), message: message), to: device, inquiry)
         }
     }
@@ -101,7 +101,9 @@ extension SimulatedAPNs {
     }
 
     /// Makes the message that devices will see, judged once for every schema in use.
-    private mutating func message(_ reading: PayloadReading, schemas used: [Int], _ inquiry: Inquiry) -> Message {
+    private mutating func message(
+        _ reading: PayloadReading, schemas used: [Int], _ inquiry: Inquiry, isOrdinary: Bool = false
+    ) -> Message {
         sequence += 1
         var timing = reading.timing
         timing.isLowPriority = (inquiry.fields.priority ?? "10") != "10"
@@ -109,7 +111,8 @@ extension SimulatedAPNs {
         return Message(
             sequence: sequence, event: reading.event, timestampSeconds: reading.timestampSeconds, state: reading.state,
             alertIdentity: alertIdentity, alert: reading.alert, acceptedAtMilliseconds: inquiry.now, timing: timing,
-            verdicts: used.map { verdict($0, reading.state, reading.alertIsFlat) })
+            verdicts: used.map { verdict($0, reading.state, reading.alertIsFlat) },
+            notification: isOrdinary ? (inquiry.request.body, inquiry.fields.collapseID) : nil)
     }
 
     func verdict(_ index: Int, _ state: [UInt8], _ isDropped: Bool) -> Message.Verdict {

@@ -58,9 +58,9 @@ import Wire
         #expect(rings == ["ann1 Goal"])
     }
 
-    @Test(arguments: ["old", "fallback", "failover"]) mutating func staysSilent(because cause: String) throws {
+    @Test(arguments: ["old", "failover"]) mutating func staysSilent(because cause: String) throws {
         try stadium.put(Self.call(1, "Go"))
-        try stadium.put(Self.call(2, "Goal", cause == "fallback" ? #","fallback":true"# : ""))
+        try stadium.put(Self.call(2, "Goal"))
         if cause == "old" { stadium.wait(120_000) }
         if cause == "failover" {
             register("ann")
@@ -69,6 +69,16 @@ import Wire
         }
         register("ann")
         #expect(rings.isEmpty)
+    }
+
+    @Test(arguments: [false, true]) mutating func withFallbackItRingsUnlessThatCouldBeSent(hasToken: Bool) throws {
+        var ann = Stadium.fan("ann", os: "17.2")
+        if hasToken { ann.tokens.append(DeviceUpdate.Token(Destination(kind: .ordinaryToken, app: 0, address: [97]))) }
+        stadium = Stadium(renewAfter: 0, fans: [ann])
+        try stadium.put(Self.call(1, "Go"))
+        try stadium.put(Self.call(2, "Goal", #","fallback":true"#))
+        register("ann")
+        #expect(rings == (hasToken ? [] : ["ann1 Goal"]))
     }
 
     @Test mutating func anOfferThatWasGivenBackRingsLater() throws {

@@ -253,7 +253,9 @@ import Wire
         let offers = driver.publishDurably(CoreDriver.start("s", device: "phone", fallback: true, key: third)).offers
         #expect(offers.map(\.destinations) == [[ordinary]])
         #expect(
-            offers.map { String(decoding: $0.item.payload, as: UTF8.self) } == [#"{"aps":{"alert":{"title":"t"}}}"#])
+            offers.map { String(decoding: $0.item.payload, as: UTF8.self) } == [
+                #"{"aps":{"alert":{"title":"t"}},"carillon":{"activity":"third"}}"#
+            ])
         driver.restart()
         #expect((driver.effects.offers + driver.wait(milliseconds: 5_000).offers).isEmpty)
     }

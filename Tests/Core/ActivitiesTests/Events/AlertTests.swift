@@ -142,7 +142,8 @@ import Wire
         ),
     ])
     func aFallbackHasTheOrdinaryForm(start: String, ordinary: String) throws {
-        let payload = try #require(FallbackPayload(start: Array(start.utf8)))
-        #expect(String(decoding: payload.bytes, as: UTF8.self) == ordinary)
+        let payload = try #require(FallbackPayload(start: Array(start.utf8), activity: "a"))
+        #expect(
+            String(decoding: payload.bytes, as: UTF8.self) == ordinary.dropLast() + #","carillon":{"activity":"a"}}"#)
     }
 }

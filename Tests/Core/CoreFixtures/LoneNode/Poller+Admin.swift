@@ -27,6 +27,8 @@ extension Poller {
 
     var warnings: [String] { ack?.warnings.map(\.rule) ?? [] }
 
+    var notes: [String] { ack?.notes.map(\.rule) ?? [] }
+
     func list(_ filter: String) throws -> [ActivityList.Entry] {
         let document = Array(try cluster.ask(#""activities",\#(filter)"#).utf8)
         return ActivityList(try JSONValue(parsing: document.span)).activities

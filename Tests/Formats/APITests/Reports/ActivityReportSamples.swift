@@ -57,6 +57,7 @@ enum ActivityReportSamples {
         "platform":"s5", "token_faults":{"a":6}, "start_refusals":{"a":7}, "type_mismatch":{\(typeMismatch)},
         "is_channel_lost":true, "frozen":[{"cause":"channel-lost", "count":18, "repair":"replace",
         "lacks_channel":true}], "no_channel":"s8", "id_of_earlier_run":"s9", "stale_at_ms":10,
+        "named_channel":"s20", "followed_channel":"s21",
         "priority_10_count":11, "priority_10_per_hour":12, "priority_lowered_devices":19,
         "timeline":{"id":"t", "entries":[{"id":"e", "at_ms":1, "event":"end", "alert":true,
         "result":"sent", "handled_at_ms":2}]}, "notes":["s17"], "quarantine":"s13", "is_input_channel_unknown":true,
@@ -157,7 +158,7 @@ enum ActivityReportSamples {
         "muted_topics":["s12"], "notes":["s13"], "start_token":"s14", "ordinary_token":"s15"
         """
     private static let simulatedPhoneNotification: String = """
-        "alert":{"a":2}, "at_ms":3
+        "alert":{"a":2}, "at_ms":3, "keys":{"b":4}
         """
     private static let simulatedPhoneCard: String = """
         "card":"s2", "activity":"s3", "generation":4, "status":"s5", "channel":true, "attributes":{"a":6},

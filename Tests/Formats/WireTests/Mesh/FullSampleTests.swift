@@ -13,7 +13,7 @@ import Testing
         .filter { $0.first?.isNumber == true && $0.compare("0.10", options: .numeric) != .orderedAscending }.sorted()
 
     /// The ends of the paths of fields that no frame carries.
-    private static let neverSent = ["put.body", "reloaded.valueHash"]
+    private static let neverSent = ["put.body", "put.notes", "reloaded.valueHash"]
 
     private func recording(of release: String) throws -> (minor: UInt8, frames: [String: [UInt8]]) {
         let text = try String(contentsOf: Self.releases.appending(path: release + "/mesh-full.txt"), encoding: .utf8)

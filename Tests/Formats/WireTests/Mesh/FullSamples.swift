@@ -84,6 +84,7 @@ enum FullSamples {
         active: shards, synced: [Progress.ShardMember(shard: 45, epoch: 46, member: beta)],
         released: [Progress.ShardEpoch(shard: 47, epoch: 48)])
     private static let outline = SettingsOutline(["app.shop": "a"]).reloading(SettingsOutline(["app.ride": "b"]))
+    private static let sender = ChannelSender()  // Since 2.11
     private static let name: [UInt8] = [1, 1, 1, 0x61, 1, 0x62]
 
     private static let coordination: [(String, CoordinationMessage)] = [
@@ -104,6 +105,8 @@ enum FullSamples {
         ("channel-over", .channelOver(name: name)),
         ("channel-wanted", .channelWanted(name: name, storesMessage: true, producer: [2], channelsMax: 3, rank: 4)),
         ("channel-unwanted", .channelUnwanted(name: name)),
+        ("channel-sender", .channelSender(name: name, sender.next(.ending, activity: [5]))),  // Since 2.11
+        ("channel-free", .channelSender(name: name, sender.next(.free, activity: [], endedAt: 6))),  // Since 2.11
         ("token-used", .tokenUsed(kind: 3, app: "shop", address: [1, 2])),
         ("token-refused", .tokenRefused(kind: 3, app: "shop", address: [1, 2], fault: 1)),
     ]
@@ -118,6 +121,7 @@ enum FullSamples {
             ("forward-event-both", forward(event: .update, toBothTargets)),
             ("forward-event-start", forward(event: .start, asStart)),
             ("forward-event-put", forward(event: .update, asPut)),
+            ("forward-event-options", forward(event: .update, withOptions)),  // Since 2.11
             ("forward-event-end", forward(event: .end, asPut)),
             ("forwarded", .forwarded(Forwarded(request: 1, session: 2, isResponse: true, frames: [[3], [4, 5]]))),
         ]
@@ -204,5 +208,13 @@ enum FullSamples {
         digest.otherSpelling = PutDigest.Spelling(content: 71, alert: 72)  // Since 2.10
         publish.put = PutCall(digest: digest, start: payload, attributesType: [0x53])
         publish.audience = audience
+    }
+
+    private static func withOptions(_ publish: inout Publish, _ inspection: inout Inspection) {
+        asPut(&publish, &inspection)
+        var digest = PutDigest()  // Since 2.11
+        (digest.options.channel, digest.options.startAtMilliseconds) = ([7], 1_800_000_000_000)  // Since 2.11
+        (digest.options.minIntervalSeconds, digest.options.hasNotification) = (8, true)  // Since 2.11
+        publish.put = PutCall(digest: digest, start: payload, attributesType: [0x53])  // Since 2.11
     }
 }

@@ -108,6 +108,11 @@ enum MeshSamples {
                 .channelWanted(name: [1, 1, 1, 0x61, 1, 0x62], storesMessage: true, producer: [0x70], channelsMax: 9))
         ),
         ("channel-unwanted", .coordination(.channelUnwanted(name: [1, 1, 1, 0x61, 1, 0x62]))),
+        (
+            "channel-sender",
+            .coordination(
+                .channelSender(name: [1, 1, 1, 0x61, 1, 0x62], ChannelSender().next(.open, activity: [0x63])))
+        ),
         ("token-used", .coordination(.tokenUsed(kind: 3, app: "cricket", address: [0x61, 0x62]))),
         ("token-refused", .coordination(.tokenRefused(kind: 3, app: "cricket", address: [0x61, 0x62], fault: 1))),
     ]

@@ -61,6 +61,20 @@ import Testing
         #expect(sent.hasSuffix(#"{"aps":{"timestamp":1790000000,"alert":{"title":"t"}}}"#))
     }
 
+    @Test func aNotificationCollapsesOnlyIfItsProducerAsks() {
+        var requests = SendRequests(app: app(.production), token: token)
+        var item = PushItem(
+            keyHandle: 1, sequence: 1, timestampSeconds: 1, event: .update, important: true, quiet: false, priority: 10,
+            expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
+            layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
+        let device = Destination(kind: .ordinaryToken, app: 0, address: [0x61, 0x62])
+        for id in ["score", "", "a-longer-one"] {
+            item.notificationID = Array(id.utf8)
+            let sent = wire(requests.request(item, to: device, identifier: halves, body: []))
+            #expect(id.isEmpty ? !sent.contains("apns-collapse-id") : sent.contains("apns-collapse-id \(id)\n"))
+        }
+    }
+
     @Test func eachStartHasItsOwnCollapseID() {
         var requests = SendRequests(app: app(.production), token: token)
         var item = PushItem(

@@ -8,4 +8,8 @@ package enum Omission: Hashable, Sendable {
     case changedEnd
     /// The start counts as a retry of one that was cancelled, or replaced by another schedule.
     case cancelledStart
+    /// The call asks for a later start, but the run's cards have been started.
+    case laterStart
+    /// A channel has the activity's name, but the run has not named it.
+    case namesakeChannel
 }

@@ -26,6 +26,8 @@ package enum OwnerEffect: Hashable, Sendable {
     indirect case channelWanted(Key, StoragePolicy, ChannelProducer)
     /// Ask the coordinator to delete this channel. The message may be lost, like `channelWanted`.
     case channelUnwanted(Key)
+    /// Ask the coordinator to change this channel's sender. The message may be lost, like `channelWanted`.
+    indirect case channelSender(Key, ChannelSender)
     /// Tell the owner of the device registry that APNs refused a device token. A nil fault asks it to remove the token
     /// as dead.
     case deviceTokenRefused(Destination, TokenFault?)

@@ -36,6 +36,8 @@ package enum ChannelInput: Sendable {
     case wanted(app: UInt16, key: Key, policy: StoragePolicy, by: ChannelProducer)
     /// An owner asks for this channel to be deleted, because it no longer needs it.
     case unwanted(Key)
+    /// An activity's owner claims this channel or gives it up. Ignored if its sender has changed meanwhile.
+    case sender(Key, ChannelSender)
 }
 
 /// The producer that asks for a channel.
@@ -66,7 +68,7 @@ extension ChannelInput {
             .restore(let origin, _, _, _, _),
             .adopt(let origin, _, _, _, _, _), .createPermanent(let origin, _, _, _, _):
             origin
-        case .answered, .lost, .over, .wanted, .unwanted: nil
+        case .answered, .lost, .over, .wanted, .unwanted, .sender: nil
         }
     }
 }

@@ -1,3 +1,4 @@
+package import CarillonPrimitives
 import Wire
 
 /// The devices that a start is for, and how the new activity will get its updates.
@@ -18,6 +19,9 @@ package struct StartAudience: Hashable, Sendable {
     package var isLasting: Bool = false
     /// For a scheduled start: whether its stale date counts from itself, and not from its timeline's next entry.
     package var isStaleFromEvent: Bool = false
+    /// Nil unless the run has named a channel. A device that reports a card of its app's after this time gets no other.
+    /// An earlier report is of a card that the previous run's end has reached.
+    package var channelCardsSince: WallTime?
 
     package init(
         user: [UInt8], device: [UInt8] = [], attributesType: [UInt8], followsChannel: Bool = false,
@@ -47,7 +51,7 @@ package struct StartAudience: Hashable, Sendable {
     }
 
     /// The maximum size of `packed`, in bytes.
-    static let bytesMax = 3 * (DeviceName.bytesMax + 2) + 2
+    static let bytesMax = 3 * (DeviceName.bytesMax + 2) + 10
 
     package init?(packed: [UInt8]) {
         self.init(user: [], attributesType: [])
@@ -60,8 +64,14 @@ package struct StartAudience: Hashable, Sendable {
         coder.bytes(&attributesType, limit: DeviceName.bytesMax)
         coder.field(&followsChannel)
         var flags: UInt8 = (fallback ? 1 : 0) | (isLasting ? 2 : 0) | (isStaleFromEvent ? 4 : 0)
+        if channelCardsSince != nil { flags |= 8 }
         coder.field(&flags)
-        coder.require(flags < 8)
+        coder.require(flags < 16)
+        if flags & 8 != 0 {
+            var since: WallTime = channelCardsSince ?? .zero
+            coder.time(&since)
+            channelCardsSince = since
+        }
         fallback = flags & 1 != 0
         isLasting = flags & 2 != 0
         isStaleFromEvent = flags & 4 != 0

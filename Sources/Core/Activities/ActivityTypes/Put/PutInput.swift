@@ -41,6 +41,7 @@ package struct PutInput: Sendable {
         silent.payload.removeSubrange(alert..<alert + Int(event.layout.alertLength))
         silent.layout.alertOffset = 0
         silent.layout.alertLength = 0
+        if call.digest.options.hasNotification { silent.payload = NotificationKeys.setting(nil, in: silent.payload) }
         silent.wantsFallback = false
         silent.priority = priority ?? DefaultPriority.of(event.event, isImportant: false, alerts: false)
         return silent
@@ -74,6 +75,14 @@ package struct PutResponse: Hashable, Sendable {
 }
 
 extension PublishInput {
+    /// Call it once the lifecycle settings have been applied.
+    package mutating func pace(until time: WallTime) {
+        var stored: StoredLifecycle = storedLifecycle ?? StoredLifecycle()
+        if storedLifecycle == nil { stored.payloadHash = RecentEvents.content(of: payload, layout) }
+        stored.pacedUntil = time.milliseconds
+        storedLifecycle = stored
+    }
+
     /// The hash by which a retry of a `put` or an `end` is recognized, however its JSON is spelled. Never 0.
     package var callHash: UInt16 {
         var hash: UInt64 = StableHash.of(json: payload)

@@ -95,6 +95,9 @@ package struct PutRules {
         phase == .open(isShown: true) && !namesOtherRun && !namesEndedRun && !changesType
     }
 
+    /// Whether a call with a known `id` may still move the start. An ID that is derived from the plan returns with it.
+    package var letsRetryMoveStart: Bool { call.content == memory.content && revisionFault == nil }
+
     // MARK: Put
 
     /// `timelineEnd` is when the call's timeline ends the run. `hasWaitingCards` means that an app has started a card
@@ -112,7 +115,9 @@ package struct PutRules {
         if namesOtherRun {
             guard phase.isOpen else { return .open(.follows) }
             // The former run's users must not see a run that is meant for others.
-            let needsNewCards: Bool = call.startsCards || isForOthers
+            // Its channel's cards need its end, unless they can carry on.
+            let leavesChannel: Bool = !memory.channel.isEmpty && call.options.channel != memory.channel
+            let needsNewCards: Bool = call.startsCards || isForOthers || leavesChannel
             return .open(needsNewCards ? .replaces : .keepsCards)
         }
         if let fault = revisionFault { return .refuse(PutRefusal(fault, .revision)) }
@@ -122,6 +127,7 @@ package struct PutRules {
         case .cutShort(let end), .ended(let end): return decidePut(afterEndAt: end.at, hasWaitingCards: hasWaitingCards)
         case .open(let isShown):
             if let fault = typeFault { return .refuse(PutRefusal(fault, .attributesType)) }
+            if let fault = channelFault { return .refuse(PutRefusal(fault, nil)) }
             return isShown && call.content == memory.content ? .skip : .update
         }
     }
@@ -157,6 +163,13 @@ package struct PutRules {
         guard changesType else { return nil }
         let detail: String = "the run's cards have another `attributes_type`; give a new `run` to replace them"
         return Fault(.badField, detail, at: "attributes_type")
+    }
+
+    private var channelFault: Fault? {
+        let asked: [UInt8] = call.options.channel
+        guard !asked.isEmpty, !memory.channel.isEmpty, asked != memory.channel else { return nil }
+        let name = String(decoding: memory.channel, as: UTF8.self)
+        return Fault(.badField, "the run has the channel \(name); give a new `run` to change it", at: "channel")
     }
 
     /// How long after the last event an unchanged call is sent again, so that the cards neither turn stale nor end.

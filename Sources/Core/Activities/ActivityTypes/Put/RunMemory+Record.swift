@@ -33,6 +33,8 @@ extension RunMemory {
         grownAt = WallTime(milliseconds: record.grownAt)
         recentAlerts = record.recentAlerts
         alertIDs = record.alertIDs
+        startAt = record.startAt.map(WallTime.init(milliseconds:))
+        channel = record.channels.last { $0.instance == record.instance }?.name ?? []
         if record.endedAt != 0 {
             closure =
                 WallTime(milliseconds: record.endedAt) < newestDueAt
@@ -65,6 +67,7 @@ extension RunMemory {
         record.grownAt = grownAt.milliseconds
         record.recentAlerts = recentAlerts
         record.alertIDs = alertIDs
+        record.startAt = startAt?.milliseconds
         switch closure {
         case .byEvent: break
         // The node that accepted the event may have had a faster clock.

@@ -28,6 +28,8 @@ extension RunMemory {
         next.alert = alert
         next.recentAlerts = recentAlerts
         next.alertIDs = alertIDs
+        next.startAt = startAt
+        next.channel = channel
         return next
     }
 

@@ -35,5 +35,10 @@ package struct RunMemory: Hashable, Sendable {
     /// The `alert_id`s that have been sent in this run, oldest first.
     package internal(set) var alertIDs: [UInt64] = []
 
+    /// The latest `start_at_ms` from before the run's cards came.
+    package var startAt: WallTime?
+    /// The name of the run's own channel; empty for none. Only `NamedChannels` stores it.
+    package var channel: [UInt8] = []
+
     package init(instance: UInt32 = 1) { self.instance = instance }
 }

@@ -2,10 +2,16 @@ package import Wire
 
 /// The row of a `RunRecord`.
 extension RunRecord {
-    package static let layoutVersion: UInt8 = 3
+    package static let layoutVersion: UInt8 = 4
 
     /// The lowest version that holds this record. A reader refuses a longer form.
-    private var neededVersion: UInt8 { resetRun != 0 ? 3 : replacedRuns.isEmpty ? 1 : 2 }
+    private var neededVersion: UInt8 {
+        if startAt != nil || !channels.isEmpty { return 4 }
+        return resetRun != 0 ? 3 : replacedRuns.isEmpty ? 1 : 2
+    }
+
+    /// Whether the value of a row can have `channels`. Most have none, which this tells without decoding them.
+    package static func mayHaveChannels(stored value: ArraySlice<UInt8>) -> Bool { value.first ?? 0 >= 4 }
 
     /// Whether both know the same runs, and agree on which are over.
     package func hasRuns(of other: RunRecord) -> Bool {
@@ -50,6 +56,13 @@ extension RunRecord {
         guard version >= 2 else { return }
         coder.list(&replacedRuns, limit: Self.pastRunsMax, smallest: 8, prefix: .oneByte, blank: 0) { $1.field(&$0) }
         if version >= 3 { coder.field(&resetRun) }
+        if version >= 4 {
+            coder.optional(&startAt, blank: 0) { $1.time(&$0) }
+            coder.list(&channels, limit: Channel.countMax, smallest: 7, prefix: .oneByte, blank: Channel()) {
+                $1.bytes(&$0.name, limit: Key.nameBytesMax)
+                $1.field(&$0.instance)
+            }
+        }
         coder.require(version == neededVersion)
     }
 }

@@ -28,6 +28,8 @@ package enum Delay: Hashable, Sendable {
     case response
     /// An admin has paused the app.
     case pause
+    /// The update waits for its call's `min_interval_s`.
+    case pace
 
     /// The name of the delay in JSON output.
     package var name: String {
@@ -48,6 +50,7 @@ package enum Delay: Hashable, Sendable {
         case .channel: "no-channel"
         case .response: "apns-answer"
         case .pause: "app-paused"
+        case .pace: "min-interval"
         }
     }
 }

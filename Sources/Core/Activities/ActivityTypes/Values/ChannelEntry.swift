@@ -4,10 +4,11 @@ package import Wire
 
 /// What the coordinator's `ChannelCatalog` knows about one channel name.
 package struct ChannelEntry: Hashable, Sendable {
-    /// The layout version of a row without `keptUntil`, `createdAt` and `marks`. The next versions add these in turn.
+    /// The layout version of a row without `keptUntil`, `createdAt`, `marks` and `sender`. Later ones add them.
     static let layoutVersion: UInt8 = 3
     private static let datedVersion: UInt8 = layoutVersion + 2
     private static let markedVersion: UInt8 = layoutVersion + 3
+    private static let senderVersion: UInt8 = layoutVersion + 4
     /// The longest channel ID that is accepted from APNs or from a stored row, in bytes.
     package static let channelIDBytesMax = ProducerProtocol.channelIDBytesMax
     /// Longest name of a producer, in bytes.
@@ -43,6 +44,7 @@ package struct ChannelEntry: Hashable, Sendable {
     /// When the name was created; 0 if that was before all nodes ran 0.6.
     package var createdAt: WallTime = .zero
     package var marks: ChannelMarks = []
+    package var sender = ChannelSender()
     /// Apple's IDs of the name's former channels that still exist and also get its events. Stored in a separate row.
     package var alsoServed: [[UInt8]] = []
     /// Whether APNs may already have a channel for this name, because a create got no response. An app in
@@ -82,6 +84,7 @@ package struct ChannelEntry: Hashable, Sendable {
 
     /// The lowest layout version that holds the entry.
     private var lowestVersion: UInt8 {
+        guard sender == ChannelSender() else { return Self.senderVersion }
         guard marks.isEmpty else { return Self.markedVersion }
         return createdAt == .zero ? undatedVersion : Self.datedVersion
     }
@@ -89,7 +92,7 @@ package struct ChannelEntry: Hashable, Sendable {
     private mutating func code(_ coder: inout Coder) {
         var version: UInt8 = lowestVersion
         coder.field(&version)
-        coder.require((Self.layoutVersion...Self.markedVersion).contains(version))
+        coder.require((Self.layoutVersion...Self.senderVersion).contains(version))
         coder.choice(&policy)
         coder.choice(&state)
         var id = channelID ?? []
@@ -106,8 +109,9 @@ package struct ChannelEntry: Hashable, Sendable {
         var bits: UInt8 = marks.rawValue
         coder.field(&bits)
         marks = ChannelMarks(rawValue: bits)
-        coder.require(
-            keptUntil >= .zero && createdAt >= .zero && !marks.isEmpty && marks.isSubset(of: [.permanent, .adopted]))
+        if version >= Self.senderVersion { sender.code(&coder) }
+        coder.require(keptUntil >= .zero && createdAt >= .zero && marks.isSubset(of: [.permanent, .adopted]))
+        coder.require(version == lowestVersion)
     }
 
     package init(app: UInt16, policy: StoragePolicy, state: ChannelState) {

@@ -129,6 +129,7 @@ extension CardLayer {
     package func hasNoCards(_ keyState: KeyState) -> Bool {
         // A token that comes later is ended as that of a `FormerStart`, but a card on a channel has only the end.
         if keyState.subscribers.count(of: keyState.instance) == 0, context.isAppPaused(keyState) { return true }
+        if keyState.namedSubscribers.contains(where: { $0.instance == keyState.instance }) { return false }
         guard keyState.tokenCount == 0, let plan = records[keyState], plan.instance == keyState.instance,
             plan.hasAllRecords, plan.attempts.isEmpty
         else { return false }

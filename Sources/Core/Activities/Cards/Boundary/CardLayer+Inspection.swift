@@ -58,6 +58,7 @@ extension CardLayer {
             if case .budget = start.wait { return .budget(.app) }
         }
         guard keyState.waiting == nil else {
+            if keyState.waiting?.pacedUntil ?? .distantPast > context.now.wall { return .pace }
             // `Admission` does not know about missing rights or full lanes.
             if events.scheduler.holds.isWithheld(keyState) { return .rights }
             if context.lanesAreFull || events.scheduler.waitsForLanes(keyState) { return .lanes }
@@ -77,7 +78,8 @@ extension CardLayer {
     /// When the state on `device` turns stale; nil if it never does. Without a `device`, it is the activity's current
     /// state. They differ only while each device has the state of its own start.
     package func staleTime(of keyState: KeyState, on device: DeviceName? = nil) -> WallTime? {
-        guard let current = keyState.current, !current.isEnd else { return nil }
+        // Cards on the backend's own channel get their states from there.
+        guard let current = keyState.current, !current.isEnd, chosenChannelIDs(of: keyState).isEmpty else { return nil }
         guard let device, let plan = records[keyState] else { return StaleDate.time(in: current.record) }
         let card: Card? = plan.ledger.ordinal(of: device).flatMap(plan.ledger.card)
         let request: StartRequest? = audiences.request(including: device, card: card, in: plan)
@@ -140,7 +142,7 @@ extension CardLayer {
     /// Nil if a phone may have or be getting a card, or if nothing is known of its devices. Without `isDetailed`, it
     /// reads only counters.
     package func absence(of keyState: KeyState, isDetailed: Bool = true) -> CardAbsence? {
-        guard keyState.wholeTokenCount(of: keyState.instance) == 0 else { return nil }
+        guard keyState.wholeTokenCount(of: keyState.instance) == 0, keyState.namedChannel == nil else { return nil }
         guard let plan = records.current(of: keyState) else { return keyState.closedCards.map { CardAbsence($0) } }
         guard scheduledTime(of: keyState) == nil, !isCancelled(keyState) else { return nil }
         let totals = startTotals(of: keyState).filter { $0.count > 0 }

@@ -15,9 +15,8 @@ extension CardLayer {
     package func keepAlertForLateTokens(of event: StoredEvent, _ keyState: KeyState) {
         guard event.record.layout.hasAlert else { return }
         keyState.lateAlert = nil
-        // A fallback notification has reached the phones without a token.
-        guard !event.record.flags.contains(.fallback),
-            !event.isOfFormerRun, !event.isStart, let plan = records[keyState], plan.instance == event.record.instance,
+        guard !event.isOfFormerRun, !event.isStart, let plan = records[keyState],
+            plan.instance == event.record.instance,
             let first = plan.anchor, !event.precedes(start: first.storedEvent),
             !first.outcome.isFinal || awaitsTokens(plan)
         else { return }
@@ -43,10 +42,12 @@ extension CardLayer {
             alert.isFresh(in: keyState.instance, now: context.now)
         else { return }
         keyState.lateAlert = alert
+        events.scheduler.liftPace(of: keyState)
         // A channel's cards may come from a later start with the same alert.
         let isInStart: Bool =
             records[keyState]?.someRequests().contains { update.precedes(start: $0.storedEvent) } == true
-        for subscriber in keyState.audience(of: update) where !isInStart || subscriber is TokenEntry {
+        for subscriber in keyState.audience(of: update)
+        where !isInStart || (subscriber as? ChannelSubscriber)?.isNamed != false {
             if wasReleased { subscriber.carryAlert(of: update) } else { subscriber.oweLateAlert() }
         }
         if update.record.flags.contains(.fallback), !wasReleased { eventFallbacks.begin(update, of: keyState) }
@@ -67,7 +68,7 @@ extension CardLayer {
             return
         }
         let device: DeviceName = token.row.deviceName(app: keyState.account.app)
-        guard alert.isFresh(in: plan.instance, now: context.now), !alert.event.record.flags.contains(.fallback),
+        guard alert.isFresh(in: plan.instance, now: context.now), !mayHaveBeenNotified(device, of: alert),
             let newest = keyState.newest,
             let ordinal = plan.ledger.ordinal(of: device), case let record = plan.ledger.record(at: ordinal),
             record.hasMissedAlert(dueAt: alert.event.record.dueAtMilliseconds),
@@ -77,6 +78,7 @@ extension CardLayer {
         else { return }
         if newest.isEnd, !alert.fits(before: newest) { newest.requireFreshTimestamp() }
         token.oweLateAlert()
+        events.scheduler.liftPace(of: keyState)
         // The token's row shows the next owner that the card may have rung.
         keyState.queueOffer(after: context.buffer.batchNumber)
         // The phone ignores a push whose timestamp is not above its start's, which may have carried this very state.
@@ -84,6 +86,10 @@ extension CardLayer {
         let mayShareTimestamp: Bool =
             newest.sequence == newest.originalSequence || newest.record.timestampSeconds <= sentAt.seconds
         if sentAt >= newest.record.acceptedAtMilliseconds, mayShareTimestamp { newest.requireFreshTimestamp() }
+    }
+
+    private func mayHaveBeenNotified(_ device: DeviceName, of alert: LateAlert) -> Bool {
+        alert.event.record.flags.contains(.fallback) && registry.table.token(of: device, .ordinaryToken, []) != nil
     }
 
     private func awaitsTokens(_ plan: StartPlan) -> Bool {

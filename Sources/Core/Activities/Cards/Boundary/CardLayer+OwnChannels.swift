@@ -1,12 +1,17 @@
 import CarillonActivityTypes
 package import CarillonKeys
-import CarillonPrimitives
+package import CarillonPrimitives
 import LiveActivity
 
 /// Finds the channels that a backend has chosen for an activity's cards.
 extension CardLayer {
     /// How many starts are read, which takes a scan of each payload.
     private static let scannedStartsMax: Int = 8
+
+    /// The `StartAudience.channelCardsSince` of the newest instance's first start.
+    package func channelCardsSince(of keyState: KeyState) -> WallTime? {
+        records.current(of: keyState)?.anchor?.options.channelCardsSince
+    }
 
     /// The `input-push-channel` of the newest instance's first and latest starts.
     package func chosenChannelIDs(of keyState: KeyState) -> [[UInt8]] {

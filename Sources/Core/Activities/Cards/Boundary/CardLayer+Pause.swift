@@ -15,14 +15,17 @@ extension CardLayer {
         records.schedule.checkAll(of: plan, at: context.now.wall)
     }
 
-    /// Gives an update's alert to the held starts of a lasting audience. It would otherwise reach none of their cards.
+    /// Gives an update's alert to the unsent starts of a lasting audience, which a pause or `start_at_ms` holds back.
+    /// It would otherwise reach none of their cards.
     package func passAlertToHeldStarts(of update: StoredEvent, _ keyState: KeyState) {
         guard update.record.event == .update, update.record.layout.hasAlert, update.isDue(now: context.now),
             let plan = records[keyState], plan.isLasting, let alert = update.alert
         else { return }
+        let keys: [UInt8]? = NotificationKeys.json(in: update.record.payloadCopy)
         for request in plan.someRequests()
         where request.options.isLasting && request.isUnsent && !awaitsErasure(request) {
-            let start: [UInt8] = CardLabel.alerting(Array(request.storedEvent.record.payload), with: alert)
+            let start: [UInt8] = NotificationKeys.setting(
+                keys, in: CardLabel.alerting(Array(request.storedEvent.record.payload), with: alert))
             let attribute: String? = records.policy(of: plan)?.attribute
             guard CardLabel.fits(start, activity: keyState.key.name, targets: request.targets, attribute: attribute),
                 let payload = StartPayload(start: start, update: nil, alert: nil, subscription: .unchanged)

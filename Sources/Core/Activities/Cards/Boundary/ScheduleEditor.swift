@@ -2,7 +2,7 @@ package import CarillonActivityTypes
 import CarillonCoreTypes
 import CarillonEvents
 package import CarillonKeys
-import CarillonPrimitives
+package import CarillonPrimitives
 import CarillonRows
 package import Codes
 import Wire
@@ -11,6 +11,8 @@ import Wire
 package struct ScheduleEditor {
     /// The most starts that one request may move or cancel, because it does so in one turn.
     private static let changesMax: Int = 10_000
+    private static let lackOfRights = Fault(
+        .notAllowed, "moving a start needs the right to make it: check `starts` and `topics`")
 
     let context: OwnerContext
     let events: EventLayer
@@ -38,7 +40,34 @@ package struct ScheduleEditor {
         }
     }
 
+    /// How far the newest instance's starts have come. Those that are due within `margin` cannot move any more.
+    package func stage(of keyState: KeyState, margin: Int64) -> StartTiming.Stage {
+        guard let plan = records.current(of: keyState) else { return .unplanned }
+        let starts: [StartRequest] = plan.someRequests(1).filter { !$0.isCancelled && !$0.options.startsNoCards }
+        guard starts.allSatisfy(timetable.isAhead), !plan.mayHaveCards else { return .begun }
+        guard let time = starts.first?.dueAt else { return .unplanned }
+        return time > now + margin ? .scheduled(time) : .imminent(time)
+    }
+
     // MARK: Moving and cancelling
+
+    /// Why a `put` cannot move the activity's scheduled starts; nil if it can.
+    package func refusal(toMoveStartsOf keyState: KeyState, by producer: [UInt8]) -> Fault? {
+        guard count(of: keyState) <= Self.changesMax else {
+            let detail: String = "the run has over \(Self.changesMax) scheduled starts; give a new `run` to move them"
+            return Fault(.badField, detail, at: "start_at_ms")
+        }
+        return startsAhead(of: keyState).allSatisfy { context.mayStart($0, as: producer) } ? nil : Self.lackOfRights
+    }
+
+    /// Moves all scheduled starts for a `put`, whose own timeline stays as it is.
+    package func moveStarts(of keyState: KeyState, to time: WallTime) {
+        for request in startsAhead(of: keyState) { move(request, to: time, movesTimeline: false) }
+    }
+
+    private func startsAhead(of keyState: KeyState) -> [StartRequest] {
+        records[keyState]?.requests.all.map(\.value).filter(timetable.isAhead) ?? []
+    }
 
     /// Moves or cancels the scheduled starts that `input` selects, and returns how many there were. Throws if any is
     /// due within `margin` milliseconds.
@@ -49,9 +78,7 @@ package struct ScheduleEditor {
         }
         switch input.operation {
         case .move(let time):
-            guard requests.allSatisfy({ context.mayStart($0, as: input.producer) }) else {
-                throw Fault(.notAllowed, "moving a start needs the right to make it: check `starts` and `topics`")
-            }
+            guard requests.allSatisfy({ context.mayStart($0, as: input.producer) }) else { throw Self.lackOfRights }
             for request in requests { try checkMove(of: request, to: time, movesTimeline: input.movesTimeline) }
             if input.movesTimeline, let first = requests.min(by: { $0.dueAt < $1.dueAt }) {
                 try moveTimeline(of: first.keyState, by: max(time, now) - first.dueAt)

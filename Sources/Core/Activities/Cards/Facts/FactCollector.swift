@@ -207,6 +207,12 @@ final class FactCollector {
         if let profile {
             wanted.isMuted = isMuted(name, in: plan)
             seen = read(profile, for: plan)
+            if sent.phase.isVacant, seen.cards.contains(where: { $0.generation == 0 && $0.isCurrent }), let request,
+                provider.hasChannels, device?.osMajor ?? .max >= StartComposer.channelsSince,
+                profile.cardsReportedAt > request.channelCardsSince ?? .distantFuture
+            {
+                seen.channelCardListedAt = profile.cardsReportedAt
+            }
             if seen.listsCards { wanted.policy = wanted.policy?.renewing }
             if table.isFull(name), seen.listsCards { seen.room = .full }
             let predatesLoad: Bool = seen.reportedAt < (plan.anchor?.loadedAt ?? .zero)

@@ -21,7 +21,7 @@ struct FrozenCounter {
         var rules = FreezeRules()
         // A token that was registered without its device matches no start record, but its card is updated.
         let subscribers: Int = plan.keyState.subscribers.count(of: plan.instance, at: .apns)
-        let hasTokens: Bool = subscribers > plan.keyState.channels(of: plan.instance).count
+        let hasTokens: Bool = subscribers > plan.keyState.subscribers.channels.count { $0.instance == plan.instance }
         rules.isAppSilent =
             !hasTokens
             && FreezeRules.isSilent(

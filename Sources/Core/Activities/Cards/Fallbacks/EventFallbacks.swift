@@ -6,6 +6,7 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 import LiveActivity
+import Wire
 
 /// Finds the devices without a card for updates and ends that have `fallback`, a bounded number in each turn.
 ///
@@ -92,7 +93,7 @@ final class EventFallbacks {
     func begin(_ event: StoredEvent, of keyState: KeyState) {
         guard let plan = records[keyState], plan.instance == event.record.instance,
             !FallbackWalk(plan, for: event).isFinished,
-            let payload = FallbackPayload(start: Array(event.record.payload))
+            let payload = FallbackPayload(start: Array(event.record.payload), activity: keyState.key.name)
         else { return }
         plan.hasSentFallbacks = true
         // An event that was replaced is in no row, so no later owner can repeat it.
@@ -126,6 +127,7 @@ final class EventFallbacks {
         // Send an end's notification as an update, because in a lane an end would replace the notification before it.
         item.event = .update
         item.important = true
+        item.notificationID = pass.payload.collapseID
         item.isBulk = max(pass.plan.ledger.count, 8 * devices.count) > Self.recordsPerStep
         item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? now.wall + storedSeconds * 1000
         var groups = LargeMap<UInt32, [Destination]>()

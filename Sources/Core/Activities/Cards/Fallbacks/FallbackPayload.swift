@@ -1,4 +1,5 @@
 import LiveActivity
+import Wire
 
 /// The ordinary notification that stands in for an event on a device without a card.
 ///
@@ -12,30 +13,39 @@ struct FallbackPayload {
     }
 
     /// The keys of `aps` that ordinary notifications understand, apart from `alert` and `sound`.
-    private static let ordinaryKeys: Set<String> = [
-        "badge", "category", "thread-id", "mutable-content", "interruption-level", "target-content-id",
-        "filter-criteria",
-    ]
+    private static let ordinaryKeys = Set<String>(NotificationKeys.apsKeys)
+    /// APNs' limit for a notification, less the timestamp that is inserted.
+    private static let bytesMax: Int = 4_096 - #""timestamp":1800000000,"#.utf8.count
     private static let localizationPrefixes: [String: String] = [
         "title": "title-", "subtitle": "subtitle-", "body": "",
     ]
 
     let bytes: [UInt8]
+    /// Empty unless the producer has asked for one.
+    let collapseID: [UInt8]
     /// Where `Sender` inserts a timestamp, as it does into every payload. An ordinary notification ignores it.
     static let layout = PayloadLayout(
         stampOffset: UInt16(#"{"aps":{"#.utf8.count), stampLength: 0, stampInsertion: .beforeMembers)
 
     /// Converts the payload of a start, update or end. Returns nil if it has no alert.
-    init?(start payload: [UInt8]) {
-        let root = Self.fields(of: payload)
+    init?(start payload: [UInt8], activity: String) {
+        var root = Self.fields(of: payload)
+        let keys: [Field] = Self.fields(of: root.first { $0.name == NotificationKeys.payloadField }?.value ?? [])
+        root.removeAll { $0.name == NotificationKeys.payloadField }
+        root += keys.filter { !Self.ordinaryKeys.contains($0.name) && $0.name != NotificationKeys.collapseKey }
         let aps = Self.fields(of: root.first { $0.name == "aps" }?.value ?? [])
         guard let alert = aps.first(where: { $0.name == "alert" }) else { return nil }
         let parts = Self.fields(of: alert.value)
         let texts = parts.filter { $0.name != "sound" }.flatMap(Self.flattened)
         var ordinary: [Field] = [alert.kind == .object ? Self.object("alert", texts) : alert]
         ordinary += (aps + parts).filter { $0.name == "sound" }
-        ordinary += aps.filter { Self.ordinaryKeys.contains($0.name) }
-        bytes = Self.object("", [Self.object("aps", ordinary)] + root).value
+        ordinary += (keys + aps).filter { Self.ordinaryKeys.contains($0.name) }
+        root.insert(Self.object("aps", ordinary), at: 0)
+        // With the name, a tap can open the activity.
+        let name = Field(name: "activity", kind: .string, value: Array(JSONValue.string(activity).line.utf8))
+        let named: [UInt8] = Self.object("", root + [Self.object("carillon", [name])]).value
+        bytes = named.count <= Self.bytesMax ? named : Self.object("", root).value
+        collapseID = NotificationKeys.collapseID(in: keys.first { $0.name == NotificationKeys.collapseKey }?.value)
     }
 
     private static func flattened(_ text: Field) -> [Field] {

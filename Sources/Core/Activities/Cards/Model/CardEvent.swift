@@ -11,6 +11,8 @@ enum CardEvent: Equatable {
     case blocked(StartFailure)
     /// The app has started the card itself. The `Card`, if there is one, is tracked so that it can be renewed.
     case adopted(Card?)
+    /// The same for a card that only the phone's list tells of, and that follows one of the activity's channels.
+    case adoptedOnChannel(Card?)
     /// The device inherits the record that its phone had under a former user or device ID.
     case inherited(CardRecord, keepsCard: Bool)
 

@@ -52,6 +52,9 @@ struct CardRecord: Hashable {
         case .blocked(let failure) where phase.isVacant: return begin(.failed(failure), now: now)
         case .adopted(let own) where phase.isVacant:
             return [begin(.showing(.token), adding: .tokenReported, now: now), own == nil ? [] : setCard(own)]
+        case .adoptedOnChannel(let own) where phase.isVacant:
+            let begun: CardEffects = begin(.showing(.channel), now: now)
+            return [begun, follow(.chosenByApp), own == nil ? [] : setCard(own)]
         case .inherited(let former, let keepsCard) where phase.isVacant:
             return inherit(former, keepsCard: keepsCard, now: now)
         case .inherited(let former, _) where phase.isRevoked: return retire(upTo: former, now)
@@ -76,6 +79,11 @@ struct CardRecord: Hashable {
 
         case .tokenRegistered(let generation, let isCertain) where takesToken(of: generation, isCertain):
             return enter(.showing(.token), adding: .tokenReported, now: now)
+        // The card that only a list has told of is on no channel after all.
+        case .tokenRegistered(let generation, _)
+        where phase == .showing(.channel) && channel == .chosenByApp && generation ?? 0 == 0:
+            card?.isOnChannel = false
+            return [begin(.showing(.token), adding: .tokenReported, now: now), .storeCard.when(card != nil)]
         case .successorRegistered(let generation) where card != nil: return confirmSuccessor(generation, now: now)
         case .subscribed where phase.mayHaveCard: return confirmSubscription(now)
         case .listedRunning(let hasToken) where phase.mayHaveCard || phase.isClosed:
@@ -105,7 +113,8 @@ struct CardRecord: Hashable {
         case .erased: return erase(now)
         case .clockCorrected where card != nil: return setCard(card?.redated(to: now))
         // Each of these is ignored in the phases that no case above names. A new event must be decided here.
-        case .chosen, .blocked, .adopted, .inherited, .offered, .answerLost, .tokenRegistered, .successorRegistered,
+        case .chosen, .blocked, .adopted, .adoptedOnChannel, .inherited, .offered, .answerLost, .tokenRegistered,
+            .successorRegistered,
             .subscribed, .listedRunning, .tokenOverdue, .tokenDied, .listedClosed, .withdrawn, .misdirected, .dropped,
             .endedForSuccessor, .signedOut, .tokenSignedOut, .heirStarted, .clockCorrected, .labeled, .parked:
             return []

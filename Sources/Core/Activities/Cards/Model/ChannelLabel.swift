@@ -7,6 +7,9 @@ struct ChannelLabel: Hashable {
     /// An imported card whose channel was lost before the export. An imported channel counts its replacements anew.
     static let lost = ChannelLabel(isMuted: false, replacements: 0, isLost: true)
 
+    /// A card that the app has started on a channel of its choice, which no count of replacements shows as lost.
+    static let chosenByApp = ChannelLabel(isMuted: false, replacements: .max)
+
     let isMuted: Bool
     /// `ChannelEntry.replacements` when the card was started.
     let replacements: UInt32

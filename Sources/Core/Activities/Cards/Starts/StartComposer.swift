@@ -177,8 +177,9 @@ struct StartComposer {
         let plain = Variant(subscription: .unchanged, alert: variant.alert, registrant: variant.registrant)
         let start =
             payload(plain, update: nil, staleFrom: .distantPast)?.bytes ?? Array(request.storedEvent.record.payload)
-        guard let payload = FallbackPayload(start: start) else { return nil }
+        guard let payload = FallbackPayload(start: start, activity: request.keyState.key.name) else { return nil }
         var item = item(payload.bytes, FallbackPayload.layout, variant)
+        item.notificationID = payload.collapseID
         // No newer event will replace a fallback, so it needs an expiry to end its lane's retries.
         item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? WallTime(seconds: timestamp + storedSeconds)
         return item

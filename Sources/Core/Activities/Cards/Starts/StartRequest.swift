@@ -136,6 +136,14 @@ final class StartRequest {
     var keyState: KeyState { plan.keyState }
     var hasTopics: Bool { !targets.topics.isEmpty }
     var wantsChannel: Bool { hasTopics && !choosesSubscription }
+    /// From when a device's report of a card that its app has started is of a card on one of the instance's channels;
+    /// nil if the instance has none. An app can know the automatic channel only after the first start.
+    var channelCardsSince: WallTime? {
+        if let since = options.channelCardsSince { return since }
+        let hasChannel: Bool = keyState.subscribers.channels.contains { $0.instance == plan.instance }
+        return hasChannel ? plan.anchor?.dueAt : nil
+    }
+
     /// Into how many parts the activity is split, counting the activity itself; 1 if it is not split.
     var partCount: Int { 1 + (keyState.share?.split.shards.count ?? 0) }
     /// When its partition was created; nil unless that was well after the start was due.

@@ -201,7 +201,8 @@ struct StartSelector {
         switch decision.action {
         case .start: return begin(decision, facts, at: known)
         case .adopt:
-            record(.adopted(ownCard(facts, for: request)), facts, at: known, in: plan)
+            let card: Card? = ownCard(facts, for: request)
+            record(facts.seen.startedItself ? .adopted(card) : .adoptedOnChannel(card), facts, at: known, in: plan)
             request.skip(CardRecord(.showing(.token)))
         case .fail(let failure):
             let ordinal: Int = record(.blocked(failure), facts, at: known, in: plan)
@@ -230,11 +231,16 @@ struct StartSelector {
     }
 
     /// The `Card` to record for a card that the app started itself, so that it can be renewed with the attributes of
-    /// `request`. Nil if the app does not identify its cards, or has no update token.
+    /// `request`. Nil if the app does not identify its cards, or nothing tells the card's age.
     private func ownCard(_ facts: CardFacts, for request: StartRequest) -> Card? {
-        guard facts.rules.identifiesCards, let since = facts.seen.tokenSince else { return nil }
+        let isOnChannel: Bool = !facts.seen.startedItself
+        guard facts.rules.identifiesCards,
+            let since = isOnChannel ? facts.seen.channelCardListedAt : facts.seen.tokenSince
+        else { return nil }
         let generation: UInt16 = facts.sent.card?.generation ?? 0
-        return Card(request: request.storedEvent.record.eventMark, sentAt: since, generation: generation)
+        var card = Card(request: request.storedEvent.record.eventMark, sentAt: since, generation: generation)
+        card.isOnChannel = isOnChannel
+        return card
     }
 
     /// Moves the `CardRecord` that the phone had under a former user or device ID to its present one. Returns the new

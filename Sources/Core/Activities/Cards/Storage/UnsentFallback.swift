@@ -15,6 +15,7 @@ struct UnsentFallback: Hashable {
     private var expirationSeconds: Int64 = 0
     private var priority: UInt8 = 10
     private var payload: [UInt8] = []
+    private var collapseID: [UInt8] = []
 
     init(_ item: PushItem, for name: DeviceName, dueAt: WallTime) {
         self.name = name
@@ -23,6 +24,7 @@ struct UnsentFallback: Hashable {
         expirationSeconds = item.expirationSeconds
         priority = item.priority
         payload = item.payload
+        collapseID = item.notificationID
     }
 
     /// The row does not hold the app, whose number may differ between nodes.
@@ -44,6 +46,7 @@ struct UnsentFallback: Hashable {
             expiresAtMilliseconds: expiresAt, payload: payload, layout: FallbackPayload.layout)
         item.offer.event = sequence
         item.parksInBackoff = true
+        item.notificationID = collapseID
         return item
     }
 
@@ -56,5 +59,7 @@ struct UnsentFallback: Hashable {
         coder.field(&expirationSeconds)
         coder.field(&priority)
         coder.bytes(&payload, limit: Int(UInt16.max))
+        guard coder.isReading ? coder.remaining > 0 : !collapseID.isEmpty else { return }
+        coder.bytes(&collapseID, limit: NotificationKeys.collapseBytesMax)
     }
 }

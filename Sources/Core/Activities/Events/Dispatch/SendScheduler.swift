@@ -76,6 +76,13 @@ package final class SendScheduler {
             urgent: turn.isUrgent, notBeforeMilliseconds: turn.notBefore, charge: turn.charge, now: now)
     }
 
+    /// Lets an update that waits for `min_interval_s` leave now, because an alert is to ring with it.
+    package func liftPace(of keyState: KeyState) {
+        guard keyState.newest?.isPaced == true else { return }
+        keyState.liftPace()
+        requestTurn(keyState)
+    }
+
     /// When `takeDue` next has work; `.distantFuture` if it has none.
     package var deadline: BootTime { min(admission.nextDeadline ?? .distantFuture, resends.deadline) }
 

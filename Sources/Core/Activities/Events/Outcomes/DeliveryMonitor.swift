@@ -81,7 +81,7 @@ package final class DeliveryMonitor {
     /// started. APNs accepts such a broadcast, but it reaches nobody.
     func emptyChannelFailure(_ keyState: KeyState) -> EventOutcome? {
         guard keyState.tokenCount == 0, !keyState.isChannel, !keyState.subscribers.channels.isEmpty,
-            keyState.share == nil, keyState.newest?.record.event == .update
+            keyState.share == nil, keyState.newest?.record.event == .update, keyState.namedChannel == nil
         else { return nil }
         return failureOfStarts(keyState)
     }
@@ -188,10 +188,11 @@ package final class DeliveryMonitor {
             keyState.clearUnsent()
             return false
         }
-        // An event with `not_before_ms` is late only from that time on, and one of a paused app from its resume.
+        // A scheduled or paced event is late only from its time on, and one of a paused app from its resume.
         let excused: WallTime? = context.pauses.excusesLatenessUntil(keyState.account.app, now: now.wall)
         let wanted: WallTime = max(
-            keyState.newest?.record.notBeforeMilliseconds ?? .distantPast, excused ?? .distantPast)
+            keyState.newest?.record.notBeforeMilliseconds ?? .distantPast, excused ?? .distantPast,
+            keyState.newest?.pacedUntil ?? .distantPast)
         guard wanted > .distantPast else { return true }
         let due = now.boot - (now.wall - wanted.bounded)
         guard due > entry.time else { return true }

@@ -55,6 +55,7 @@ package final class Settler {
                 monitor.noteUnsent(keyState, since: now.boot)
             }
         }
+        keyState.liftPaceForNewCard()
         keyState.markPending(token, now: now)
         scheduler.requestTurn(keyState)
     }

@@ -21,14 +21,17 @@ package final class KeyRecovery {
     private let timers: KeyTimers
     private let timelines: Timelines
     private let repeats: PriorityRepeats
+    private let namedChannels: NamedChannels
     /// The keys being loaded whose newest record needed a fresh timestamp before it got its outcome. A record that got
     /// one afterwards, for a resend, has the outcome in its own row.
     private var sentLate: Set<KeyState> = []
 
     init(
         context: OwnerContext, keys: KeyStore, monitor: DeliveryMonitor, scheduler: SendScheduler,
-        handoff: EventHandoff, timers: KeyTimers, timelines: Timelines, repeats: PriorityRepeats
+        handoff: EventHandoff, timers: KeyTimers, timelines: Timelines, repeats: PriorityRepeats,
+        namedChannels: NamedChannels
     ) {
+        self.namedChannels = namedChannels
         self.context = context
         self.keys = keys
         self.monitor = monitor
@@ -78,6 +81,7 @@ package final class KeyRecovery {
         summary.records += 1
         recover(keyState, from: context.loss(isPartial: adoption.isPartial))
         keyState.resumeSchedule(now: now)
+        namedChannels.resume(keyState)
         let older = keyState.loadedProtectedAlert
         let isPassedOn = older.map { !handoff.tokensNotAlerted(by: $0, of: keyState, unalerted).isEmpty } ?? false
         let repeated: [Subscriber] = isPassedOn ? [] : older.map { keyState.subscribersToRepeat($0, now: now) } ?? []
@@ -95,6 +99,7 @@ package final class KeyRecovery {
         if adoption.isReassertion, behindCount == 0, onlyResends(newest, of: keyState) {
             scheduler.queueResend(of: newest, keyState)
         }
+        keyState.resumePace()
         let alerts = handoff.resumeAlerts(of: keyState, unalerted)
         if let older, !repeated.isEmpty { keyState.repeatLoaded(older, to: repeated, now: now) }
         summary.count(keyState, isSentAgain: reasserts, alerts: alerts, now: now)

@@ -2,6 +2,7 @@ package import CarillonActivityTypes
 package import CarillonDelivery
 package import CarillonPrimitives
 import LiveActivity
+import Wire
 
 /// One event of a key: its record, and the progress of its delivery.
 ///
@@ -21,6 +22,7 @@ package final class StoredEvent {
     private final class Rare {
         var startsMax: Int?
         var dueAtMilliseconds = WallTime.distantPast
+        var pacedUntil: WallTime?
         var deferral = ""
         var refusal = ""
         var tally = Tally()
@@ -86,6 +88,7 @@ package final class StoredEvent {
         origin = event.origin
         wantsReceipts = event.wantsReceipts
         dueAtMilliseconds = self.record.notBeforeMilliseconds ?? .distantPast
+        pacedUntil = event.storedLifecycle?.pacedUntil.map(WallTime.init(milliseconds:))
         if event.event == .start { madeRare().startsMax = event.limits.starts }
         if isPushToStart { markReleased(as: 0, to: 0) }
     }
@@ -163,6 +166,15 @@ package final class StoredEvent {
         get { rare?.dueAtMilliseconds ?? .distantPast }
         set { (newValue == .distantPast ? rare : madeRare())?.dueAtMilliseconds = newValue }
     }
+
+    /// Until when `min_interval_s` holds the update back. Unlike a scheduled one, it is the current state meanwhile.
+    package internal(set) var pacedUntil: WallTime? {
+        get { rare?.pacedUntil }
+        set { (newValue == nil ? rare : madeRare())?.pacedUntil = newValue }
+    }
+
+    /// When neither its schedule nor its pace keeps the event from being released.
+    package var releaseTime: WallTime { max(dueAtMilliseconds, pacedUntil ?? .distantPast) }
 
     /// For a start, its producer's limit on start records (`PublishInput.startsMax`). Nil if the event was loaded from
     /// a row.

@@ -122,13 +122,14 @@ extension KeyState {
 
     /// What the key must request from `Admission` in order to send; nil if it has nothing to send.
     package func nextTurn(now: Moment) -> Turn? {
-        guard let waiting, pendingSubscribers.isEmpty || waiting === protected || waiting.isDue(now: now) else {
+        guard let waiting, pendingSubscribers.isEmpty || waiting === protected || waiting.releaseTime <= now.wall
+        else {
             return turnForPendingSubscribers
         }
         let takers = takerCount(of: waiting)
         let isNewest = waiting === newest
         return Turn(
-            notBefore: isNewest && waiting.dueAtMilliseconds > .distantPast ? waiting.dueAtMilliseconds : nil,
+            notBefore: isNewest && waiting.releaseTime > .distantPast ? waiting.releaseTime : nil,
             releases: true,
             isUrgent: !isNewest && waiting.isImportant || newestIsUrgent,
             cost: Int32(clamping: isNewest && !isChannel ? takers + pendingSubscriberCount : takers))
@@ -196,6 +197,7 @@ extension KeyState {
         }
         awaiting?.finishOffer(mayHaveArrived: report.mayHaveArrived || !report.isGivenBack)
         let counted = report.offer.counts && event?.isSettled == false ? event : nil
+        if awaiting?.isOwedLateAlert == true { liftPace() }
         if let counted { counted.inLanes -= min(1, counted.inLanes) }
         if report.outcome == .stale, !report.isParked, event?.sequence == report.sequence { event?.isTooOld = true }
         // A subscriber whose offer was given back still lacks the record, and nothing is counted yet.

@@ -48,7 +48,7 @@ extension KeyState {
 
 /// When an instance ends by itself, and what may follow that end.
 extension KeyState {
-    private static let idleEndID: [UInt8] = Array("carillon-idle-end".utf8)
+    fileprivate static let idleEndID: [UInt8] = Array("carillon-idle-end".utf8)
 
     /// When the instance ends unless another event arrives.
     package var idleEndMilliseconds: WallTime? {
@@ -110,13 +110,12 @@ extension KeyState {
         var end = PublishInput(
             ownEnd: Self.idleEndID, payload: payload.bytes, layout: payload.layout, producer: newest.record.producer,
             app: account.app, key: key)
-        passBuiltInIdleTime(to: &end)
+        if hasBuiltInIdleTime || namedChannel != nil { passIdleTime(to: &end) }
         return end
     }
 
-    /// Marks one of the owner's own ends as provisional, if it follows the built-in idle time.
-    func passBuiltInIdleTime(to end: inout PublishInput) {
-        guard hasBuiltInIdleTime else { return }
+    /// Notes in one of the owner's own ends who has chosen the idle time. After the built-in one, it is provisional.
+    func passIdleTime(to end: inout PublishInput) {
         var lifecycle = StoredLifecycle()
         lifecycle.idleTime = newest?.record.lifecycle?.idleTime
         lifecycle.payloadHash = RecentEvents.content(of: end.payload, end.layout)
@@ -137,5 +136,12 @@ extension KeyState {
     /// An event that names its instance means that one.
     package func isResumed(by event: PublishInput) -> Bool {
         hasProvisionalEnd && event.instance == nil && !event.mayBeginInstance && !event.isAdminEnd
+    }
+}
+
+extension StoredEvent {
+    /// Whether it is an automatic end that no call has asked for.
+    package var isUnaskedIdleEnd: Bool {
+        isEnd && record.eventID == KeyState.idleEndID && record.lifecycle?.idleTime?.source != .call
     }
 }

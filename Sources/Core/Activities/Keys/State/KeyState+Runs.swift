@@ -269,7 +269,7 @@ extension KeyState {
             payload: silent?.bytes ?? dismissal.bytes,
             layout: silent?.layout ?? dismissal.layout, producer: end.record.producer, app: account.app, key: key)
         event.begins = true
-        if hasProvisionalEnd { passBuiltInIdleTime(to: &event) }
+        if hasProvisionalEnd { passIdleTime(to: &event) }
         return event
     }
 }

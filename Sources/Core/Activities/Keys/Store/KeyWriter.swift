@@ -74,7 +74,9 @@ package final class KeyWriter {
 
     /// Call it after accepting the end that the memory is about, because its closure is stored relative to that.
     package func write(runs memory: RunMemory, of keyState: KeyState) {
-        write(runRecord: memory.record(newestDueAt: keyState.newestDueAt), of: keyState)
+        var record: RunRecord = memory.record(newestDueAt: keyState.newestDueAt)
+        record.channels = keyState.runChannels
+        write(runRecord: record, of: keyState)
     }
 
     /// Stores the key's `RunRecord`; nil deletes it.

@@ -29,6 +29,12 @@ package struct KnownChannels {
         entries[key] = entry
     }
 
+    /// The name of the channel with this ID at APNs. It scans the catalog.
+    package func name(ofID id: [UInt8], app: UInt16) -> String? {
+        entries.first { $0.value.app == app && ($0.value.channelID == id || $0.value.alsoServed.contains(id)) }?.key
+            .name
+    }
+
     /// Whether the events of some key go to this APNs channel.
     package func serves(_ channel: Destination) -> Bool { users[channel] != nil }
 

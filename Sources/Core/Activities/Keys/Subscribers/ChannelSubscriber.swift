@@ -1,17 +1,22 @@
 package import CarillonDelivery
 package import Wire
 
-/// A channel that subscribes to one instance of an activity (`ActivityChannels`).
+/// A channel that subscribes to one instance of an activity (`ActivityChannels`, `NamedChannels`).
 package final class ChannelSubscriber: Subscriber {
     /// The channel's name in the catalog.
     package let key: Key
     package let account: Account
     /// The `originalSequence` of an event that the channel gets at priority 5, as a repeat for late followers.
     package var demotedEvent: UInt64?
+    /// Whether it is the backend's own channel, which a `put` has named. No start puts a card on it.
+    package let isNamed: Bool
     /// Whether this is the instance's second channel, for muted devices, which gets the events without their alerts.
-    package var isMuted: Bool { key.isOfMutedChannel }
+    package var isMuted: Bool { !isNamed && key.isOfMutedChannel }
 
-    package init(_ destination: Destination, key: Key, account: Account, instance: UInt32, since: UInt64) {
+    package init(
+        _ destination: Destination, key: Key, account: Account, instance: UInt32, since: UInt64, isNamed: Bool = false
+    ) {
+        self.isNamed = isNamed
         self.key = key
         self.account = account
         super.init(destination, instance: instance, since: since)
@@ -34,8 +39,9 @@ extension Key {
 }
 
 extension KeyState {
+    /// The instance's automatic channels.
     package func channels(of instance: UInt32) -> [ChannelSubscriber] {
-        subscribers.channels.compactMap { $0.instance == instance ? $0 as? ChannelSubscriber : nil }
+        subscribers.channels.compactMap { $0 as? ChannelSubscriber }.filter { $0.instance == instance && !$0.isNamed }
     }
 
     package func channel(of instance: UInt32, isMuted: Bool) -> ChannelSubscriber? {

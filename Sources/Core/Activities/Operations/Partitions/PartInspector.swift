@@ -59,7 +59,9 @@ struct PartInspector {
         if let reason = totals.funnel.noChannel {
             totals.starts.append(AudienceTotals.Starts(state: .channel, reason: reason.rawValue, count: 0))
         }
-        if let since = keyState.unsentSinceMilliseconds, keyState.newest?.isDue(now: context.now) == true {
+        if let since = keyState.unsentSinceMilliseconds,
+            keyState.newest?.releaseTime ?? .distantFuture <= context.now.wall
+        {
             totals.unsentSeconds = max(0, context.now.boot - since) / 1_000
             totals.delay = cards.delay(of: keyState)
             totals.deferral = keyState.deferral ?? ""

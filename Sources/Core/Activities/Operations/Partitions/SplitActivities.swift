@@ -100,6 +100,18 @@ package final class SplitActivities {
         }
     }
 
+    func stageOfStarts(in keyState: KeyState) -> StartTiming.Stage {
+        inspector.cards.schedules.stage(of: keyState, margin: feeds[keyState] == nil ? 0 : Self.marginMilliseconds)
+    }
+
+    /// Moves the scheduled starts for a `put`, also in the activity's partitions.
+    func moveStarts(of keyState: KeyState, to time: WallTime) {
+        inspector.cards.schedules.moveStarts(of: keyState, to: time)
+        guard let feed = feeds[keyState] else { return }
+        feed.append(ActivityChange(ScheduleInput(origin: 0, .move(notBeforeMilliseconds: time), key: keyState.key)))
+        deadline = .distantPast
+    }
+
     /// Serves a request to forget a key, whether it is split or not. A split activity's partitions are forgotten first.
     package func forget(_ origin: UInt64, _ key: Key) {
         guard let feed = keys.states[key].flatMap({ feeds[$0] }) else { return inspector.retention.forget(origin, key) }

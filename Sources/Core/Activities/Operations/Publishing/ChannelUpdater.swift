@@ -29,6 +29,7 @@ package struct ChannelUpdater {
         let wasDeleted = entry == nil && events.keys.channels[key]?.state == .deleting
         events.keys.setChannel(key, to: entry)
         cards.channelChanged(key, isRevised: isRevised)
+        events.namedChannels.channelChanged(key)
         if wasDeleted { context.shards.noteDeletedChannel(key) }
         guard let keyState = events.keys.states[key] else { return }
         // A channel that is created again under this key will have other subscribers, so the key's state is dropped.

@@ -87,7 +87,11 @@ final class EventAcceptor {
         let endsDispute: Bool = stored.isEnd || keyState.isChannel && !event.isEntry
         if endsDispute, keyState.dispute != nil { keyState.changeCalls { $0.record(nil, now: now.wall) } }
         // A notification goes only to devices that a start has reached or passed over.
-        if context.isAppPaused(keyState) || event.wantsFallback { cards.passAlertToHeldStarts(of: stored, keyState) }
+        if context.isAppPaused(keyState) || event.wantsFallback
+            || event.layout.hasAlert && cards.hasScheduledStart(keyState)
+        {
+            cards.passAlertToHeldStarts(of: stored, keyState)
+        }
         if stored.isAdminEnd { follow(adminEnd: event, in: keyState) }
         if let lifecycle = event.storedLifecycle {
             scheduleIdleEnd(of: keyState, after: lifecycle, isScheduled: event.waits(now))
@@ -119,6 +123,7 @@ final class EventAcceptor {
         if let awaitedAlert { cards.carryIfDisplaced(awaitedAlert, wasReleased: wasReleased, in: keyState) }
         if stored.isEnd { cards.makeRoomForOwedAlert(before: stored, keyState) }
         events.timelines.follow(event, in: keyState, beginsInstance: isNext, historyEnd: historyEnd)
+        if stored.isEnd || isNext { events.namedChannels.follow(keyState) }
         if let earlier {
             deduplication.noteOpening(stored.record, after: earlier, of: keyState)
             retention.evictOldInstances(keyState, for: instance)
@@ -131,6 +136,7 @@ final class EventAcceptor {
         var memory: RunMemory = run.forResumedRun(in: keyState.instance)
         memory.usesPut = run.usesPut
         events.writer.write(runs: memory, of: keyState)
+        if !run.channel.isEmpty { events.namedChannels.link(run.channel, to: keyState) }
     }
 
     /// Extends an admin's end to the cards of other runs, and drops a protected update that would be sent before it.

@@ -31,6 +31,11 @@ final class PublishCheck {
         if event.isAdminEnd, context.pauses.isPaused(event.app) {
             return .failure(Fault(.badField, "this ID marks an admin's end; use another", at: "id"))
         }
+        if let channel = keyState?.namedChannel,
+            let fault = context.refusal(ofChannel: channel, app: event.app, for: event.producer)
+        {
+            return .failure(fault)
+        }
         let result: Result<UInt32, Fault> = checkWithTimeline(event, key, keyState).flatMap {
             applyLifecycle(to: &event, keyState, instance: $0)
         }
@@ -114,6 +119,7 @@ final class PublishCheck {
         // subscribers.
         if keyState == nil, key.kind == .activity, let fault = context.memoryRoom.refusal { return .failure(fault) }
         if key.kind == .channel, keys.channels[key]?.takesEvents != true { return .failure(Fault(.unknownChannel)) }
+        if key.kind == .channel, let fault = keys.channels[key]?.sender.fault { return .failure(fault) }
         if let keyState, keyState.deletion.isUnderWay(now: now) {
             return .failure(Fault(.overloaded, "the channel is being deleted"))
         }

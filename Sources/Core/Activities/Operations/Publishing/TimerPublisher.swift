@@ -89,6 +89,10 @@ final class TimerPublisher {
         memory.instance = instance
         _ = acceptor.accept(end, in: keyState, instance: instance)
         events.writer.write(runs: memory, of: keyState)
+        // The run's channel still waits for the backend's own end.
+        if !memory.channel.isEmpty, keyState.newest?.isUnaskedIdleEnd == true {
+            events.namedChannels.link(memory.channel, to: keyState)
+        }
         return true
     }
 }

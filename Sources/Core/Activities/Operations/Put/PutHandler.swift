@@ -3,7 +3,7 @@ package import CarillonCards
 import CarillonCoreTypes
 package import CarillonEvents
 import CarillonKeys
-import CarillonPrimitives
+package import CarillonPrimitives
 package import CarillonRows
 import Codes
 import LiveActivity
@@ -17,6 +17,8 @@ import Wire
 package final class PutHandler {
     /// The responses to this turn's calls that wrote nothing.
     private var unwritten: [(origin: UInt64, keyState: KeyState, response: PutResponse)] = []
+
+    private var waiting = WaitingCalls()
 
     private let context: OwnerContext
     private let events: EventLayer
@@ -39,9 +41,23 @@ package final class PutHandler {
         self.publisher = publisher
     }
 
-    package func serve(_ input: PutInput) {
+    /// When the calls that wait for a channel are looked at again.
+    package var deadline: BootTime { waiting.deadline }
+
+    package func serve(_ input: PutInput) { serve(input, since: context.now.boot) }
+
+    /// Keeps an event behind the calls for its name that wait for a channel.
+    package func publish(_ event: consuming PublishInput) {
+        guard waiting.holdsUp(event.key) else { return publisher.publish(event) }
+        hold(WaitingCalls.Call(request: .event(event), since: context.now.boot, channel: nil))
+    }
+
+    private func serve(_ input: PutInput, since: BootTime) {
         let origin: UInt64 = input.event.origin
         guard context.writableShard(of: input.event.key, origin) != nil else { return }
+        guard !waiting.holdsUp(input.event.key) else {
+            return hold(.init(request: .call(input), since: since, channel: nil))
+        }
         let keyState: KeyState? = events.keys.states[input.event.key]
         let memory: RunMemory = keyState?.runMemory(for: input.call.digest) ?? RunMemory()
         let rules = PutRules(
@@ -49,7 +65,8 @@ package final class PutHandler {
             phase: keyState?.runPhase(memory, now: context.now) ?? .unused, now: context.now.wall)
         let planner = PutPlanner(
             context: context, events: events, cards: cards,
-            input: input.limitingClockRevision(to: context.arrival.wall), keyState: keyState, rules: rules)
+            input: input.limitingClockRevision(to: context.arrival.wall), keyState: keyState, rules: rules,
+            splits: splits, since: since)
         do throws(PutRefusal) {
             if let keyState, let fault = splits.refusal(toChange: keyState) { throw PutRefusal(fault, nil) }
             if let keyState, let retries = PutRetries(input, keyState, rules, publisher.deduplication, now: context.now)
@@ -68,6 +85,7 @@ package final class PutHandler {
     /// Responds to the calls that wrote nothing. No commit shows that this node still owned their keys, so it takes a
     /// lease that is valid after they were read.
     package func endTurn() {
+        for call in waiting.takeDue(now: context.now.boot) { resume(call) }
         for (origin, keyState, response) in unwritten {
             if context.maySend, keyState.isUsed, !context.buffer.storeIsFailing {
                 context.buffer.respondAfterWrites(keyState.shard, origin, .put(response))
@@ -79,20 +97,40 @@ package final class PutHandler {
         events.keys.lockouts.sweep(now: context.now)
     }
 
+    private func hold(_ call: WaitingCalls.Call) {
+        guard !waiting.add(call, now: context.now.boot) else { return }
+        if let channel = call.channel { events.namedChannels.withdraw(from: channel, call.activity) }
+        context.outbox.refuse(call.request.event.origin, .overloaded, "too many calls are waiting for their channels")
+    }
+
+    /// A call is planned again once its wait is over, because its activity may have changed meanwhile.
+    private func resume(_ call: WaitingCalls.Call) {
+        if let channel = call.channel,
+            events.namedChannels.access(to: channel, for: call.activity, waited: context.now.boot - call.since)
+                == .pending
+        {
+            return hold(call)
+        }
+        switch call.request {
+        case .call(let input): serve(input, since: call.since)
+        case .event(let event): publish(event)
+        }
+    }
+
     private func disputes(_ planner: PutPlanner, _ keyState: KeyState) -> Disputes {
         Disputes(
             context: context, cards: cards, lockouts: events.keys.lockouts, input: planner.input, keyState: keyState,
             rules: planner.rules)
     }
 
-    /// A call with a known `id` is a retry, apart from a new `run` and new names. If those cannot be served, it stays
-    /// one: a call that has been accepted is never refused for good.
+    /// A call with a known `id` is a retry, apart from a new `run`, new names and its start time. If those cannot be
+    /// served, it stays one: a call that has been accepted is never refused for good.
     private func serveKnownID(_ retries: PutRetries, _ planner: PutPlanner) throws(PutRefusal) {
         let isOfNewRun: Bool = planner.rules.outranksID(isOfEarlierRun: retries.isOfEarlierRun)
         var earlier: Acknowledgment? = isOfNewRun ? nil : try retries.earlierAck()
         do throws(PutRefusal) {
             guard earlier != nil else { return try carryOut(planner.plan(), of: planner) }
-            if !retries.isOfEarlierRun, let plan = try planner.planNewcomers() {
+            if !retries.isOfEarlierRun, let plan = try planner.planRetry() {
                 return try carryOut(plan, of: planner)
             }
         } catch {
@@ -110,9 +148,15 @@ package final class PutHandler {
     }
 
     private func carryOut(_ plan: PutPlan, of planner: PutPlanner) throws(PutRefusal) {
-        if let keyState = planner.keyState, plan.event == nil, plan.start == nil {
-            return skip(plan, planner, keyState)
+        if let channel = plan.newChannel, plan.needsChannel {
+            let call = WaitingCalls.Call(request: .call(planner.input), since: planner.since, channel: channel)
+            switch events.namedChannels.access(to: channel, for: call.activity, waited: context.now.boot - call.since) {
+            case .granted: break
+            case .pending: return hold(call)
+            case .refused(let fault): throw PutRefusal(fault, nil)
+            }
         }
+        if let keyState = planner.keyState, plan.changesOnlyMemory { return skip(plan, planner, keyState) }
         do { try publish(plan, planner) } catch { throw PutRefusal(ofEvent: error) }
     }
 
@@ -150,6 +194,7 @@ package final class PutHandler {
         guard let keyState = known ?? events.keys.makeKeyState(key, app: input.event.app, by: input.event.producer)
         else { return context.outbox.refuseAtKeyLimit(origin) }
         var stored: Acknowledgment? = newestEvent(of: keyState)
+        if plan.newChannel != nil { keyState.skipTimestamp(ofSecond: context.now) }
         if let event = plan.event {
             if event.replaces, let fault = publisher.endInstance(replacedBy: event, in: keyState, next: instance) {
                 throw fault
@@ -171,6 +216,8 @@ package final class PutHandler {
         }
         plan.memory.instance = instance
         store(plan.memory, of: keyState)
+        if plan.newChannel != nil { events.namedChannels.link(plan.memory.channel, to: keyState) }
+        if let time = plan.movedStart { splits.moveStarts(of: keyState, to: time) }
         if let start = plan.start {
             _ = publisher.acceptor.accept(start, in: keyState, instance: instance)
             keyState.postponeCheckOfStarts(now: context.now)
@@ -189,7 +236,8 @@ package final class PutHandler {
         if input.priority == 10, plan.event?.priority ?? 10 < 10 { ack.event.loweredPriority = .forAll }
         let reply: Reply = .put(ack)
         // Like other events, only a plain update does not wait for the partitions of a split activity.
-        let isPlainUpdate: Bool = plan.start == nil && [.updated, .refreshed].contains(plan.result)
+        let isPlainUpdate: Bool =
+            plan.start == nil && plan.movedStart == nil && [.updated, .refreshed].contains(plan.result)
         guard isPlainUpdate else { return splits.respond(to: origin, with: reply, for: keyState) }
         context.buffer.respondAfterWrites(keyState.shard, origin, reply)
     }
@@ -207,6 +255,7 @@ package final class PutHandler {
         let revision: Int64? = event.revision.take()
         let instance: UInt32 = try publisher.checks.admit(&event, event.key.base, keyState).get()
         event.revision = revision
+        if let time = plan.pacedUntil { event.pace(until: time) }
         if plan.event != nil { plan.event = event }
         if var start = plan.start {
             if let fault = publisher.checks.admit(following: &start, keyState, instance: instance) { throw fault }
@@ -234,7 +283,7 @@ package final class PutHandler {
         response.isWatched =
             PutRules.isWatched(
                 keyState.runMemory, cards: count, hasPendingStarts: hasPendingStarts, now: context.now.wall)
-            || cards.hasCardlessWatchers(keyState, hasFallback: input.hasFallback)
+            || cards.hasCardlessWatchers(keyState, hasFallback: input.hasFallback) || keyState.namedChannel != nil
         return response
     }
 }

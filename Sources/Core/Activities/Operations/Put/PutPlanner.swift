@@ -18,8 +18,18 @@ struct PutPlan {
     var start: PublishInput?
     /// Whether a new run takes the place of an open one, and keeps its cards.
     var keepsCards: Bool = false
+    /// The channel that the run begins to use with this call.
+    var newChannel: Key?
+    /// False if a resumed run only gets its channel back, which it does once that is free.
+    var needsChannel: Bool = true
+    /// Where the run's scheduled starts move; nil if they stay.
+    var movedStart: WallTime?
+    /// Until when `event` waits for `min_interval_s`.
+    var pacedUntil: WallTime?
     var warnings: [Fault] = []
     var omission: Omission?
+
+    var changesOnlyMemory: Bool { event == nil && start == nil && newChannel == nil && movedStart == nil }
 }
 
 /// Turns the decision of `PutRules` about one call into a `PutPlan`. It changes no event or row.
@@ -35,9 +45,12 @@ struct PutPlanner {
     let input: PutInput
     let keyState: KeyState?
     let rules: PutRules
+    let splits: SplitActivities
+    /// When the call came to this owner.
+    let since: BootTime
 
-    private var call: PutDigest { input.call.digest }
-    private var now: WallTime { context.now.wall }
+    var call: PutDigest { input.call.digest }
+    var now: WallTime { context.now.wall }
 
     func plan() throws(PutRefusal) -> PutPlan {
         let memory: RunMemory = rules.memory
@@ -55,20 +68,30 @@ struct PutPlanner {
         if call.run != 0 { plan.memory.run = call.run }
         plan.memory.raiseRevision(to: input.event.revision)
         noteAudience(in: &plan)
+        try planChannel(in: &plan)
         assert(!plan.memory.pastRuns.contains(call.run), "an accepted put names a run that is over")
         assert(plan.result != .opened || plan.memory.closure == .byEvent, "a new run has the end of the last one")
         return plan
     }
 
-    /// The plan of a retry that adds names. Their start carries the current state. Nil if it adds none.
-    func planNewcomers() throws(PutRefusal) -> PutPlan? {
-        guard rules.letsRetryAddNames, !rules.memory.hasStartedAudience(of: call), let audience = input.audience,
+    /// The plan of a retry that adds a channel or names, or that returns to an earlier `start_at_ms`. The start for new
+    /// names carries the current state. Nil if it does none of these.
+    func planRetry() throws(PutRefusal) -> PutPlan? {
+        guard rules.letsRetryAddNames else { return nil }
+        var plan = PutPlan(result: .unchanged, memory: rules.memory)
+        if rules.letsRetryMoveStart {
+            try planStartTime(in: &plan)
+            try planChannel(in: &plan)
+            plan.memory.raiseRevision(to: input.event.revision)
+        }
+        if !rules.memory.hasStartedAudience(of: call), let audience = input.audience,
             !rules.memory.holdsAudience(of: call, now: now), case let names = newNames(in: audience), !names.isEmpty
-        else { return nil }
-        var plan = PutPlan(result: .updated, memory: rules.memory)
-        try addStart(for: names, alerts: input.hasAlert && call.content == rules.memory.content, to: &plan)
-        noteAudience(in: &plan)
-        return plan
+        {
+            plan.result = .updated
+            try addStart(for: names, alerts: input.hasAlert && call.content == rules.memory.content, to: &plan)
+            noteAudience(in: &plan)
+        }
+        return plan.result == .unchanged ? nil : plan
     }
 
     private func noteAudience(in plan: inout PutPlan) {
@@ -104,6 +127,7 @@ struct PutPlanner {
         // The start notifies the devices that get no card.
         if call.startsCards { update.wantsFallback = false }
         plan.event = update
+        try planStartTime(in: &plan)
         if let audience = input.audience {
             let names: StartTargets = plan.keepsCards ? newNames(in: audience) : audience
             try addStart(for: names, alerts: update.layout.hasAlert, to: &plan)
@@ -138,6 +162,8 @@ struct PutPlanner {
             plan = try planRepeat(plan.memory)
         } else {
             plan.event = update
+            if isSilent { plan.pacedUntil = endOfPace }
+            try planStartTime(in: &plan)
             if let warning = sizeWarning(about: update) { plan.warnings.append(warning) }
             try serveAudience(in: &plan)
         }
@@ -189,6 +215,7 @@ struct PutPlanner {
     private func planRepeat(_ memory: RunMemory) throws(PutRefusal) -> PutPlan {
         var plan = PutPlan(result: .unchanged, memory: memory)
         plan.event = keyState.flatMap(makeRefresh)
+        try planStartTime(in: &plan)
         try serveAudience(in: &plan)
         if plan.result == .unchanged, plan.event != nil || plan.start != nil { plan.result = .refreshed }
         return plan
@@ -202,7 +229,8 @@ struct PutPlanner {
         return update
     }
 
-    private func makeEvent(remembering memory: inout RunMemory) -> PublishInput {
+    func makeEvent(remembering memory: inout RunMemory) -> PublishInput {
+        recallReplacedAlert(in: &memory)
         let isAlertNew: Bool = memory.admitAlert(of: call, now: now)
         var event: PublishInput = isAlertNew && input.hasAlert ? input.event : input.silentEvent
         if isAlertNew { event.priority = input.event.priority }
@@ -248,12 +276,14 @@ struct PutPlanner {
             plan.result = .updated
             return try addStart(for: names, alerts: input.hasAlert, to: &plan)
         }
-        guard call.startsCards, !audience.recipients.isEmpty, keyState.beginsCheckOfStarts(now: context.now)
+        guard call.startsCards, !audience.recipients.isEmpty, !cards.hasScheduledStart(keyState),
+            keyState.beginsCheckOfStarts(now: context.now)
         else { return }
         let failed: [StartTargets.Recipient] = cards.unserved(
             audience.recipients, attributesType: input.call.attributesType, of: keyState)
         // A start that is too large can wait for a smaller state, and must not cost the running cards their update.
-        if !failed.isEmpty { plan.start = try? makeStart(for: StartTargets(recipients: failed), alerts: false) }
+        guard !failed.isEmpty else { return }
+        plan.start = try? makeStart(for: StartTargets(recipients: failed), alerts: false, in: plan)
     }
 
     private func newNames(in audience: StartTargets) -> StartTargets {
@@ -263,10 +293,10 @@ struct PutPlanner {
     private func addStart(for names: StartTargets, alerts: Bool, to plan: inout PutPlan) throws(PutRefusal) {
         plan.memory.audience = .started(call.audience)
         plan.memory.grownAt = now
-        if !names.isEmpty { plan.start = try makeStart(for: names, alerts: alerts) }
+        if !names.isEmpty { plan.start = try makeStart(for: names, alerts: alerts, in: plan) }
     }
 
-    private func makeStart(for names: StartTargets, alerts: Bool) throws(PutRefusal) -> PublishInput {
+    private func makeStart(for names: StartTargets, alerts: Bool, in plan: PutPlan) throws(PutRefusal) -> PublishInput {
         var bytes: [UInt8] = Self.cardlessStart
         if call.startsCards { bytes = alerts ? input.call.start : CardLayer.silenced(start: input.call.start) }
         guard StartPayload.fits(bytes, hasTopics: !names.topics.isEmpty),
@@ -281,10 +311,12 @@ struct PutPlanner {
             user: single?.user ?? [], device: single?.device ?? [], attributesType: input.call.attributesType,
             fallback: input.wantsFallback && alerts && call.startsCards)
         audience.isLasting = true
+        audience.channelCardsSince = channelCardsSince(in: plan)
         var start: PublishInput = input.event
         start.event = .start
         start.eventID = makeID("start")
         start.priority = 10
+        start.notBeforeMilliseconds = call.startsCards ? timing(of: plan).dueAt : nil
         start.payload = payload.bytes
         start.layout = payload.layout
         start.audience = audience
@@ -303,7 +335,9 @@ struct PutPlanner {
         case .refuse(let refusal): throw refusal
         case .retire, .confirm, .undoReset: break
         case .waive, .skip: if differsFromStoredEnd { plan.omission = .changedEnd }
-        case .close: plan.result = .ended
+        case .close:
+            plan.result = .ended
+            planEndOfChannel(in: &plan)
         case .end:
             plan.result = .ended
             let end: PublishInput = makeEvent(remembering: &plan.memory)

@@ -27,7 +27,8 @@ package final class Retention {
     /// The handles of keys that were forgotten in this turn, if lanes may have their offers.
     private var forgottenKeyHandles: [UInt64] = []
     private var unusedParts: [KeyState] = []
-    /// Keys whose state belongs to a channel with a later date than the one in the catalog.
+    /// Keys whose state belongs to a channel with a later date than the one in the catalog, or to one that the catalog
+    /// has given to an activity.
     private var aheadOfCatalog: [Key] = []
 
     private let context: OwnerContext
@@ -187,6 +188,7 @@ package final class Retention {
         events.timelines.set(nil, of: keyState)
         events.writer.write(Openings(), of: keyState)
         events.writer.write(KnownAlerts(), of: keyState)
+        events.namedChannels.forget(keyState)
         events.writer.write(runRecord: nil, of: keyState)
         events.writer.write(channelOrigin: nil, of: keyState)
         events.keys.unlist(keyState)
@@ -249,8 +251,9 @@ package final class Retention {
 
     /// Forgets a key whose channel was deleted and created again while no owner saw that. Returns whether it did.
     @discardableResult package func forgetIfOfFormerChannel(_ keyState: KeyState) -> Bool {
-        guard let origin = keyState.channelOrigin, let entry = events.keys.channels[keyState.key] else { return false }
-        if origin > entry.createdAt { aheadOfCatalog.append(keyState.key) }
+        guard let entry = events.keys.channels[keyState.key] else { return false }
+        let origin: WallTime = keyState.channelOrigin ?? entry.createdAt
+        if origin > entry.createdAt || !entry.sender.isFree { aheadOfCatalog.append(keyState.key) }
         guard origin < entry.createdAt else { return false }
         forget(keyState, unoffered: .failed(reason: "channel-deleted"))
         return true
@@ -261,10 +264,13 @@ package final class Retention {
     package func forgetFormerChannelsWithLaterDates() {
         guard !aheadOfCatalog.isEmpty, context.maySend else { return }
         for key in exchange(&aheadOfCatalog, with: []) {
-            guard let keyState = events.keys.states[key], let origin = keyState.channelOrigin,
-                let entry = events.keys.channels[key], origin != entry.createdAt
-            else { continue }
-            forget(keyState, unoffered: .failed(reason: "channel-deleted"))
+            guard let keyState = events.keys.states[key], let entry = events.keys.channels[key] else { continue }
+            if keyState.channelOrigin ?? entry.createdAt != entry.createdAt {
+                forget(keyState, unoffered: .failed(reason: "channel-deleted"))
+            } else if !entry.sender.isFree {
+                // A resend or a timer of the channel's own would come between the activity's pushes.
+                forget(keyState, unoffered: .superseded)
+            }
         }
     }
 

@@ -32,5 +32,6 @@ extension TransferRecord.Event {
         fallback = options.fallback
         isLasting = options.isLasting
         isStaleFromEvent = options.isStaleFromEvent
+        channelCardsSince = options.channelCardsSince?.milliseconds
     }
 }

@@ -48,6 +48,7 @@ struct ImportedEvent {
             followsChannel: report.followsChannel, fallback: event.fallback)
         options.isLasting = event.isLasting
         options.isStaleFromEvent = event.isStaleFromEvent
+        options.channelCardsSince = event.channelCardsSince.map(WallTime.init(milliseconds:))
         guard key.kind == .activity, options.isShort else {
             throw Fault(.badField, "a start needs an activity and an attributes type of at most 128 bytes")
         }

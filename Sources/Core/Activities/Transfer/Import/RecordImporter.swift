@@ -67,6 +67,9 @@ struct RecordImporter {
     func checkLayouts(of events: [TransferRecord.Event]) throws(Fault) {
         if events.contains(where: { $0.lifecycle?.idleTime != nil }) { try require(.idleTimes) }
         if events.contains(where: { $0.run != nil }) { try require(.storedIdentities) }
+        if events.contains(where: { $0.lifecycle?.pacedUntil != nil || $0.channelCardsSince != nil }) {
+            try require(.runOptions)
+        }
     }
 
     /// The key's state on this node; nil if it has none. Throws if its app is not configured.
@@ -107,6 +110,7 @@ struct RecordImporter {
         let newest = imported[imported.count - 1]
         let recent = try RecentEvents(state.recent, with: imported)
         try checkLayouts(of: [state.newest, state.previous].compactMap(\.self))
+        if let runs = state.runs, runs.startAt != nil || !runs.channels.isEmpty { try require(.runOptions) }
         try checkTimeline(of: state, hasEnded: newest.fields.event == .end)
         let known: KeyState? = try find(state.key)
         let timeline: StoredTimeline? = importedTimeline(of: state, recent: recent)

@@ -64,6 +64,7 @@ package final class ActivityLister {
     private func runs(_ keyState: KeyState, on name: String) -> Bool {
         guard keyState.newest != nil, !keyState.isOver(keyState.instance, now: context.now) else { return false }
         if keyState.channels(of: keyState.instance).contains(where: { $0.key.name == name }) { return true }
+        if keyState.namedChannel?.elementsEqual(name.utf8) == true { return true }
         let chosen: [[UInt8]] = cards.chosenChannelIDs(of: keyState)
         visitsInTurn += chosen.count * Self.entryCost
         guard !chosen.isEmpty, let key = Key(app: keyState.key.app, kind: .channel, name: name) else { return false }

@@ -19,6 +19,9 @@ package struct KeyDiagnosis: Sendable {
     package var silencedEventID: [UInt8]?
     /// The `stale-date` of the activity's current state; nil if it has none.
     package var staleAt: WallTime?
+    /// The backend's own channel that a `put` has named, and the one that a start has put its cards on.
+    package var namedChannel: String?
+    package var followedChannel: String?
     package var timeline: TimelineView?
     package var doubts: [PhoneDoubt] = []
     /// How many events of priority 10 the activity has sent in its current hour, and `priority_10_per_hour` if that is

@@ -381,6 +381,10 @@ package final class KeyInspector {
             priorityUse: events.scheduler.priorities.use(of: keyState, now: now.boot))
         found.loweredDeviceCount = events.scheduler.priorities.loweredDeviceCount(of: keyState, now: now.boot)
         found.noChannel = cards.counts(of: keyState).noChannel ?? keyState.share?.others.funnel.noChannel
+        found.namedChannel = keyState.namedChannel.map { String(decoding: $0, as: UTF8.self) }
+        found.followedChannel = cards.chosenChannelIDs(of: keyState).first.flatMap {
+            events.keys.channels.name(ofID: $0, app: keyState.account.app)
+        }
         found.silencedEventID = keyState.silencedEventID
         found.frozen = cards.frozenCards(of: keyState)
         found.tokenFaults = keyState.share?.others.tokenFaults ?? [:]

@@ -20,6 +20,10 @@ package struct KeyDetails: TypedReport {
     package var noChannelReason: String?
     package var idOfEarlierRun: String?
     package var staleAt: Int64?
+    /// The backend's own channel that a `put` has named.
+    package var namedChannel: String?
+    /// The backend's own channel that a start has put its cards on. They get only the events that are published to it.
+    package var followedChannel: String?
     package var priority10Count: Int64?
     package var priority10PerHour: Int64?
     /// How many devices get plain updates at priority 5, because their own allowance is used up.
@@ -56,6 +60,8 @@ package struct KeyDetails: TypedReport {
         fields.field("no_channel", &noChannelReason)
         fields.field("id_of_earlier_run", &idOfEarlierRun)
         fields.field("stale_at_ms", &staleAt)
+        fields.field("named_channel", &namedChannel)
+        fields.field("followed_channel", &followedChannel)
         fields.field("priority_10_count", &priority10Count)
         fields.field("priority_10_per_hour", &priority10PerHour)
         fields.field("priority_lowered_devices", &loweredDeviceCount)

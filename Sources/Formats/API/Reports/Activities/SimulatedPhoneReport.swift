@@ -6,12 +6,15 @@ package struct SimulatedPhoneReport: TypedReport {
     package struct Notification: TypedReport {
         package var alert: JSONValue = .null
         package var time: Int64?
+        /// Its other keys, those of `aps` included, and its `apns-collapse-id`.
+        package var keys: JSONValue?
 
         package init() {}
 
         package mutating func code(_ fields: inout ReportCoder) {
             fields.field("alert", &alert)
             fields.field("at_ms", &time)
+            fields.field("keys", &keys)
         }
     }
 

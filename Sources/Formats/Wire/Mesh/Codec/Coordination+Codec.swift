@@ -69,6 +69,7 @@ extension CoordinationMessage: MeshMessage {
         case .channelOver: .channelOver
         case .channelWanted: .channelWanted
         case .channelUnwanted: .channelUnwanted
+        case .channelSender: .channelSender
         case .tokenRefused: .tokenRefused
         case .tokenUsed: .tokenUsed
         case .outline: .outline
@@ -93,6 +94,7 @@ extension CoordinationMessage: MeshMessage {
         case .channelOver: .channelOver(name: [])
         case .channelWanted: .channelWanted(name: [], storesMessage: false, producer: [], channelsMax: 0)
         case .channelUnwanted: .channelUnwanted(name: [])
+        case .channelSender: .channelSender(name: [], ChannelSender())
         case .tokenRefused: .tokenRefused(kind: 0, app: "", address: [], fault: 0)
         case .tokenUsed: .tokenUsed(kind: 0, app: "", address: [])
         case .outline: .outline(.blank, wantsReply: false)
@@ -137,6 +139,10 @@ extension CoordinationMessage: MeshMessage {
                 channelsMax: coder.coded(channelsMax), rank: coder.coded(rank))
         case .channelUnwanted(let name):
             self = .channelUnwanted(name: coder.coded(name, limit: Key.bytesMax, prefix: .fourBytes))
+        case .channelSender(let name, var sender):
+            let channel: [UInt8] = coder.coded(name, limit: Key.bytesMax, prefix: .fourBytes)
+            sender.code(&coder)
+            self = .channelSender(name: channel, sender)
         case .tokenRefused(let kind, let app, let address, let fault):
             self = .tokenRefused(
                 kind: coder.coded(kind), app: coder.coded(app, limit: Key.appBytesMax),

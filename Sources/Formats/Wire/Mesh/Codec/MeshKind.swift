@@ -39,6 +39,7 @@ enum MeshKind: UInt8, CaseIterable {
     case channelWanted = 81
     case channelUnwanted = 82
     case outline = 83
+    case channelSender = 84
 
     case copies = 129
     case copied = 130
@@ -96,6 +97,7 @@ enum MeshKind: UInt8, CaseIterable {
         case .channelWanted: "channel-wanted"
         case .channelUnwanted: "channel-unwanted"
         case .outline: "outline"
+        case .channelSender: "channel-sender"
         case .copies: "copies"
         case .copied: "copied"
         case .promise: "promise"

@@ -37,8 +37,10 @@ extension Publish {
         coder.field(&conflate)
         var flags: UInt8 = (noStore ? 1 : 0) | (lifecycle.isEmpty ? 0 : 2)
         flags |= (replace ? 4 : 0) | (timeline == nil ? 0 : 8) | (put == nil ? 0 : 16)
+        // Gateways refuse such a call until all nodes know this flag.
+        if put?.digest.options.isEmpty == false { flags |= 32 }
         coder.field(&flags)
-        coder.require(flags < 32)
+        coder.require(flags < 32 || flags & ~0b1111 == 48)
         noStore = flags & 1 != 0
         if flags & 2 != 0 { lifecycle.code(&coder) }
         replace = flags & 4 != 0
@@ -49,7 +51,7 @@ extension Publish {
         }
         if flags & 16 != 0 {
             coder.require(inspection.event != .start && target.name.kind == .activity)
-            PutCall.code(&put, &coder)
+            PutCall.code(&put, hasOptions: flags & 32 != 0, &coder)
             coder.optional(&audience, blank: Audience()) { $0.code(&$1) }
         }
         guard inspection.event == .start else { return }

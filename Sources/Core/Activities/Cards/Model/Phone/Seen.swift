@@ -35,6 +35,9 @@ struct Seen {
     var hasLateToken: Bool = false
     /// Whether the device's update token shows that the app has started this instance itself.
     var startedItself: Bool = false
+    /// When the device reported a running card that its app has started, if one of the activity's channels may reach
+    /// that card. It is looked up only for a device without a card of Carillon's.
+    var channelCardListedAt: WallTime?
     /// Whether the device was started as an Android phone, through FCM, but has since registered an APNs start token.
     var wasMisdirected: Bool = false
     /// Whether the phone got the start's fallback notification under a former user or device ID, as before a reinstall.

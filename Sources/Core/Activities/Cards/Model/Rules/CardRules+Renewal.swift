@@ -43,7 +43,9 @@ extension CardRules {
 
     /// Whether the card can be taken off the screen once it has a successor: by its app, or by an end to its own token.
     private func canRemove(_ card: Card) -> Bool {
-        seen.listsCards || seen.hasToken && !card.isOnChannel && !card.awaitsOwnToken
+        // Its backend may have reported it, for an app that removes nothing.
+        if card.isStartedByApp, card.isOnChannel { return false }
+        return seen.listsCards || seen.hasToken && !card.isOnChannel && !card.awaitsOwnToken
     }
 
     /// Whether the card has missed its renewal, and is in its `Tolerance.lastStretch`.

@@ -31,7 +31,9 @@ extension CardRules {
     /// Whether the card must move to or from the muted channel. Only an app that lists its cards removes the old one.
     func needsOtherChannel(_ card: Card) -> Bool { canChangeChannel(card) && card.isMuted != wanted.isMuted }
 
-    private func canChangeChannel(_ card: Card) -> Bool { card.isOnChannel && wanted.choosesChannel && seen.listsCards }
+    private func canChangeChannel(_ card: Card) -> Bool {
+        card.isOnChannel && !card.isStartedByApp && wanted.choosesChannel && seen.listsCards
+    }
 
     /// An app that leaves a topic ends its cards itself, and wants them back when it follows again.
     private func decideAfterEndByApp() -> CardDecision {

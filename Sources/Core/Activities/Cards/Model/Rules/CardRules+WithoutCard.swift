@@ -91,9 +91,10 @@ extension CardRules {
         }
     }
 
-    /// Whether the app has registered the update token of a card of its own, and no later list lacks that card.
+    /// Whether the app has registered the update token of a card of its own, and no later list lacks that card. A card
+    /// on a channel has no token, so its report counts for as long as the card can live.
     private var hasOwnCard: Bool {
-        guard seen.startedItself else { return false }
+        guard seen.startedItself else { return seen.channelCardListedAt.map { now < $0 + Tolerance.lifetime } ?? false }
         guard let since = seen.tokenSince else { return true }
         return !ListReader(card: Card(sentAt: since), sent: sent, seen: seen, renewalAge: nil).presence.isMissing
     }

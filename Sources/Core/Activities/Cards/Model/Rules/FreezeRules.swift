@@ -44,6 +44,7 @@ struct FreezeRules {
         guard status.state == .channel else { return nil }
         let label: ChannelLabel = status.channel
         if label.isLost { return .channelLost }
+        if label == .chosenByApp { return nil }
         // Muted cards that an older release has stored have no label.
         switch label.isMuted || alerting == .unused ? muted : alerting {
         case .unused: return nil
@@ -54,7 +55,9 @@ struct FreezeRules {
 
     /// The label that gives the card the same `cause` in a cluster that imports it.
     func exportedLabel(of status: StoredStatus) -> ChannelLabel {
-        cause(of: status) == .channelLost ? .lost : ChannelLabel(isMuted: status.channel.isMuted, replacements: 0)
+        if status.channel == .chosenByApp { return .chosenByApp }
+        let isLost: Bool = cause(of: status) == .channelLost
+        return isLost ? .lost : ChannelLabel(isMuted: status.channel.isMuted, replacements: 0)
     }
 
     /// A start whose response was lost may have made no card.
