@@ -20,9 +20,10 @@ struct Push {
             case staleDate = "stale-date"
             case dismissalDate = "dismissal-date"
             case channel = "input-push-channel"
+            case thread = "thread-id"
         }
 
-        let event, channel: String?
+        let event, channel, thread: String?
         let timestamp, staleDate, dismissalDate: Double?
         let alert: Alert?
         let state: State?
@@ -41,10 +42,9 @@ struct Push {
 
 extension Push.Content {
     init?(payload: [UInt8]) {
-        guard let content = try? JSONDecoder().decode([String: Self].self, from: Data(payload))["aps"] else {
-            return nil
-        }
-        self = content
+        struct Root: Decodable { let aps: Push.Content }
+        guard let root = try? JSONDecoder().decode(Root.self, from: Data(payload)) else { return nil }
+        self = root.aps
     }
 }
 
@@ -75,6 +75,9 @@ extension Push.Content {
         let push = Push(
             address: address, content: content, priority: item.priority, acceptedAt: timeline.now,
             expiresAt: item.expirationSeconds * 1_000)
+        if story.traits.contains(.notificationKeys), content.event == nil, content.thread != push.alert {
+            timeline.fail("the notification \(push.alert ?? "") has the keys of \(content.thread ?? "no call")")
+        }
         let isBroadcast = destination.kind == .channel
         if story.traits.contains(.refusesDeadTokens), !isBroadcast,
             !handsets.contains(where: { $0.listens(to: address) })

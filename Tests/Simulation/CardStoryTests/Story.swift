@@ -27,8 +27,13 @@ struct Story: Equatable {
         /// The backend passes `stale_after_s=0`, so quiet activities are renewed too.
         case neverStale = "nothing turns stale"
         case threeNodes = "three nodes"
-        /// It calls `put` and `end`, and so schedules no starts.
+        /// It calls `put` and `end`.
         case polling = "the backend polls"
+        /// Without it, a polling backend schedules no starts.
+        case startTimes = "calls have start_at_ms"
+        case notificationKeys = "calls have notification"
+        case minIntervals = "calls have min_interval_s"
+        case namedChannels = "calls have channel"
     }
 
     /// Stands in `phones` for an Android phone.

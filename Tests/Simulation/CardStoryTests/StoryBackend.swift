@@ -25,10 +25,12 @@ import Foundation
     private(set) var entryCount = 0
     private var retriedEventCount = 0
 
-    init(_ timeline: Timeline, _ node: StoryNode, polls: Bool) {
-        (self.timeline, self.node, poller) = (timeline, node, polls ? StoryPoller(timeline, node) : nil)
+    init(_ timeline: Timeline, _ node: StoryNode, traits: Set<Story.Trait>) {
+        (self.timeline, self.node) = (timeline, node)
+        poller = traits.contains(.polling) ? StoryPoller(timeline, node, traits) : nil
     }
 
+    var isAnswered: Bool { poller?.openCount ?? 0 == 0 }
     var retryCount: Int { poller?.repeatCount ?? retriedEventCount }
 
     func running(_ name: String) -> Match? {
@@ -56,7 +58,8 @@ import Foundation
             matches.last(where: { $0.name == name })?.hasTimer(near: timeline.now) != true
         else { return }
         if case .start(let audience, let minutes, let fallback) = action {
-            if minutes > 0, poller != nil { return }
+            // All cards of a run have one `start_at_ms`.
+            if minutes > 0, let poller, !poller.traits.contains(.startTimes) || open(name) != nil { return }
             return start(name, for: audience, in: minutes * Time.minute, fallback: fallback)
         }
         if case .replace(let audience, let plan) = action { return replace(name, for: audience, plan) }
@@ -66,11 +69,11 @@ import Foundation
         switch action {
         case .move(let minutes) where isScheduled:
             let time = timeline.now + minutes * Time.minute
-            post(match, "schedule/move", #"{"not_before_ms":\#(time)}"#)
             for index in match.starts.indices { match.starts[index].dueAt = time }
+            poller?.move(match) ?? post(match, "schedule/move", #"{"not_before_ms":\#(time)}"#)
             watch(match)
         case .cancel where isScheduled:
-            post(match, "schedule/cancel", "{}")
+            poller?.publish("end", to: match, .quiet, title: "") ?? post(match, "schedule/cancel", "{}")
             (match.isOver, match.isCancelled) = (true, true)
         case .update(let alerting): publish("update", to: match, alerting)
         case .plan(let plan) where !isScheduled: publish("update", to: match, .quiet, entries: adopt(plan, for: match))

@@ -24,6 +24,7 @@ import CarillonPrimitives
     private let holders: [any PhoneHolder]
     private let handsets: [Handset]
     private let witness: Witness
+    private let channels: NamedChannelInspector?
 
     /// - Parameter isRefereed: False plays to the end whatever the phones show, for a caller that compares `arrivals`.
     static func play(_ story: Story, isTraced: Bool = false, isRefereed: Bool = true) async -> Outcome {
@@ -32,6 +33,7 @@ import CarillonPrimitives
         run.timeline.trace("\(story)")
         var outcome = Outcome()
         await run.startNode()
+        await run.channels?.create()
         for step in story.steps where run.timeline.failure == nil {
             await run.pass(step.pause)
             run.timeline.trace("STEP \(step.action.text)")
@@ -41,7 +43,8 @@ import CarillonPrimitives
             if step.action == .wait { outcome.storedBytes.append(run.node.storedBytes) }
         }
         await run.finish()
-        if isRefereed, run.timeline.failure == nil { outcome.tally = run.checkVerdicts() }
+        // The cards on a backend's own channel are unknown, so no verdict on such a run can say that it has none.
+        if isRefereed, run.timeline.failure == nil, run.channels == nil { outcome.tally = run.checkVerdicts() }
         outcome.failure = run.timeline.failure
         outcome.tally.checked[.erasures] = run.backend.erasureCount
         outcome.tally.checked[.runs] = run.backend.matches.count
@@ -60,7 +63,7 @@ import CarillonPrimitives
         let node = StoryNode(
             timeline, activities: Set(names), splitThreshold: story.splitThreshold, nodeCount: story.nodeCount,
             repeatsPriority5: !story.traits.contains(.noRepeats))
-        let backend = StoryBackend(timeline, node, polls: story.traits.contains(.polling))
+        let backend = StoryBackend(timeline, node, traits: story.traits)
         backend.turnsStale = !story.traits.contains(.neverStale)
         let handsets = story.phones.enumerated().map {
             Handset(timeline, index: $0, version: $1, isIdle: story.traits.contains(.idlePhones))
@@ -77,8 +80,11 @@ import CarillonPrimitives
         let apns = PushService(timeline, story, handsets)
         (self.timeline, self.node, self.backend, self.holders) = (timeline, node, backend, holders)
         (self.handsets, witness) = (handsets, Witness(timeline, backend))
+        let channels = story.traits.contains(.namedChannels) ? NamedChannelInspector(timeline, backend, names) : nil
+        self.channels = channels
         backend.holders = holders
         node.send = { item, destination in
+            channels?.receive(item, for: destination)
             guard destination.provider == .fcm else { return apns.respond(item, for: destination) }
             let isKnown = androids.contains { $0.receive(item, for: destination) }
             return isKnown || !story.traits.contains(.refusesDeadTokens)
@@ -106,7 +112,10 @@ import CarillonPrimitives
     private func perform(_ action: Action) async {
         switch action {
         case .phone(let index, let action): await holders[index].perform(action)
-        case .backend(let name, let action): backend.perform(action, on: name)
+        case .backend(let name, let action):
+            backend.perform(action, on: name)
+            // A call that claims a channel waits for the coordinator.
+            if channels != nil { await timeline.run(for: 3 * Time.second) { backend.isAnswered } }
         case .erase(let user): await backend.erase(user)
         case .wait: break
         case .crash:
@@ -140,6 +149,7 @@ import CarillonPrimitives
                     return node.reasons(user: holder.person.user ?? "", device: holder.device, at: timeline.now)
                 }
             }
+            channels?.checkCards()
             if timeline.now >= end || timeline.failure != nil { return }
         }
     }

@@ -25,7 +25,11 @@ struct StoryWriter {
     static func story(seed: UInt64) -> Story {
         var writer = StoryWriter(random: SplitMix64(seed: seed), story: Story(seed: seed), isCrowded: seed % 3 == 0)
         writer.writeSetting()
-        if seed >= firstPollingSeed { writer.story.traits.insert(.polling) }
+        if seed >= firstPollingSeed {
+            var own = SplitMix64(seed: ~seed)
+            let fields: [Story.Trait] = [.startTimes, .notificationKeys, .minIntervals, .namedChannels]
+            writer.story.traits.formUnion([.polling] + fields.filter { _ in own.below(100) < 40 })
+        }
         if seed % 1_000_000 % 17 == 2 { writer.story.traits.insert(.lockedPhones) }
         if seed % 5 < 2 { writer.story.traits.insert(.neverStale) }
         if seed % 4 == 3 { writer.split() }

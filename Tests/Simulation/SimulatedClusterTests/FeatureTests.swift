@@ -24,8 +24,8 @@ import Testing
         }
         #expect(
             needs == [
-                "renewal identifyCards", "android identifyCards", "kit identifyCards", "deadTokens identifyCards",
-                "deadTokens kit",
+                "namedChannels put", "notifications put", "startTimes put", "minIntervals put", "renewal identifyCards",
+                "android identifyCards", "kit identifyCards", "deadTokens identifyCards", "deadTokens kit",
             ])
     }
 

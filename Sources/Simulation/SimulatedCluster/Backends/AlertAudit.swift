@@ -83,6 +83,12 @@ struct AlertAudit {
     private func missOfOpening(_ alert: AlertLedger.Alert, endsCardsSince: Int64?) -> Int64? {
         guard alert.opensRun, activity.style.cards != .startedByApp else { return nil }
         if let first = arrivals.first(where: { $0.reading?.run == alert.run }) { return first.isStart ? first.at : nil }
+        // A run that ends before its `start_at_ms` shows nothing.
+        if let due = activity.context.startTimes(at: alert.firstReading)?.upperBound,
+            activity.feed.endTime(of: alert.run) ?? activity.context.requests.now < due + Story.latencyMilliseconds
+        {
+            return nil
+        }
         let end: Int64 = alert.sentAt + Self.freshMilliseconds
         guard let since = endsCardsSince, since + Story.latencyMilliseconds < alert.sentAt,
             !interruptions.wasPaused(during: alert.sentAt...end)

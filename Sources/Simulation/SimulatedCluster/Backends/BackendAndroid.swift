@@ -98,7 +98,9 @@ final class BackendAndroid {
             }
             .filter { !screen.activity.mayRingAgain(in: Feed.run(ofAlert: $0)) }
             let subject: String = "\(screen.activity.name) for \(user)"
-            if shown != wanted { return "\(subject) shows the states \(shown), not \(wanted)" }
+            if shown != wanted, !shown.isEmpty || !screen.activity.context.mayAwaitStart(at: latest) {
+                return "\(subject) shows the states \(shown), not \(wanted)"
+            }
             if Set(alerts).count < alerts.count {
                 return "\(subject) has sounded \(alerts)"
             }

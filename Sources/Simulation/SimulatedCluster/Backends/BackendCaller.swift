@@ -50,6 +50,22 @@ struct CallerContext {
         }
     }
 
+    /// Whether the calls of the reading's run have this field. Those of a run that began before the upgrade have none.
+    func uses(_ option: Feature, at reading: Feed.Reading) -> Bool {
+        style.options.contains(option) && reading.runBeganAt >= use.upgradedAt ?? .max
+    }
+
+    /// Between which times of the world the cards of the reading's run may become due; nil if that is at once.
+    func startTimes(at reading: Feed.Reading) -> ClosedRange<Int64>? {
+        guard uses(.startTimes, at: reading), let first = BackendStyle.startDelays.min(),
+            let last = BackendStyle.startDelays.max()
+        else { return nil }
+        return reading.runBeganAt + first - requests.clockError...reading.runBeganAt + last + requests.clockError
+    }
+
+    /// Whether the cluster's clocks may be so far behind that the run's cards are not due yet.
+    func mayAwaitStart(at reading: Feed.Reading) -> Bool { requests.now < startTimes(at: reading)?.upperBound ?? .min }
+
     func recordAck(ofCallSentAt time: Int64) {
         interruptions.recordCall(sentAt: time)
         use.record(style.publishesEvents ? .events : .put)

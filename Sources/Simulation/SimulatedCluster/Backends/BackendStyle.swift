@@ -11,6 +11,8 @@ struct BackendStyle {
     }
 
     static let staleSeconds: Int64 = 30
+    static let minIntervalSeconds: Int64 = 4
+    static let startDelays: [Int64] = [9_000, 13_000, 9_000, 6_000]
     /// The activities of the plan `polling`. The first is split, in the seeds that split audiences.
     static let polling: [BackendStyle] = [
         BackendStyle(cards: .startedForTopic, users: 10),
@@ -33,6 +35,8 @@ struct BackendStyle {
     var turnsStale: Bool = false
     /// Whether every call asks for priority 10.
     var isUrgent: Bool = false
+    /// Which of the `Feature.runOptions` its calls use.
+    var options: Set<Feature> = []
 
     /// Three activities, so that a phone with all of them has room for a renewal. The first is large enough to split.
     static func drawn(_ features: FeatureSet, _ dice: inout Dice) -> [BackendStyle] {
@@ -40,7 +44,7 @@ struct BackendStyle {
         if features.contains(.appStarts) { sources.append(.startedByApp) }
         let ways: [Feature] = [.events, .put].filter(features.contains)
         let firstWay: Int = dice.below(ways.count)
-        return (0..<3).map { index in
+        var styles: [BackendStyle] = (0..<3).map { index in
             // The first and last activity make sure that each drawn source of cards occurs.
             let source: Int = index == 0 ? 0 : index == 2 && sources.count > 2 ? 2 : dice.below(sources.count)
             var style = BackendStyle(cards: sources[source], users: index == 0 ? 7 : 2 + dice.below(2))
@@ -51,6 +55,22 @@ struct BackendStyle {
             style.isUrgent = features.contains(.priorityLimit) && dice.chance(perMille: 700)
             return style
         }
+        let callers: [Int] = styles.indices.filter { !styles[$0].publishesEvents }
+        for option in Feature.runOptions where features.contains(option) {
+            let able: [Int] = callers.filter { option == .minIntervals || styles[$0].cards != .startedByApp }
+            let possible: [Int] = option == .namedChannels ? callers : able
+            guard !possible.isEmpty else { continue }
+            // There is one channel to name.
+            for _ in 0..<(option == .namedChannels ? 1 : 2) {
+                styles[possible[dice.below(possible.count)]].options.insert(option)
+            }
+        }
+        return styles
+    }
+
+    /// A run's `start_at_ms`, in the world's time. It moves, returns to the first plan, and moves ahead.
+    static func startTime(at reading: Feed.Reading) -> Int64 {
+        reading.runBeganAt + startDelays[min(reading.age, startDelays.count - 1)]
     }
 
     var startsUsersByEvent: Bool { publishesEvents && cards == .startedForUsers }

@@ -12,6 +12,8 @@ final class Backends {
     let activities: [BackendActivity]
     let phones: BackendPhones
     let admin: PausingAdmin?
+    let sharedChannel: SharedChannel?
+    private let cardlessDevices: [CardlessDevice]
     private(set) var channels: [OwnChannel] = []
     private(set) var eraser: Eraser?
     /// When a repair or an erasure was last under way.
@@ -31,6 +33,12 @@ final class Backends {
         activities = styles.enumerated().map { BackendActivity($0, $1, use: use, client: client) }
         phones = BackendPhones(of: activities, use: use, client: client, dice: &dice, apple: &apple)
         admin = features.contains(.pauses) ? PausingAdmin(seed: seed, until: until, client: client) : nil
+        sharedChannel = activities.first { $0.style.options.contains(.namedChannels) }.map {
+            SharedChannel(of: $0, client: client)
+        }
+        cardlessDevices = activities.filter { $0.style.options.contains(.notifications) }.map {
+            CardlessDevice(of: $0, token: apple.issueDeviceTokens().ordinary, client: client)
+        }
         if features.contains(.ownChannels) {
             channels = (Self.firstChannel..<Story.activityCount).compactMap {
                 OwnChannel($0, makesChannels: features.contains(.makesChannels), client: client)
@@ -44,8 +52,10 @@ final class Backends {
         changesUntil = until
     }
 
-    /// Whether no repair or erasure is under way.
-    var isSettled: Bool { activities.allSatisfy(\.isInService) && eraser?.isBusy != true }
+    /// Whether no repair, erasure or rival for a channel is under way.
+    var isSettled: Bool {
+        activities.allSatisfy(\.isInService) && eraser?.isBusy != true && sharedChannel?.hasRival != true
+    }
 
     func step(now: Int64, apple: inout AppleSide) {
         let isChanging: Bool = now < changesUntil
@@ -53,7 +63,8 @@ final class Backends {
         admin?.step()
         if admin?.pauseCount ?? 0 > 0 { use.record(.pauses) }
         phones.step(isChanging: isChanging, &dice, apple: &apple)
-        guard phones.areReady else { return }
+        guard phones.areReady, sharedChannel?.exists != false else { return }
+        sharedChannel?.step(isChanging: isChanging, &dice)
         for activity in activities {
             if admin?.mayBePaused == true { activity.interruptions.recordPause() }
             let isHeld: Bool = eraser?.isErasing == true && activity.style.startsUsersByEvent
@@ -68,6 +79,7 @@ final class Backends {
     func sufferLoss() {
         for activity in activities { activity.sufferLoss() }
         eraser?.excuse()
+        sharedChannel?.abandon()
         for channel in channels { channel.abandon() }
     }
 
@@ -97,6 +109,14 @@ final class Backends {
 
     /// Gives the phones a push that APNs has accepted, and returns what is wrong with it.
     func deliver(_ push: StoryPush, priority: UInt8, calmAt: Int64, apple: inout AppleSide) -> Checks.Problem? {
+        if let sharedChannel, sharedChannel.channelID == push.address {
+            use.record(.namedChannels)
+            return sharedChannel.problem(with: push).map { (.channelsKeepTheirEvents, $0) }
+        }
+        if let device = cardlessDevices.first(where: { $0.token == push.address }) {
+            use.record(.notifications)
+            return device.problem(with: push).map { (.alertsRing, $0) }
+        }
         if let index = push.activity, index >= Self.firstChannel, let number = push.number {
             use.record(.ownChannels)
             let text: String? = channels[index - Self.firstChannel].problem(with: push, number: number)

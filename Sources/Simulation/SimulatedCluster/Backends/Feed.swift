@@ -23,6 +23,8 @@ struct Feed {
     /// Whether changes often come within 2 s of each other, and some runs last no longer.
     private let hasShortJobs: Bool
     private var nextAt: Int64 = 0
+    /// By run.
+    private var endTimes: [Int: Int64] = [:]
     private var runTime: Range<Int64> = 0..<0
 
     init(hasSeveralRuns: Bool, hasShortJobs: Bool = false) {
@@ -39,6 +41,9 @@ struct Feed {
 
     func isOver(_ run: Int) -> Bool { readings.last.map { $0.run > run || $0.isEnd } ?? false }
 
+    /// When the run got its end; nil if it has none.
+    func endTime(of run: Int) -> Int64? { endTimes[run] }
+
     /// A run lasts at least until it is `acknowledgedRun`, since a late call of an unknown run would look new.
     mutating func step(now: Int64, acknowledgedRun: Int, _ dice: inout Dice) {
         guard now >= nextAt else { return }
@@ -51,6 +56,7 @@ struct Feed {
         } else if hasSeveralRuns, dice.chance(perMille: 400) {
             beginRun(last.run + 1, now: now, &dice)
         } else {
+            endTimes[last.run] = now
             readings.append(
                 Reading(
                     number: readings.count, run: last.run, isEnd: true, runBeganAt: last.runBeganAt, age: last.age + 1,

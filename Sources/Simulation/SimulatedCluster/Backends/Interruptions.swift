@@ -8,6 +8,7 @@ final class Interruptions {
 
     /// By run: how often its cards may have gone, by an admin's removal or an automatic end.
     private var restarts: [Int: Int] = [:]
+    private var idleRuns: Set<Int> = []
     private var resetRuns: Set<Int> = []
     /// When the latest acknowledged call was sent; nil before the first.
     private var calledAt: Int64?
@@ -35,6 +36,8 @@ final class Interruptions {
 
     /// Whether an admin or an automatic end may ever have ended a run before its backend did.
     var mayHaveCutShort: Bool { !restarts.isEmpty }
+
+    func mayHaveIdled(in run: Int) -> Bool { idleRuns.contains(run) }
 
     func restartsAllowed(in run: Int) -> Int { restarts[run] ?? 0 }
 
@@ -76,6 +79,7 @@ final class Interruptions {
     func checkSilence(in runs: Set<Int>) {
         guard endsWhenIdle, client.now - (calledAt ?? 0) + client.clockError >= Self.silenceMilliseconds else { return }
         silentAt = client.now
+        idleRuns.formUnion(runs)
         for run in runs where countedRuns.insert(run).inserted { restarts[run, default: 0] += 1 }
     }
 }

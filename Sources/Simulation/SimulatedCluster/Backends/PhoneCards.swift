@@ -137,6 +137,7 @@ final class PhoneCards {
         audit.record(push)
         unansweredOffers[reading.run] = nil
         guard isPromised(reading) else { return nil }
+        if now < activity.context.startTimes(at: reading)?.lowerBound ?? now { return "is started before its time" }
         if let label, earlier.contains(where: { $0.origin?.label.map { $0 == label } == true }) {
             return "has generation \(label.generation) of instance \(label.instance) twice"
         }
@@ -295,6 +296,7 @@ final class PhoneCards {
 
     /// Only a list shows that a start was lost, and only identified cards are listed.
     private func mayLackCard(of reading: Feed.Reading) -> Bool {
+        if activity.context.mayAwaitStart(at: reading) { return true }
         let run: Int = reading.run
         let hasMissedStart: Bool = startCount(of: cards.filter { $0.run == run }) <= restartsAllowed(in: run)
         guard activity.style.cards != .startedByApp, hasMissedStart else { return false }

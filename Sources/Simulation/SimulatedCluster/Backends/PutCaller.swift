@@ -40,7 +40,7 @@ final class PutCaller: BackendCaller {
             var request = request(for: PollingReplica.Call(reading: latest, revision: CallerContext.tooHighRevision))
         else { return }
         recordAlerts(in: latest)
-        context.requests.send(expecting: [.ended]) { sequence in
+        context.requests.send(expecting: [.ended, .channelInUse]) { sequence in
             request.sequence = sequence
             return .publish(request)
         }
@@ -63,7 +63,9 @@ final class PutCaller: BackendCaller {
         let sentAt: Int64 = context.requests.now
         ledger.recordSending(call)
         recordAlerts(in: call.reading)
-        context.requests.send(expecting: call.reading.isEnd ? [] : [.ended, .superseded]) { [unowned self] sequence in
+        var refusals: [Code] = call.reading.isEnd ? [] : [.ended, .superseded]
+        if context.uses(.namedChannels, at: call.reading), !call.reading.isEnd { refusals.append(.channelInUse) }
+        context.requests.send(expecting: refusals) { [unowned self] sequence in
             request.sequence = sequence
             floor = ledger.revision
             return .publish(request)
@@ -71,11 +73,15 @@ final class PutCaller: BackendCaller {
             replicas[replica].complete(call)
             if case .ack(let ack) = response {
                 context.recordAck(ofCallSentAt: sentAt)
+                for option in [Feature.startTimes, .minIntervals] where context.uses(option, at: call.reading) {
+                    context.use.record(option)
+                }
                 recordAlert(of: call.reading, acknowledgedAs: ack.put?.result)
             }
             let found: String? =
                 switch response {
                 case .ack(let ack): ledger.problem(with: ack, for: call, floor: floor, context.interruptions)
+                case .nack(let nack) where nack.known == .channelInUse: nil
                 case .nack(let nack):
                     ledger.problem(with: nack, for: call, isRunOver: feed?.isOver(call.reading.run) == true)
                 default: "has a response that is neither an ack nor a refusal"
@@ -115,6 +121,13 @@ final class PutCaller: BackendCaller {
     private func runningFields(of reading: Feed.Reading) -> [String] {
         var fields: [String] = context.style.turnsStale ? [#""stale_after_s":\#(BackendStyle.staleSeconds)"#] : []
         if context.style.isUrgent { fields.append(#""priority":10"#) }
+        if context.uses(.namedChannels, at: reading) { fields.append(#""channel":"\#(SharedChannel.name)""#) }
+        if context.uses(.minIntervals, at: reading) {
+            fields.append(#""min_interval_s":\#(BackendStyle.minIntervalSeconds)"#)
+        }
+        if context.uses(.startTimes, at: reading) {
+            fields.append(#""start_at_ms":\#(SimulatedClock.start + BackendStyle.startTime(at: reading))"#)
+        }
         if context.style.hasTimeline {
             let entries: [String] = reading.entries.map {
                 #"{"at_ms":\#(SimulatedClock.start + $0.at),\#(alert($0.alertID, in: reading))}"#
@@ -130,6 +143,8 @@ final class PutCaller: BackendCaller {
     /// The title changes with each reading, so only the ID shows that two alerts are the same.
     private func alert(_ id: Int, in reading: Feed.Reading) -> String {
         let number: Int = Feed.alertNumber(id, run: reading.run)
-        return #""alert":{"title":"at \#(reading.number)","body":"\#(number)"},"alert_id":"alert\#(id)""#
+        let alert = #""alert":{"title":"at \#(reading.number)","body":"\#(number)"},"alert_id":"alert\#(id)""#
+        guard context.uses(.notifications, at: reading) else { return alert }
+        return alert + #","fallback":true,"notification":\#(CardlessDevice.keys(ofAlert: number))"#
     }
 }

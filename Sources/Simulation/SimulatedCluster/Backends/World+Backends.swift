@@ -16,6 +16,9 @@ extension World {
         if !scheme.lostShards.isEmpty, backends.activities.contains(where: \.awaitsRecovery), isWhole {
             backends.repairLoss()
         }
+        if backends.use.upgradedAt == nil, nodes.allSatisfy({ $0.isUp && $0.core.featureLevel.supports(.runOptions) }) {
+            backends.use.upgradedAt = time
+        }
         for activity in backends.activities { recordOwners(of: activity) }
         backends.step(now: time, apple: &apple)
     }
@@ -75,6 +78,7 @@ extension World {
         if let text = backends.phones.problemAtRest() { fail(.putsAreIdempotent, nil, text) }
         if let text = backends.phones.missedAlert { fail(.alertsRing, nil, text) }
         for case let text? in backends.channels.map(\.problemAtRest) { fail(.channelsKeepTheirEvents, nil, text) }
+        if let text = backends.sharedChannel?.problemAtRest { fail(.channelsKeepTheirEvents, nil, text) }
         for node in nodes {
             let rows: [[UInt8]] = node.disk.rows.map { $0.key.key + $0.value }
             guard DepartureChecks.first(of: backends.eraser?.erasedTokens ?? [], in: rows) != nil else { continue }

@@ -13,6 +13,13 @@ package enum Feature: String, CaseIterable, Sendable {
     case shortJobs = "short-jobs"
     case batch
     case get
+    /// A `put` names one of the backend's own channels, which a second activity wants too.
+    case namedChannels = "named-channels"
+    /// Alerts have `fallback` and `notification`, and a user has a device that can show no card.
+    case notifications
+    /// Runs open before their `start_at_ms`, which moves.
+    case startTimes = "start-times"
+    case minIntervals = "min-intervals"
 
     // What admins do.
     case erasure
@@ -58,6 +65,9 @@ package enum Feature: String, CaseIterable, Sendable {
     /// Nodes start on the mesh protocol of an earlier release, and are upgraded when they restart.
     case olderNodes = "older-nodes"
     case splitAudiences = "split-audiences"
+
+    /// The fields of `put` that need every node to run 0.11.
+    static let runOptions: [Feature] = [.namedChannels, .notifications, .startTimes, .minIntervals]
 
     /// The built-in defaults, and the right that `carillon init` gives.
     static let defaults: Set<Feature> = [

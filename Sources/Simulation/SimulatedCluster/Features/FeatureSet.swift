@@ -4,7 +4,7 @@ package struct FeatureSet: Hashable, Sendable {
 
     package init(_ wanted: Set<Feature>) {
         var all: Set<Feature> = wanted
-        if all.isDisjoint(with: [.events, .put]) { all.insert(.put) }
+        if all.isDisjoint(with: [.events, .put]) || !all.isDisjoint(with: Feature.runOptions) { all.insert(.put) }
         if all.isDisjoint(with: [.ios17, .ios18]) { all.formUnion([.ios17, .ios18]) }
         if all.contains(.deadTokens) { all.insert(.kit) }
         if !all.isDisjoint(with: [.renewal, .android, .kit]) { all.insert(.identifyCards) }
@@ -23,11 +23,14 @@ package struct FeatureSet: Hashable, Sendable {
         // A separate generator keeps this choice from changing the other random numbers.
         var dice = Dice(seed: seed ^ 0xb5c0_fbcf_ec4d_3b2f)
         let perMille: Int64 = [150, 400, 700][dice.below(3)]
+        let basics: [Feature] = Feature.allCases.filter { !Feature.runOptions.contains($0) }
         // An export doubles the length of a run.
-        var all = Set(Feature.allCases.filter { dice.chance(perMille: $0 == .export ? perMille / 2 : perMille) })
+        var all = Set(basics.filter { dice.chance(perMille: $0 == .export ? perMille / 2 : perMille) })
         if all.isDisjoint(with: [.events, .put]), dice.chance(perMille: 500) { all.insert(.events) }
         // Most clusters turn none of the defaults off.
         if dice.below(5) < 3 { all.formUnion(Feature.defaults) }
+        let callsPut: Bool = all.contains(.put) || !all.contains(.events)
+        all.formUnion(Feature.runOptions.filter { _ in callsPut && dice.chance(perMille: perMille) })
         return FeatureSet(all)
     }
 

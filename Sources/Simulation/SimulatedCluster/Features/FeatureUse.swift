@@ -7,6 +7,8 @@ final class FeatureUse {
 
     let drawn: FeatureSet
     private(set) var used: Set<Feature>
+    /// When all nodes were first found to take the `Feature.runOptions`.
+    var upgradedAt: Int64?
 
     init(_ drawn: FeatureSet) {
         self.drawn = drawn

@@ -5,12 +5,14 @@ struct StoryPush {
     /// The token or channel ID.
     let address: String
     let expirationSeconds: Int64
+    let root: JSONValue
     private let aps: JSONValue
 
     init(to address: String, body: [UInt8], expirationSeconds: Int64 = 0) {
         self.address = address
         self.expirationSeconds = expirationSeconds
-        aps = (try? JSONValue(parsing: body.span))?["aps"] ?? .null
+        root = (try? JSONValue(parsing: body.span)) ?? .null
+        aps = root["aps"] ?? .null
     }
 
     var isStart: Bool { aps["event"]?.string == "start" }
