@@ -13,7 +13,7 @@ build_packages=(libzmq3-dev libnghttp2-dev libssl-dev libsqlite3-dev libtomlplus
     libmicrohttpd-dev zlib1g-dev libcurl4-openssl-dev)
 # what the tests talk to besides: a Python producer and independent HTTP/2 programs
 test_packages=(python3 python3-venv sqlite3 curl nghttp2-client nghttp2-server iproute2 nftables tinyproxy-bin zsh fish
-    xz-utils)
+    xz-utils jq)
 # producers and APNs clients of others, for the tests
 python_packages=('pyzmq>=26,<28' 'aioapns>=4,<5' 'h2>=4.1,<5' 'standardwebhooks>=1,<2' 'pyjwt[crypto]>=2.8,<3')
 # the other languages of Docs/Clients, which clients.sh skips if they are missing

@@ -15,6 +15,7 @@ call() { # PATH [CURL OPTION]...: prints the object, or the error as a Status ob
         jq --compact-output 'if .kind == "Status" and .code != 404 and .code != 409 then error(.message) else . end'
 }
 
+stalled=0 # for how many seconds Kubernetes has replaced no pod
 while ((SECONDS < deadline)); do
     set=$(call "apis/apps/v1/namespaces/$namespace/statefulsets/$name")
     count=$(jq 'select(.status.observedGeneration == .metadata.generation) | .spec.replicas // empty' <<<"$set")
@@ -23,20 +24,26 @@ while ((SECONDS < deadline)); do
         plan=$({
             echo "$set"
             for ((index = 0; index < count; index++)); do call "api/v1/namespaces/$namespace/pods/$name-$index"; done
-        } | jq --slurp '
-            def is_idle: .spec.containers[0].readinessProbe == null;
+        } | jq --slurp --argjson stalled "$stalled" '
+            # An injected sidecar may come first, and have no probe.
+            def is_idle: any(.spec.containers[]; .name == "carillon" and .readinessProbe == null);
             def node: (.status.containerStatuses // [] | map(select(.name == "carillon")))[0];
             .[0] as $set
             | map(select(.kind == "Pod" and .metadata.deletionTimestamp == null))
             | map(select(.metadata.labels["controller-revision-hash"] != $set.status.updateRevision)) as $old
             # Wait for proof that the new template starts: a crashed pod may still recover with the old one.
             | (. - $old | any(node.started)) as $starts
-            | {left: ($old | length), blocking: [$old[] | select(is_idle or ($starts and node.state.running == null))]}
+            | [$old[] | select(is_idle | not) | select(node.state.running == null)] as $crashed
+            # Kubernetes 1.35.0 to 1.35.3 replace no pod while one is unready, so that proof needs a first pod.
+            | (($old | length) == $set.spec.replicas) as $stalls
+            | (if $starts then $crashed elif $stalls and $stalled >= 10 then $crashed[-1:] else [] end) as $replaced
+            | {left: ($old | length), stalls: $stalls, blocking: ([$old[] | select(is_idle)] + $replaced)}
         ')
         if [ "$(jq .left <<<"$plan")" -eq 0 ]; then
             echo "No pod has an old template."
             exit 0
         fi
+        if [ "$(jq .stalls <<<"$plan")" = true ]; then stalled=$((stalled + 5)); else stalled=0; fi
         jq --raw-output '.blocking[].metadata | "\(.name) \(.uid)"' <<<"$plan" | while read -r pod uid; do
             echo "Replacing $pod, which has an old template and runs no node."
             call "api/v1/namespaces/$namespace/pods/$pod" --request DELETE --header 'Content-Type: application/json' \
