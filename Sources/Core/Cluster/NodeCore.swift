@@ -255,6 +255,9 @@ package final class NodeCore {
     /// Whether `key` names a channel that this node knows and that accepts events.
     package func hasChannel(_ key: Key) -> Bool { owner.hasChannel(key) }
 
+    /// Whether this node knows that APNs has no channel for `key`, and refuses to create one.
+    package func hasLostChannel(_ key: Key) -> Bool { owner.hasLostChannel(key) }
+
     /// Whether this node knows a channel of the app whose events go to this APNs channel ID.
     package func servesChannel(id: [UInt8], app: UInt16) -> Bool {
         owner.servesChannel(Destination(kind: .channel, app: app, address: id))

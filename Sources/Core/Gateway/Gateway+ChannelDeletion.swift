@@ -51,8 +51,9 @@ extension Gateway {
         releaseDeletion(of: deletion.key)
         switch response {
         case .nack(let nack) where nack.retryMilliseconds != nil: finish(whole, .nack(nack))
-        // An end for a channel that APNs has lost would never be sent.
-        case .state(let state) where state.event == .end && !state.outcome.isFinal && core.hasChannel(deletion.key):
+        // An end for a channel that APNs has lost would never be sent. A catalog that lacks the channel may only lag.
+        case .state(let state)
+        where state.event == .end && !state.outcome.isFinal && !core.hasLostChannel(deletion.key):
             guard now.boot - deletion.since < Self.deletionWaitMilliseconds else {
                 let detail: String =
                     "The channel's end has not reached APNs yet. If it is paused or scheduled, run "

@@ -114,6 +114,7 @@ extension OwnerCore {
         !events.tokens.active.tokens(matching: pattern).isEmpty
     }
     package func hasChannel(_ key: Key) -> Bool { events.keys.hasChannel(key) }
+    package func hasLostChannel(_ key: Key) -> Bool { events.keys.channels[key.base]?.state == .failed }
     package func servesChannel(_ channel: Destination) -> Bool { events.keys.servesChannel(channel) }
     package func listUnconfirmedRegistryRows() -> [RowContent] { registry.listUnconfirmedRows() }
     package func isRoutine(_ list: CardList) -> Bool {
