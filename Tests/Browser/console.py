@@ -210,6 +210,17 @@ def answer_a_customer(page, views):
     page.wait_for_selector("main:has-text('1 match among') tr:has-text('match/replay')")
 
 
+def read_the_charts(page):
+    """Each span has the latest traffic, and the value under the pointer outlasts a refresh."""
+    page.wait_for_selector(".memory li span:text-matches('MiB of .*iB')")
+    page.click(".ranges a:text-is('24 hours')")
+    page.wait_for_selector(".chart:has-text('APNs latency') small:text-matches('peak .*[1-9]')")
+    page.wait_for_selector(".chart:has-text('Ack latency') .times:has-text('24 h')")
+    page.locator(".chart svg").first.hover(position={"x": 2, "y": 2})
+    page.evaluate("renew()")
+    page.wait_for_selector(".chart:has-text('Ack latency') small:text-matches(':[0-9]{2}: no data')")
+
+
 def is_problem(said):
     return said.type == "error" and not any(f"status of {status}" in said.text for status in LATER)
 
@@ -274,6 +285,7 @@ def look_at_all(browser, cluster, pictures):
     page.goto(ADDRESS + "/")
     page.wait_for_selector(".busiest tbody tr:first-child:has-text('match/7')")
     page.wait_for_selector(".chart:has-text('Pushes') small:text-matches('peak .*[1-9]')")
+    read_the_charts(page)
     answer_a_customer(page, views)
     page.goto(ADDRESS + views["device-list"])
     page.wait_for_selector("section:has(h2:text-is('15 devices')) a:has-text('user bob')")
@@ -298,6 +310,8 @@ def look_at_trouble(browser, cluster, pictures):
     # It renews itself: nobody presses a button.
     page.wait_for_selector(".troubles li:has-text('n1 is not responding')", timeout=60_000)
     page.wait_for_selector("h1:text-is('Updates are stuck')", timeout=60_000)
+    for mark in ["push-outage", "node-down"]:
+        page.wait_for_selector(f".chart rect.{mark}", timeout=60_000)
     height = WIDTHS["narrow"][1]
     if page.locator(".troubles li").first.bounding_box()["y"] > height:
         problems.append("what to do is not on the first screen")

@@ -45,16 +45,23 @@ package final class CSVImport {
         if ChunkReader.isRegularFile(path) { try reader.survey(try open()) }
     }
 
-    /// Checks every row as a node would, except for rights and limits, and shows how the first ones were read.
+    /// Checks every row as a node would, except for rights and for what the cluster has or can hold, and shows how the
+    /// first ones were read.
     package func check() throws(Fault) -> BulkResult {
         if isConfiguredForAndroid == false { reader.skipAndroid() }
         var androidCount: Int = 0
+        var devices = DevicesPerUser()
         while let row = try next() {
             guard let device = report(row) else { continue }
+            guard devices.admit(device) else {
+                refuse(row.line, .tooManyDevices)
+                continue
+            }
             total.accepted += 1
             if row.isAndroid { androidCount += 1 }
             if total.accepted - superseded <= Self.previewMax { say(Self.preview(device)) }
         }
+        for message in capacityRefusals.messages { say(message) }
         if androidCount > 0 {
             let isUnknown: Bool = isConfiguredForAndroid == nil
             let condition: String = isUnknown ? " They are skipped if the app has no fcm_key_file." : ""

@@ -1,7 +1,8 @@
 internal import CarillonTerminal
 internal import Codes
+internal import Wire
 
-/// Counts the rows that a full cluster refuses. Nothing is wrong with them, and they may be most of the file, so each
+/// Counts the rows that a limit refuses. Nothing is wrong with each of them, and they may be most of the file, so each
 /// cause is reported once.
 struct CapacityRefusals {
     private static let codes: [Code] = [.memoryLimit, .overloaded, .producerLimit]
@@ -10,7 +11,7 @@ struct CapacityRefusals {
 
     /// Counts the row and returns true, unless the fault is the row's own.
     mutating func count(line: Int, _ fault: Fault) -> Bool {
-        guard Self.codes.contains(fault.code) else { return false }
+        guard Self.codes.contains(fault.code) || fault.detail == Fault.tooManyDevices.detail else { return false }
         let (count, firstLine): (Int, Int) = causes[fault] ?? (0, line)
         causes[fault] = (count + 1, min(firstLine, line))
         return true
@@ -21,11 +22,21 @@ struct CapacityRefusals {
         causes.sorted { $0.value.firstLine < $1.value.firstLine }.map { fault, rows in
             let subject: String =
                 rows.count == 1 ? "1 row was refused," : "\(Humanized.count(rows.count)) rows were refused, the first"
-            let isMemory: Bool = fault.code == .memoryLimit
-            let cause: String = isMemory ? "the cluster is short of memory" : fault.detail
-            let remedy: String = isMemory ? "Give the nodes more memory" : "Raise the limit"
+            let (cause, remedy): (String, String) = Self.explain(fault)
             return "\(subject) at line \(rows.firstLine): \(cause) (\(fault.code)). \(remedy), and import the whole "
                 + "file again."
+        }
+    }
+
+    private static func explain(_ fault: Fault) -> (cause: String, remedy: String) {
+        switch fault.code {
+        case .memoryLimit: ("the cluster is short of memory", "Give the nodes more memory")
+        case .badField:
+            (
+                "the user has the maximum of \(ProducerProtocol.devicesPerUserMax) devices",
+                "If that user is a placeholder such as anonymous, leave its cells empty"
+            )
+        default: (fault.detail, "Raise the limit")
         }
     }
 }

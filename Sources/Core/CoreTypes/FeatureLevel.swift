@@ -51,6 +51,8 @@ extension FeatureLevel {
     package enum Feature: Sendable {
         /// Comparing the nodes' hashes of their settings, which cover the defaults that 0.11 has turned on.
         case builtInDefaults
+        /// Storing the policy of a former channel that differs from its name's.
+        case channelPolicies
         /// Storing the starts of earlier runs that lack their token, and with that, requests of phones outside their
         /// claim `activities`. An older owner would serve those without a check.
         case formerStarts
@@ -81,9 +83,8 @@ extension FeatureLevel {
         /// The lowest feature level that supports the feature.
         package var level: FeatureLevel {
             switch self {
-            case .builtInDefaults, .formerStarts, .idleTimes, .knownAlerts, .runOptions, .storedIdentities,
-                .tokenRivals,
-                .tokenSources, .unsentFallbacks:
+            case .builtInDefaults, .channelPolicies, .formerStarts, .idleTimes, .knownAlerts, .runOptions,
+                .storedIdentities, .tokenRivals, .tokenSources, .unsentFallbacks:
                 .release011
             case .incidentCommands: .release08
             case .placementCommands: .release03

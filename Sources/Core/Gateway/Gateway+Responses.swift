@@ -79,7 +79,6 @@ extension Gateway {
         case .joint(let joint, let half):
             guard let (whole, reply) = joints.response(joint, half, response.message) else { return }
             finish(whole, reply)
-        case .listing(let call): if let page = call.collect(response.message) { finish(call.request, page) }
         case .part(let call, let index):
             if let sum = call.collect(response.message, of: index) { finish(call.request, sum) }
         case .step(let step): if step.collect(response.message) { completeSteps.append(step) }

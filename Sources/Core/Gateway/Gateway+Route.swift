@@ -288,7 +288,9 @@ extension Gateway {
         direct(request, kind, call, core.routeCoordinator(), core, now: now) { origin in
             .channel(
                 channel.action == .create
-                    ? .create(origin: origin, app: app, key: key, policy: policy, by: producer)
+                    ? .create(
+                        origin: origin, app: app, key: key, policy: policy, by: producer,
+                        takesAnyPolicy: channel.storage == nil)
                     : .delete(origin: origin, app: app, key: key))
         }
     }
@@ -356,15 +358,17 @@ extension Gateway {
         case .session(let serial): (serial, nil)
         case .peer(let call): (0, call)
         case .joint(let joint, _): joints.caller(of: joint).map { home(of: $0) } ?? (0, nil)
-        case .newChannel, .movedEvent, .listing, .part, .step: (0, nil)
+        case .newChannel, .movedEvent, .part, .step: (0, nil)
         }
     }
 
     @inline(never)
     mutating func refuse(_ request: PendingRequest, _ fault: Fault) {
+        // A node that cannot write serves no reads either, but those had nothing to store.
+        let code: Code = fault.code == .notStored && request.kind.isQuestion ? .shardMoves : fault.code
         let nack = Nack(
-            fault.code, sequence: request.sequence, detail: fault.detail,
-            retryMilliseconds: fault.code.retryable ? Self.moveRetryMilliseconds : nil)
+            code, sequence: request.sequence, detail: fault.detail,
+            retryMilliseconds: code.retryable ? Self.moveRetryMilliseconds : nil)
         finish(request, .nack(nack))
     }
 }

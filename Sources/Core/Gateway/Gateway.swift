@@ -48,6 +48,7 @@ package struct Gateway {
     var waitingDeletions = FIFO<WaitingDeletion>()
     /// How many deletions of each channel have yet to go to the coordinator.
     var heldDeletions: [Key: Int] = [:]
+    var waitingListings = FIFO<WaitingListing>()
     var listRelay = ListRelay()
     var phoneQueue: PhoneQueue
     /// The live members to which this node has no connection. Requests for them go through a relay.
@@ -194,6 +195,7 @@ package struct Gateway {
         watchForwards(core, now: now)
         watchPhones(core, now: now)
         watchDeletions(core, now: now)
+        watchListings(core, now: now)
         takeSteps(core, now: now)
         watchNewChannels(core, now: now)
         relayLists(core, now: now)
@@ -210,7 +212,7 @@ package struct Gateway {
         let batches: BootTime = min(listRelay.deadline ?? .distantFuture, phoneQueue.deadline ?? .distantFuture)
         let next: BootTime = min(
             requests.nextDeadline ?? .distantFuture, forwards.nextDeadline ?? .distantFuture, batches,
-            waitingDeletions.first?.askAt ?? .distantFuture)
+            waitingDeletions.first?.askAt ?? .distantFuture, waitingListings.first?.askAt ?? .distantFuture)
         return next == .distantFuture ? nil : next
     }
 
@@ -220,7 +222,7 @@ package struct Gateway {
     package var sessionCount: Int { sessions.count }
     /// The number of pending requests, excluding the gateway's own queries about moved events.
     package var requestCount: Int {
-        requests.count + phoneQueue.count + waitingDeletions.count - movedEvents.askedCount
+        requests.count + phoneQueue.count + waitingDeletions.count + waitingListings.count - movedEvents.askedCount
     }
     /// The number of requests that were forwarded to other nodes and wait for a response.
     package var forwardCount: Int { forwards.count }

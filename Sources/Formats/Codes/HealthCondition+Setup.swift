@@ -4,14 +4,15 @@ extension [HealthCondition] {
     package var deferringToSetupMistakes: [HealthCondition] {
         let causes: [Code] = [.addressWrong, .volumeForeign, .secretsDiffer]
         let mistakes: [HealthCondition] = filter { causes.contains($0.code) }
-        // A former volume explains only the absence of its own node, and starting the others may be the cure.
+        // One former volume explains only the absence of its own node, and starting the others may be the cure.
         let formerVolumes: [HealthCondition] = filter { $0.code == .volumeReplaced }
         guard !mistakes.isEmpty || !formerVolumes.isEmpty else { return self }
         let isCutOff: Bool = contains { [.coordinatorMissing, .quorumLost, .clusterUnmade].contains($0.code) }
         return map { condition in
             let cause: HealthCondition? =
                 switch condition.code {
-                case .coordinatorMissing, .quorumLost, .clusterUnmade, .shardsStuck: mistakes.first
+                case .coordinatorMissing: mistakes.first ?? (formerVolumes.count > 1 ? formerVolumes.first : nil)
+                case .quorumLost, .clusterUnmade, .shardsStuck: mistakes.first
                 case .nodeSilent, .nodeForgotten, .nodeUnasked:
                     mistakes.first { $0.about == condition.about } ?? (isCutOff ? mistakes.first : nil)
                 default: nil

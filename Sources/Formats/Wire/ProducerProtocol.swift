@@ -60,4 +60,8 @@ public enum ProducerProtocol {
     package static let capacityRetryMilliseconds: Int64 = 30_000
     /// The caller name under which the phone listener submits all its requests. No configured producer can have it.
     package static let phoneCaller: String = "@phones"
+    /// The rule of the note for an `end` of a name that has had no run.
+    package static let noRunRule: String = "no-run"
+    /// The most devices that one user can have.
+    package static let devicesPerUserMax: Int = 64
 }

@@ -7,7 +7,7 @@ internal import Wire
 @usableFromInline
 package struct Page: Sendable {
     enum View: Sendable, Hashable {
-        case now
+        case now(TrafficSpan)
         case names(text: String, status: DocumentQuery.List?, after: [String: Int64])
         case devices(String)
         case topics(text: String, after: Int64)
@@ -48,7 +48,7 @@ package struct Page: Sendable {
         }
         func value(_ name: String) -> String { target.query.last { $0.name == name }?.value ?? "" }
         switch target.path.dropFirst().first ?? "" {
-        case "" where target.path.count <= 2: view = .now
+        case "" where target.path.count <= 2: view = .now(TrafficSpan(rawValue: value("range")) ?? .quarterHour)
         case "names":
             let status: DocumentQuery.List? = KeyListPage.statuses.first { $0.rawValue == value("status") }
             guard status != nil || value("status").isEmpty else { return nil }
@@ -136,9 +136,9 @@ package struct Page: Sendable {
     /// Renders the page.
     package func response(_ data: PageData) -> HTTPResponse {
         switch view {
-        case .now:
+        case .now(let span):
             // The delivery status is the page's title, so that it also shows on a background tab.
-            let page = NowPage(data)
+            let page = NowPage(data, span: span)
             return Frame(data, .now, title: page.verdict.word, command: "carillon status").response(page.body)
         case .names(let text, let status, _):
             let verb: String = status == .ofTopic ? "carillon activity list --topic" : "carillon names"

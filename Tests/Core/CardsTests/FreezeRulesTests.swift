@@ -31,7 +31,7 @@ import Wire
         var entry = ChannelEntry(app: 0, policy: .none, state: .live)
         entry.replacements = 1
         #expect(FreezeRules.Channel(entry, hasEnded: true) == .live(replacements: 1))
-        entry.alsoServed = [[1]]
+        entry.alsoServed = [.init(id: [1])]
         #expect(FreezeRules.Channel(entry, hasEnded: false) == .live(replacements: 0))
         entry.state = .deleting
         for gone in [entry, nil] {

@@ -103,6 +103,15 @@ import Wire
         #expect(fault?.field == field)
     }
 
+    @Test func aListingWaitsForAShardThatIsNotServedForAMoment() throws {
+        signIn("ops", .admin)
+        node.expireLease()
+        var responses: [String] = node.submit(try request(#""activities""#))
+        for _ in 0..<50 { node.turn() }
+        responses += node.responses()
+        #expect(responses.joined().contains(#""activities":[]"#))
+    }
+
     @Test func aPageEndsAtAShardThatNobodyHasRead() throws {
         var part = ActivityListPart()
         part.shards = (0..<Shard.count).filter { $0 != 7 }

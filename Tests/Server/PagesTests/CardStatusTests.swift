@@ -204,7 +204,7 @@ import Wire
     @Test func datesAndAxesAreReadable() {
         #expect(Format.date(1_709_251_199_000).plain == "2024-02-29 23:59:59 UTC")
         #expect(Format.date(.max).plain == "9999-12-31 23:59:59 UTC")
-        let chart = Chart(title: "", points: [130], format: Format.rate)
+        let chart = Chart(title: "", points: [130], window: Traffic().window(.day, now: 0), format: Format.rate)
         #expect(
             chart.body.text.contains("<span>200</span><span>100</span><span>0</span>")
                 && chart.body.text.contains("M0 35"))

@@ -183,8 +183,19 @@ import Wire
         for _ in 0..<2 {
             traffic.add([("n1", ["traffic": [[5_000, 5, 0, 30, 0], [10_000, 5, 0, 0, 0]]])], now: 17_000)
         }
-        #expect(traffic.points(.events, now: 17_000).suffix(3) == [nil, 3, 1])
-        #expect(traffic.points(.lag, now: 17_000).suffix(2) == [700, 0])
+        let window = traffic.window(.quarterHour, now: 17_000)
+        #expect(window.points(.events).suffix(3) == [nil, 3, 1] && window.points(.lag).suffix(2) == [700, 0])
+    }
+
+    /// The day's last interval has run for 10 s of its 8 minutes.
+    @Test func aDayShowsItsOpenIntervalWithLatencyAndMarks() {
+        var traffic = Traffic()
+        traffic.add([("n1", ["traffic_day": [[480_000, 20, 0, 0, 0, 0, 1_500_000, 10_000, 5]]])], now: 497_000)
+        let window = traffic.window(.day, now: 497_000)
+        #expect(window.points(.events).last == 2 && window.points(.ackLatency).allSatisfy { $0 == nil })
+        let chart = Chart(title: "", points: window.points(.pushLatency), window: window, format: Format.rate).body.text
+        #expect(chart.contains("|1,500,000\"") && chart.contains("mark push-outage\" x=\"179\""))
+        #expect(chart.contains("app-paused") && !chart.contains("node-down"))
     }
 
     @Test func countersOfAFailedNodeAreCalledMissing() {

@@ -124,7 +124,7 @@ import Wire
         let question = Question(.phone("ann"), of: "n1")
         #expect(
             try page("/console/why?phone=ann", [question: ["found": [], "is_whole": true]]).contains(
-                "No match was found."))
+                "No match was found for ann."))
         let token: JSONValue = ["kind": "update", "user": "ann", "quarantine": "wrong-environment"]
         let found: JSONValue = ["found": [["app": "shop", "token": token]], "is_whole": true]
         let text = try page("/console/why?phone=ann", [question: found])
@@ -135,7 +135,7 @@ import Wire
     func aKeyIsUnknownOnlyIfEveryShardWasSearched(active: Int64) {
         let document: JSONValue = ["is_whole": true, "shards": ["total": 4097, "active": .integer(active)]]
         let why = PlainAnswer.why("match/7", [NodeResponse(name: "n1", result: .success(document))])
-        #expect(why.text.contains("No match was found.") == (active == 4097))
+        #expect(why.text.contains("No match was found") == (active == 4097))
         #expect(why.text.contains("carillon shards") == (active == 0))
     }
 

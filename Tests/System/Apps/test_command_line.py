@@ -33,6 +33,7 @@ LINES = f"""
     channel forget c = 64; channel forget c --yes; channel delete c --dry-run; channel delete c --yes
     channel delete c --dry-run
     device add --user u --device d --topic t --start-token {"ab" * 32}; device list; topic show t
+    topic list; app list
     publish --activity later --user u --not-before {LATER} start.json; schedule move later --to {LATER + 60}.0
     schedule cancel later; register {"cd" * 32} --activity a --user u --device d; publish --activity a update.json
     activity list; activity show a; card end a --user u; card restart a --user u; unregister --activity a --user u

@@ -74,7 +74,7 @@ class RefusedPhoneTests(unittest.TestCase):
 
     def test_a_phone_that_never_got_in(self):
         self.assertEqual(self.post(self.sign("ben", secret="x" * 32), "devices", {}), 401)
-        self.assertRegex(self.why("ben"), "^No match was found.\n.*from an unknown phone.*phone_keys")
+        self.assertRegex(self.why("ben"), "^No match was found for ben.\n.*from an unknown phone.*phone_keys")
         self.assertEqual(self.post(self.sign("ben", exp=1), "devices", {}), 401)
         wait_for("the refusal", lambda: self.why("ben").startswith("Carillon refused a request from the device"))
         self.assertIn("The JWT has expired", self.why("ben"))

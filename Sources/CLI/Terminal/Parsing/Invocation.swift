@@ -60,6 +60,8 @@ package struct Invocation: Sendable, Hashable {
 
     package func declares(_ option: String) -> Bool { options[option] != nil }
 
+    package func declaresArgument(_ name: String) -> Bool { positionals[name] != nil }
+
     private func value(_ option: String) -> Value {
         guard let value = options[option] else { preconditionFailure("\(command) declares no option --\(option)") }
         return value

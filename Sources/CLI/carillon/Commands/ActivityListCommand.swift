@@ -2,6 +2,7 @@ internal import CarillonClient
 internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
+internal import Loops
 internal import Wire
 
 /// `carillon activity list`.
@@ -26,6 +27,7 @@ enum ActivityListCommand {
 
     static let command = Command(
         "activity list", "List activities and their scheduled starts.",
+        details: "-o wide adds the cards, and the time and age of the latest event.",
         options: [Program.appOption, AppCoverage.option] + filters + Program.askingOptions,
         examples: [
             CommandExample("carillon activity list --status scheduled", "Lists the starts that are not due yet."),
@@ -52,11 +54,11 @@ enum ActivityListCommand {
             }
             return ActivityList(Array(sorted.prefix(limit)), next: found.next)
         }
-        var columns: [Table.Column] = [
+        let columns: [Table.Column] = [
             .text("ACTIVITY"), .number("INSTANCE"), .text("STATUS"), .number("TOKENS"), .text("NEXT START"),
+            .number("CARDS", wide: order == nil), .text("UPDATED", wide: order == nil), .number("AGE", wide: true),
         ]
-        if order != nil { columns += [.number("CARDS"), .text("UPDATED")] }
-        let rows: [[Table.Cell]] = list.activities.map { Array(row($0).prefix(columns.count)) }
+        let rows: [[Table.Cell]] = list.activities.map(row)
         program.console.show(Table(columns).with(rows), json: list.json)
         if let next = list.next, program.console.format != .json {
             program.console.say("For more, add --cursor \(Printable.text(next))")
@@ -76,12 +78,14 @@ enum ActivityListCommand {
     private static func row(_ entry: ActivityList.Entry) -> [Table.Cell] {
         let later: String = entry.scheduledCount > 1 ? " (1 of \(entry.scheduledCount))" : ""
         let end: String = entry.endsAtMilliseconds.map { " until \(TimeText.utc(milliseconds: $0))" } ?? ""
+        let age: Int64 = max(0, Clock.wallMilliseconds() - entry.updatedAtMilliseconds)
         let texts: [String] = [
             entry.activity + (entry.isChannel ? " (channel)" : ""), "\(entry.instance)", status(of: entry) + end,
             "\(entry.tokenCount)",
             (entry.scheduled.first?.summary ?? "-") + later,
             "\(entry.cardCount)",
             entry.updatedAtMilliseconds > 0 ? TimeText.utc(milliseconds: entry.updatedAtMilliseconds) : "-",
+            entry.updatedAtMilliseconds > 0 ? Humanized.duration(milliseconds: age) : "-",
         ]
         return texts.map { Table.Cell(Printable.text($0)) }
     }

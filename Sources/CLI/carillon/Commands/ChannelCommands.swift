@@ -85,7 +85,9 @@ enum ChannelCommands {
         do throws(Fault) {
             let app: String = try program.app(invocation)
             if let channel = try find(name, in: app, program, invocation) {
-                warnings = ChannelUse(of: channel, in: app, program, invocation).warnings
+                var use = ChannelUse(of: channel, in: app, program, invocation)
+                use.isConfirmed = invocation.flag("yes") && !isDryRun
+                warnings = use.warnings
             } else if isDryRun {
                 program.console.report(
                     "The app has no channel \(name).", json: ["dry_run": true, "would": "do nothing"])

@@ -24,20 +24,25 @@ struct ChannelUse {
     var activities: [String] = []
     /// Why the others may be incomplete.
     var failure: Fault?
+    /// Whether the deletion follows at once, so that advice would come too late.
+    var isConfirmed: Bool = false
 
     var warnings: [String] {
         let name: String = channel.channel
         let end: String = "`carillon channel end --app \(ShellWord.quoted(app)) \(ShellWord.argument(name))`"
         var all: [String] = []
+        func warn(_ fact: String, advice: String) { all.append(isConfirmed ? fact : "\(fact) \(advice)") }
         switch progress {
         case .running:
-            all.append("\(name) has not ended, so its cards keep running. Publish its end first, or run \(end).")
+            warn("\(name) has not ended, so its cards keep running.", advice: "Publish its end first, or run \(end).")
         case .endUnsent:
-            all.append(
-                "\(name) has an unsent end, for which the deletion waits."
-                    + " If that is paused or scheduled, first run \(end).")
+            warn(
+                "\(name) has an unsent end, for which the deletion waits.",
+                advice: "If that is paused or scheduled, first run \(end).")
         case nil where failure == nil && activities.isEmpty && channel.state == .active && !name.hasPrefix("auto/"):
-            all.append("\(name) has had no event and no end, so any cards on it keep running. To end them, run \(end).")
+            warn(
+                "\(name) has had no event and no end, so any cards on it keep running.",
+                advice: "To end them, first run \(end).")
         case .ended, nil: break
         }
         if !activities.isEmpty {

@@ -148,7 +148,14 @@ enum PublishCommand {
             program.console.warn(Fault(Code.named(warning.rule) ?? .lintFailed, warning.text, at: warning.path))
         }
         // Scripts may take any line on standard error for a warning.
-        for note in ack.notes where program.console.diagnosticsAreTerminal { program.console.say("note: \(note.text)") }
+        for note in ack.notes {
+            // A backend may cancel a run that it never opened, but on the command line this is likely a typo.
+            if note.rule == ProducerProtocol.noRunRule {
+                program.console.say("Warning: \(note.text)")
+            } else if program.console.diagnosticsAreTerminal {
+                program.console.say("note: \(note.text)")
+            }
+        }
         let fields: [(name: String, findings: [WireFinding])] = [("warnings", ack.warnings), ("notes", ack.notes)]
         return fields.filter { !$0.findings.isEmpty }.map { .init($0.name, .array($0.findings.map(json))) }
     }

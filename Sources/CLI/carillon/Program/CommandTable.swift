@@ -18,8 +18,14 @@ enum CommandTable {
     /// The commands that ask a node and change nothing.
     static let reading: Set<String> = [
         "status", "why", "log", "get", "names", "trace", "budget", "metrics", "shards", "members", "node list",
-        "export",
-        "activity list", "activity show", "channel list", "channel show", "device list", "event show", "topic show",
+        "export", "activity list", "activity show", "app list", "channel list", "channel show", "device list",
+        "event show", "topic list", "topic show",
+    ]
+
+    /// The commands that act on this machine's files, although they may seem to be about the cluster.
+    private static let local: Set<String> = [
+        "apns-simulator", "cluster recover", "config check", "init", "keys export", "keys list", "keys new",
+        "keys rotate", "migrate",
     ]
 
     private static let everyday: [Entry] = [
@@ -31,6 +37,7 @@ enum CommandTable {
         (GetCommand.command, GetCommand.run),
         (ActivityListCommand.command, ActivityListCommand.run),
         (ActivityCommand.command, ActivityCommand.run),
+        (AppListCommand.command, AppListCommand.run),
     ]
 
     private static let incident: [Entry] = [
@@ -68,6 +75,7 @@ enum CommandTable {
         (DeviceCommands.add, DeviceCommands.add),
         (DeviceCommands.list, DeviceCommands.list),
         (DeviceCommands.remove, DeviceCommands.remove),
+        (TopicListCommand.command, TopicListCommand.run),
         (DeviceCommands.topic, DeviceCommands.topic),
         (UserEraseCommand.command, UserEraseCommand.run),
     ]
@@ -132,13 +140,29 @@ enum CommandTable {
             preconditionFailure("command \(name) has no body")
         }
         return { program, invocation throws(Fault) in
+            if local.contains(name), program.environment[RemoteCluster.urlVariable]?.isEmpty == false {
+                let path: String = Printable.text(program.configPath)
+                program.console.say(
+                    "Note: carillon \(name) acts on local files (\(path)), not on the cluster at "
+                        + "\(RemoteCluster.urlVariable).")
+            }
             do throws(Fault) {
                 return try entry.body(program, invocation)
             } catch {
                 let isDryRun: Bool = invocation.declares("dry-run") && invocation.flag("dry-run")
-                throw isDryRun || reading.contains(name) ? error.whileReading : error
+                let fault: Fault = naming(error, in: invocation)
+                throw isDryRun || reading.contains(name) ? fault.whileReading : fault
             }
         }
+    }
+
+    /// Adds the name that was not found, which a node leaves out because its caller knows it.
+    private static func naming(_ fault: Fault, in invocation: Invocation) -> Fault {
+        guard [.unknownKey, .unknownChannel].contains(fault.code), fault.place.isEmpty else { return fault }
+        let options: [String] = ["activity", "channel"].filter(invocation.declares).compactMap(invocation.text)
+        let names: [String] = options + (invocation.declaresArgument("NAME") ? invocation.arguments("NAME") : [])
+        guard names.count == 1, !fault.detail.contains(" \(names[0])") else { return fault }
+        return Fault(fault.code, fault.detail, at: Printable.text(names[0]))
     }
 }
 
@@ -147,10 +171,12 @@ extension Grammar {
     static let carillon = Grammar(
         program: "carillon", summary: "Deliver iOS Live Activities and Android Live Updates.",
         examples: [
+            CommandExample(
+                #"carillon put order/7 '{"eta":12}' --user anna --attributes-type Order"#,
+                "Starts or updates a card."),
             CommandExample("carillon demo", "Replays a cricket match to simulated phones."),
             CommandExample("carillon init", "Creates a single-node cluster for your app or the simulator."),
             CommandExample("carillon node --config cluster.toml --name n1", "Runs a node."),
-            CommandExample("carillon channel create match/7", "Creates a broadcast channel."),
         ],
         globals: [
             .path("config", "FILE", "Configuration file. If the default is missing, \(Program.systemConfigPath).")

@@ -11,9 +11,10 @@ import Wire
 /// A cluster that is reached by URL and token. Requests are independent, so each may arrive at another node.
 struct RemoteCluster: Sendable {
     static let tokenVariable: String = "CARILLON_TOKEN"
+    static let urlVariable: String = "CARILLON_URL"
     static let options: [CommandOption] = [
         .text("url", "URL", "HTTP API of one or more nodes, separated by commas. Replaces cluster.toml and keys.")
-            .variable("CARILLON_URL").repeatable(),
+            .variable(urlVariable).repeatable(),
         .path("token-file", "FILE", "With --url: a file with the HTTP token. Or set CARILLON_TOKEN to the token.")
             .variable("CARILLON_TOKEN_FILE"),
         .path("ca-file", "FILE", "With --url: PEM certificates to trust for HTTPS, in addition to the system's.")

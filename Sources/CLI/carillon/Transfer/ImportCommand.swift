@@ -34,10 +34,11 @@ enum ImportCommand {
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         if try CSVImportCommand.handles(invocation) { return try CSVImportCommand.run(program, invocation) }
-        try invocation.refuse(CSVImportCommand.ownOptions, because: "applies only to CSV files")
         let path = invocation.argument("FILE") ?? "-"
         let console = program.console
+        // The file comes first, because the options of CSV are no mistake if it is another provider's JSON.
         let total: Int? = try countRecords(in: path)
+        try invocation.refuse(CSVImportCommand.ownOptions, because: "applies only to CSV files")
         let (result, plans): (BulkResult, PlanList) = try program.ask(invocation) { client throws(Refusal) in
             var reader: ExportReader
             do throws(Fault) { reader = try open(path) } catch { throw Refusal(error) }

@@ -251,7 +251,7 @@ extension ClientSession {
             credit.answer()
             pending[sequence]?.isOut = false
         }
-        if nack.known == .shardMoves, unserved.count < Self.unservedMax {
+        if nack.mayBeServedElsewhere, unserved.count < Self.unservedMax {
             unserved[submission.publish.target] = unserved[submission.publish.target] ?? now
         }
         guard let wait = wait(after: nack), now + wait < submission.deadline, mayRepeat(submission) else {

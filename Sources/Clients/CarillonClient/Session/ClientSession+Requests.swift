@@ -15,6 +15,10 @@ struct ClientRequest: Sendable {
     var notBefore: Int64 = 0
     /// The latest retryable refusal.
     var refusal: Refusal?
+    /// When it was first sent in this session.
+    var firstSentAt: Int64?
+    /// How many nodes the client has left because of it.
+    var nodesLeft: Int = 0
     /// The devices and tokens that it changes.
     var footprint: DeviceOrder.Footprint?
 }
@@ -37,7 +41,7 @@ extension ClientSession {
 
     /// Sends the requests that are due and that no earlier change conflicts with.
     func sendRequests(_ now: Int64) {
-        guard !requests.isEmpty else { return }
+        guard !requests.isEmpty, !isLeavingForRequest else { return }
         var sent = requests.values.reduce(0) { $0 + ($1.isSent ? 1 : 0) }
         guard sent < requests.count, sent < Self.requestsMax else { return }
         var earlier = EarlierChanges()
@@ -51,6 +55,7 @@ extension ClientSession {
             }
             sent += 1
             requests[sequence]?.isSent = true
+            requests[sequence]?.firstSentAt = request.firstSentAt ?? now
             effects.append(.send(request.message))
         }
     }
@@ -64,6 +69,22 @@ extension ClientSession {
         requests[sequence]?.isSent = false
         requests[sequence]?.notBefore = now + wait
         requests[sequence]?.refusal = Refusal(nack)
+        // This node may be cut off from the others. A request gets its turn at every node before its deadline, and
+        // then stays at the last.
+        let stay: Int64 = min(patience.silenceMilliseconds, patience.answerMilliseconds / Int64(nodes + 1))
+        if nack.mayBeServedElsewhere, request.nodesLeft < nodes - 1, now - (request.firstSentAt ?? now) >= stay {
+            requests[sequence]?.nodesLeft += 1
+            isLeavingForRequest = true
+        }
+    }
+
+    /// Changes nodes once every request in flight has its response, so that none is carried out twice.
+    func leaveForRequest(_ now: Int64) {
+        guard isLeavingForRequest, !requests.values.contains(where: \.isSent) else { return }
+        loseSession()
+        phase = .connecting(since: now)
+        statistics.movesLeft += 1
+        effects.append(.changeNode)
     }
 
     /// A response that is no `nack`.
@@ -92,4 +113,9 @@ extension ClientSession {
             finishRequest(sequence, .failure(request.refusal ?? timeOut(now)))
         }
     }
+}
+
+extension Nack {
+    /// Whether the cause may lie with the node that was asked, or with its connections to the others.
+    var mayBeServedElsewhere: Bool { [.shardMoves, .noCoordinator, .noAnswer, .notStored].contains(known) }
 }

@@ -116,6 +116,8 @@ final class ClientSession {
     var lastAck: (at: Int64, sentAt: Int64) = (.min, .min)
 
     var requests: [Int64: ClientRequest] = [:]
+    /// Whether a request needs another node. No more are sent to this one.
+    var isLeavingForRequest: Bool = false
     /// Orders `forget` requests and publishes.
     var gate = ForgetGate()
     var nextRequest = ClientSession.firstRequest
@@ -227,7 +229,7 @@ final class ClientSession {
     }
 
     /// Everything unanswered is to be sent again, in its order, in the next session.
-    private func loseSession() {
+    func loseSession() {
         credit.end()
         leaveAt = nil
         giveUpOvertakenRetries()
@@ -235,7 +237,11 @@ final class ClientSession {
         resends = pending.keys.sorted()
         for sequence in resends { pending[sequence]?.isOut = false }
         unserved = [:]
-        for key in requests.keys { requests[key]?.isSent = false }
+        for key in requests.keys {
+            requests[key]?.isSent = false
+            requests[key]?.firstSentAt = nil
+        }
+        isLeavingForRequest = false
     }
 
     func takeRequestNumber() -> Int64 {
@@ -342,6 +348,7 @@ final class ClientSession {
         }
         watchSilence(now)
         watchMoves(now)
+        leaveForRequest(now)
         // Requests expire first, because a `forget` releases the publishes behind it, which may be late too.
         expireRequests(now)
         expirePublishes(now)

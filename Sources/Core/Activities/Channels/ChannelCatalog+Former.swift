@@ -88,7 +88,10 @@ extension ChannelCatalog {
     /// events alongside it.
     private func found(_ key: Key, entry: ChannelEntry, id: [UInt8], policy: StoragePolicy, now: BootTime) {
         guard entry.state == .replacing || entry.missedAt != nil else {
-            guard formers[key]?.update(id, isServed: true) == true else { return }
+            let isBack: Bool = formers[key]?.update(id, isServed: true) == true
+            let hasOtherPolicy: Bool =
+                storesOtherPolicies && formers[key]?.learn(policy, of: id, usual: entry.policy) == true
+            guard isBack || hasOtherPolicy else { return }
             // Devices that follow the former channel lack the newest state, so owners must resend it.
             entries[key]?.revision &+= 1
             writeBoth(key)
@@ -103,6 +106,7 @@ extension ChannelCatalog {
         let current = entry.channelID
         // Devices may follow the current channel too, so it keeps getting events unless its loss was confirmed.
         let currentIsServed = entry.state == .live
+        let formerPolicy: StoragePolicy = entry.policy
         entry.channelID = id
         entry.policy = policy
         entry.state = .live
@@ -123,6 +127,7 @@ extension ChannelCatalog {
         if let current, current != id {
             formers[key, default: FormerChannels()].add(current, isServed: currentIsServed)
         }
+        if storesOtherPolicies { formers[key]?.keepPolicies(from: formerPolicy, to: policy) }
         writeBoth(key)
         effects.append(.notice(.channelRestored(key)))
         for waiter in waiters {
@@ -184,6 +189,9 @@ extension ChannelCatalog {
             return refuse(wish.origin, .unknownChannel, "")
         }
         switch response {
+        case .policy(let policy) where policy != entry.policy && !storesOtherPolicies:
+            let detail: String = "the channel has another storage policy than the name's; upgrade all nodes first"
+            refuse(wish.origin, .channelFailed, detail)
         case .policy(let policy):
             let isForeign: Bool = entry.channelID != wish.channelID && formerOwner(of: wish.channelID) == nil
             if isForeign { entries[wish.key]?.marks.formUnion(wish.marks) }

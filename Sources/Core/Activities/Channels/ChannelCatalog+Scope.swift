@@ -52,7 +52,7 @@ extension ChannelCatalog {
         let app: UInt16?
         var needsID = false
         switch input {
-        case .create(_, _, let key, _, _), .restore(_, _, let key, _, _), .adopt(_, _, let key, _, _, _),
+        case .create(_, _, let key, _, _, _), .restore(_, _, let key, _, _), .adopt(_, _, let key, _, _, _),
             .createPermanent(_, _, let key, _, _):
             app = entries[key.base]?.app
             needsID = true
@@ -113,7 +113,7 @@ extension ChannelCatalog {
             let earlier = formers[key]?.channels.map(\.id) ?? []
             for former in earlier { _ = formers[key]?.update(former, isServed: ids.contains(former)) }
             if let known = (earlier + [id]).last(where: ids.contains) {
-                makeCurrent(key, id: known, policy: entry.policy, now: now)
+                makeCurrent(key, id: known, policy: formers[key]?.otherPolicy(of: known) ?? entry.policy, now: now)
             } else {
                 if entry.state == .live { lines[app]?.queue.add(key, of: entry.producer) }
                 writeBoth(key)

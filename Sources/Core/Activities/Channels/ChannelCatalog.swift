@@ -89,6 +89,8 @@ package final class ChannelCatalog {
     private(set) var settings: OwnerSettings
     /// The cluster's time at the latest request.
     package var wallMilliseconds: WallTime = .zero
+    /// Whether the cluster has `FeatureLevel.Feature.channelPolicies`.
+    package var storesOtherPolicies: Bool = true
     var entries: [Key: ChannelEntry] = [:]
     /// The channels that each name had before its current one.
     var formers: [Key: FormerChannels] = [:]
@@ -223,11 +225,12 @@ package final class ChannelCatalog {
         assert(made.values.reduce(0, +) <= entries.count, "`made` counts a name that has no entry")
         guard !holdsForScope(input) else { return advance(now: now) }
         switch input {
-        case .create(let origin, let app, let key, let policy, let producer):
+        case .create(let origin, let app, let key, let policy, let producer, let takesAnyPolicy):
             guard key.kind == .channel, Int(app) < settings.apps.count else {
                 return refuse(origin, .badField, "not a channel name")
             }
-            create(origin: origin, app: app, key: key.base, policy: policy, producer)
+            let existing: ChannelEntry? = entries[key.base].flatMap { takesAnyPolicy && $0.state != .failed ? $0 : nil }
+            create(origin: origin, app: app, key: key.base, policy: existing?.policy ?? policy, producer)
         case .createPermanent(let origin, let app, let key, let policy, let producer):
             createPermanent(origin: origin, app: app, key: key.base, policy: policy, producer)
         case .adopt(let origin, let app, let key, let id, let policy, let marks):
@@ -266,7 +269,7 @@ package final class ChannelCatalog {
             return begin(origin: origin, app: app, key: key, policy: policy, producer)
         }
         guard entry.policy == policy else {
-            return refuse(origin, .badField, "the channel already exists with another storage policy", at: "policy")
+            return refuse(origin, .badField, "the channel already exists with another storage policy", at: "storage")
         }
         switch entry.state {
         case .live:

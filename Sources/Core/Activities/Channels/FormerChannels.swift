@@ -1,4 +1,5 @@
-import CarillonActivityTypes
+package import CarillonActivityTypes
+import LiveActivity
 import Wire
 
 /// The channels that a name had before its current one, oldest first. Devices may still subscribe to them.
@@ -10,9 +11,13 @@ package struct FormerChannels: Hashable, Sendable {
         package var id: [UInt8]
         /// Whether the channel existed at APNs at the last check, and so gets the name's events too.
         var isServed: Bool
+        /// The channel's storage policy if that differs from the name's, as it may after a restore.
+        var otherPolicy: StoragePolicy?
     }
 
     private static let layoutVersion: UInt8 = 1
+    /// The layout version of a row in which a channel has `otherPolicy`.
+    private static let policyVersion: UInt8 = 2
     /// The first byte of this row's key. It replaces the layout version with which the key of the name's own row
     /// begins.
     private static let mark: UInt8 = 255
@@ -21,7 +26,9 @@ package struct FormerChannels: Hashable, Sendable {
 
     package private(set) var channels: [Channel] = []
 
-    package var served: [[UInt8]] { channels.filter(\.isServed).map(\.id) }
+    package var served: [ChannelEntry.Former] {
+        channels.filter(\.isServed).map { ChannelEntry.Former(id: $0.id, otherPolicy: $0.otherPolicy) }
+    }
 
     /// Whether `add` would evict a channel.
     var isFull: Bool { channels.count == Self.countMax }
@@ -35,6 +42,23 @@ package struct FormerChannels: Hashable, Sendable {
     }
 
     mutating func remove(_ id: [UInt8]) { channels.removeAll { $0.id == id } }
+
+    func otherPolicy(of id: [UInt8]) -> StoragePolicy? { channels.first { $0.id == id }?.otherPolicy }
+
+    /// Records the policy that APNs reports for a channel of a name that has `usual`. Returns whether that is a change.
+    mutating func learn(_ policy: StoragePolicy, of id: [UInt8], usual: StoragePolicy) -> Bool {
+        let other: StoragePolicy? = policy == usual ? nil : policy
+        guard let index = channels.firstIndex(where: { $0.id == id }), channels[index].otherPolicy != other else {
+            return false
+        }
+        channels[index].otherPolicy = other
+        return true
+    }
+
+    /// Keeps each channel's policy when that of the name changes.
+    mutating func keepPolicies(from old: StoragePolicy, to new: StoragePolicy) {
+        for channel in channels { _ = learn(channel.otherPolicy ?? old, of: channel.id, usual: new) }
+    }
 
     /// Records whether APNs has the channel. Returns whether that is a change.
     mutating func update(_ id: [UInt8], isServed: Bool) -> Bool {
@@ -71,12 +95,20 @@ package struct FormerChannels: Hashable, Sendable {
     }
 
     private mutating func code(_ coder: inout Coder) {
-        coder.version(Self.layoutVersion)
+        var version: UInt8 = lowestVersion
+        coder.field(&version)
         let blank = Channel(id: [], isServed: false)
         coder.list(&channels, limit: Self.countMax, smallest: 3, prefix: .oneByte, blank: blank) { channel, coder in
             coder.bytes(&channel.id, limit: ChannelEntry.channelIDBytesMax)
             coder.require(!channel.id.isEmpty)
             coder.field(&channel.isServed)
+            guard version == Self.policyVersion else { return }
+            coder.optional(&channel.otherPolicy, blank: .none) { $1.choice(&$0) }
         }
+        coder.require(version == lowestVersion)
+    }
+
+    private var lowestVersion: UInt8 {
+        channels.contains { $0.otherPolicy != nil } ? Self.policyVersion : Self.layoutVersion
     }
 }

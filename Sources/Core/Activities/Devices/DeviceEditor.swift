@@ -280,7 +280,7 @@ final class DeviceEditor {
             !$0.listsRunningCard(now: context.now.wall)
         }
         guard let evicted = idle.min(by: DeviceRecord.isLessUsed) else {
-            throw Fault(.badField, "the user has the maximum of \(most) devices; unregister one", at: "device")
+            throw Fault.tooManyDevices
         }
         return evicted
     }

@@ -47,7 +47,7 @@ package final class EventLayer {
         namedChannels = NamedChannels(context: context, keys: keys, settler: settler)
         recorder = EventRecorder(context: context, keys: keys, monitor: monitor, scheduler: scheduler, settler: settler)
         let offers = OfferBuilder(
-            context: context, writer: writer, registry: registry, monitor: monitor, scheduler: scheduler, mutes: mutes,
+            context: context, keys: keys, registry: registry, monitor: monitor, scheduler: scheduler, mutes: mutes,
             reminders: reminders, repeats: repeats)
         dispatcher = Dispatcher(
             context: context, keys: keys, monitor: monitor, scheduler: scheduler, settler: settler, offers: offers)

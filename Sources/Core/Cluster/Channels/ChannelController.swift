@@ -107,6 +107,8 @@ struct ChannelController {
         catalog?.advance(now: now)
     }
 
+    func use(_ level: FeatureLevel) { catalog?.storesOtherPolicies = level.supports(.channelPolicies) }
+
     func takeWanted() -> [ChannelCatalog.Effect] { catalog?.takeEffects() ?? [] }
 
     /// Records the log index of a proposed row; later effects are held until it is applied.

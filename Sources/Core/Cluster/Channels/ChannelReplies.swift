@@ -75,7 +75,7 @@ extension ChannelInput {
     /// The name to which the request gives a channel, or from which it takes one.
     fileprivate var changedName: Key? {
         switch self {
-        case .create(_, _, let key, _, _), .createPermanent(_, _, let key, _, _), .adopt(_, _, let key, _, _, _),
+        case .create(_, _, let key, _, _, _), .createPermanent(_, _, let key, _, _), .adopt(_, _, let key, _, _, _),
             .delete(_, _, let key), .restore(_, _, let key, _, _):
             key
         default: nil

@@ -81,6 +81,7 @@ final class ChannelService {
     }
 
     func channel(_ request: ChannelInput, now: Moment) {
+        controller.use(log.featureLevel)
         guard isLeading, controller.handle(request, now: now) else {
             if let origin = request.origin { outbox.emit(ChannelController.moved(origin)) }
             return

@@ -24,6 +24,9 @@ struct DiskWatch: Sendable {
         wellMilliseconds = well
     }
 
+    /// Why writes fail now; nil if they succeed.
+    var problem: DiskState? { hasProblem ? cause : nil }
+
     /// When `advance` is next due; nil if no change is pending.
     var nextDeadline: BootTime? {
         guard let since else { return nil }

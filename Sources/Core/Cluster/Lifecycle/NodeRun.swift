@@ -59,7 +59,8 @@ final class NodeRun {
         formerVolumes = FormerVolumes(membership, log, outbox, leadership)
         handoff = Handoff(settings, me, owner, membership, shards, log, lease, health, bridge, peers)
         loader = ShardLoadQueue(settings, owner, shards, log)
-        router = RequestRouter(me, owner, membership, shards, log, trust, removal, lease, leadership, handoff, loader)
+        router = RequestRouter(
+            me, owner, membership, shards, log, trust, removal, lease, leadership, handoff, loader, health)
         let intake = RequestIntake(owner, removal, bridge, channels, loader, router)
         let releases: CleanReleases = handoff.cleanReleases
         failover = Failover(

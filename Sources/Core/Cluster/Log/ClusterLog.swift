@@ -40,6 +40,8 @@ final class ClusterLog {
     /// The names of the voters in the log found on disk, apart from the founders. Its entries are applied again only
     /// once there is a coordinator, and the operator needs to know which nodes to start before that.
     private(set) var storedVoterNames: [NodeID: String] = [:]
+    /// The members that the log found on disk replaces by another of their name.
+    private(set) var storedPredecessors: Set<NodeID> = []
     private(set) var losses = ShardLosses()
 
     init(entriesKept: Int, floor: FeatureLevel = .floor) {
@@ -103,9 +105,12 @@ final class ClusterLog {
             stored.first { ClusterCommand.level(of: $0) == level }.map { ($0.index, $0.term, level) }
         }
         let later: Set<NodeID> = Set(consensus.voters.voters).subtracting(bootstrapConfig.voters.map(\.id))
-        for entry in stored where entry.kind == .command && storedVoterNames.count < later.count {
-            for case .enroll(let member) in ClusterCommand.decode(entry.payload) ?? [] where later.contains(member.id) {
-                storedVoterNames[member.id] = member.name
+        for entry in stored where entry.kind == .command {
+            let commands: [ClusterCommand] = ClusterCommand.decode(entry.payload) ?? []
+            for case .enroll(let member) in commands {
+                if later.contains(member.id) { storedVoterNames[member.id] = member.name }
+                // A replacement is a removal and an enrollment in one entry.
+                for case .remove(let former) in commands { storedPredecessors.insert(former) }
             }
         }
     }

@@ -14,6 +14,8 @@ package struct FormerVolume: Hashable, Sendable {
         case successorRuns
         /// The identity was not replaced, but removed by an admin or at its own request.
         case removed
+        /// There is no coordinator, and the identity has lost its vote.
+        case noCoordinator
     }
 
     package let name: String
@@ -55,11 +57,20 @@ final class FormerVolumes {
 
     /// The processes that were heard lately, unless their node has started again since.
     func recent(now: Moment) -> [FormerVolume] {
-        sightings.values.filter { sighting in
+        let sighted: [FormerVolume] = sightings.values.filter { sighting in
             let current: EnrolledMember? = log.state.member(named: sighting.volume.name)
             return now.boot - sighting.time < Self.memoryMilliseconds
                 && current?.number == sighting.successor.number && current?.generation == sighting.successor.generation
-        }.map(\.volume).sorted { $0.name < $1.name }
+        }.map(\.volume)
+        return (sighted + unrecognized.filter { sightings[$0.name] == nil }).sorted { $0.name < $1.name }
+    }
+
+    /// The running members that only the stored log shows to be replaced. It is applied again once there is a
+    /// coordinator, which never comes if most voters are among them.
+    private var unrecognized: [FormerVolume] {
+        guard log.coordinatorID == nil else { return [] }
+        let running = log.storedPredecessors.compactMap(membership.row).filter { $0.state == .alive }
+        return Set(running.map(\.member.name)).map { FormerVolume(name: $0, obstacle: .noCoordinator) }
     }
 
     /// Handles the message if its sender runs on a former volume, and returns whether it does.
@@ -96,7 +107,7 @@ final class FormerVolumes {
 
     private static func reason(for obstacle: FormerVolume.Obstacle?) -> RefusalReason {
         switch obstacle {
-        case .shardsUnserved: .replaced
+        case .shardsUnserved, .noCoordinator: .replaced
         case .successorRuns: .successorRuns
         case .removed: .removed
         case nil: .dispensable

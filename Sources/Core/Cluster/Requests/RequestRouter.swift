@@ -21,6 +21,7 @@ final class RequestRouter {
     private let leadership: Leadership
     private let handoff: Handoff
     private let loader: ShardLoadQueue
+    private let health: DegradationMonitor
 
     /// The longest that a normal election takes, in milliseconds. After that, refusals mention the missing coordinator.
     private static let electionMillisecondsMax: Int64 = 3_000
@@ -28,7 +29,7 @@ final class RequestRouter {
     init(
         _ me: NodeID, _ owner: OwnerCore, _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog,
         _ trust: PeerTrust, _ removal: Removal, _ lease: LeaseKeeper, _ leadership: Leadership, _ handoff: Handoff,
-        _ loader: ShardLoadQueue
+        _ loader: ShardLoadQueue, _ health: DegradationMonitor
     ) {
         self.me = me
         self.owner = owner
@@ -41,6 +42,7 @@ final class RequestRouter {
         self.leadership = leadership
         self.handoff = handoff
         self.loader = loader
+        self.health = health
     }
 
     func frozenShards(now: Moment) -> FrozenShards {
@@ -71,6 +73,22 @@ final class RequestRouter {
         }
         let cause = "this node has seen no coordinator for \(time / 1000) s, so failover is blocked"
         return Fault(.shardMoves, "\(detail); \(cause): a majority of voters may be down or unreachable")
+    }
+
+    /// The refusal for a request that is this node's to serve. A node that cannot write loses its lease and its
+    /// shards, so that is the cause to name. Waiting helps only if another node can take them.
+    private func refusal(_ fault: @autoclosure () -> Fault) -> Routing {
+        guard let disk = health.diskWatch.problem, let name = membership.row(me)?.member.name else {
+            return .nowhere(fault())
+        }
+        let peers: [MemberRow?] = log.state.members.values.filter { $0.member.id != me && !$0.isRemoved }
+            .map { membership.row($0.member.id) }
+        let cause: String = "\(name) cannot write, because its disk is \(disk.name)"
+        let usual: Fault = fault()
+        guard peers.allSatisfy({ $0?.state == .alive }) else {
+            return .nowhere(Fault(usual.code, "\(cause), and other nodes are not responding"))
+        }
+        return .nowhere(Fault(peers.contains { $0?.member.disk == .well } ? usual.code : .notStored, cause))
     }
 
     /// Where to send a request about a key.
@@ -115,12 +133,12 @@ final class RequestRouter {
             return .nowhere(unserved(fault.detail, now: now))
         }
         guard shards.isActive(shard), !shards.isAfterLoss(shard), !loader.isReadingAudience(of: shard) else {
-            return .nowhere(unserved("failover of shard \(shard) is in progress", now: now))
+            return refusal(unserved("failover of shard \(shard) is in progress", now: now))
         }
         guard !handoff.contains(shard) else {
-            return .nowhere(Fault(.shardMoves, "handoff of shard \(shard) is in progress"))
+            return refusal(Fault(.shardMoves, "handoff of shard \(shard) is in progress"))
         }
-        guard lease.maySend(now: now) else { return .nowhere(unserved("the node has no lease", now: now)) }
+        guard lease.maySend(now: now) else { return refusal(unserved("the node has no lease", now: now)) }
         return .here
     }
 
@@ -134,9 +152,7 @@ final class RequestRouter {
     func routeRepair() -> Routing {
         guard !removal.isRemoved else { return Self.afterRemoval }
         if leadership.coordinatesTerm != nil { return .here }
-        guard let leader = log.coordinatorID, leader != me else {
-            return .nowhere(Fault(.noCoordinator))
-        }
+        guard let leader = log.coordinatorID, leader != me else { return refusal(Fault(.noCoordinator)) }
         return route(to: leader)
     }
 

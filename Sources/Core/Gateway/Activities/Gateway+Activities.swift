@@ -8,7 +8,7 @@ import Codes
 import LiveActivity
 import Wire
 
-/// Routes requests about single cards and scheduled starts, and asks all owners for a page of activities.
+/// Routes requests about single cards and scheduled starts.
 extension Gateway {
     /// Returns a fault if the caller named `user` may not restart the cards of `request.user`, or may not list the
     /// app's activities; else nil. The right to the activity itself is checked separately.
@@ -66,38 +66,6 @@ extension Gateway {
                 let input = AdminEndInput(origin: origin, key: target.name, admin: call.user, removesCards: removes)
                 return .request(.reset(input, skipsEnded: skipsEnded))
             }
-        }
-    }
-
-    mutating func carry(
-        _ listing: ActivityListing, in request: DeviceRequest, _ app: UInt16, _ call: Call, _ core: NodeCore,
-        now: Moment
-    ) {
-        let way: Routing = core.route(shard: listing.partOf ?? listing.cursor.shard, now: now)
-        if case .session = call.caller { return askOwners(listing, in: request, app, call, core, now: now) }
-        let scope: [[UInt8]] = settings.access.prefixes(
-            user: String(decoding: call.user, as: UTF8.self), isAdmin: request.isFromAdmin, app: request.app)
-        direct(.devices(request), .listing(app: app), call, way, core, now: now) { origin in
-            .request(.listActivities(origin: origin, app: app, listing, scope: scope))
-        }
-    }
-
-    private mutating func askOwners(
-        _ listing: ActivityListing, in request: DeviceRequest, _ app: UInt16, _ call: Call, _ core: NodeCore,
-        now: Moment
-    ) {
-        var owners: Set<NodeID?> = []
-        let placement = core.state.placement
-        let shards: [UInt16] = (listing.cursor.shard..<Shard.count).filter {
-            owners.insert(placement.owner(of: $0)).inserted
-        }
-        let page = ListingCall(pending(request.sequence, .activity, call), listing, partCount: shards.count)
-        var part = listing
-        var request = request
-        for shard in shards {
-            part.partOf = shard
-            request.action = .listActivities(part)
-            carry(part, in: request, app, Call(caller: .listing(page), user: call.user), core, now: now)
         }
     }
 }

@@ -14,8 +14,6 @@ enum Caller: Hashable {
     case newChannel(Key)
     /// The gateway itself, which polls the status of the event with this number in `MovedEvents`.
     case movedEvent(UInt64)
-    /// The gateway itself, which asks one owner for its part of a page of activities.
-    case listing(ListingCall)
     /// The gateway itself, which asks a split activity or one of its partitions for its share of a request.
     case part(PartsCall, index: Int)
     /// The gateway itself, which collects the response in this `Step` and then continues a caller's request.

@@ -48,6 +48,10 @@ extension Omission {
                 "The cards keep the state and dismissal of the run's first end, because an ended card takes no more "
                     + "pushes or alerts. Where a result may still change, do not call `end`: `put` the result with a "
                     + "later end in its `timeline`.")
+        case .noRun:
+            Self.finding(
+                ProducerProtocol.noRunRule, at: "activity",
+                "No card was ended, because no run of this name is known. Check its spelling and its app.")
         case .laterStart:
             Self.finding(
                 "start-passed", at: "start_at_ms",

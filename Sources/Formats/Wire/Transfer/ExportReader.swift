@@ -41,8 +41,9 @@ package struct ExportReader {
         guard let (line, number) = try records.next() else { throw Fault(.exportInvalid, "the input is empty") }
         guard (try? TransferRecord.Kind(of: line)) == .header, case .header(let header) = try Self.parse(line, number)
         else {
-            let advice: String = "for a JSON list of devices, use `carillon device add --file`"
-            throw Fault(.exportInvalid, "line \(number) is not the header of an export; \(advice)")
+            let advice: String = "convert another provider's JSON to CSV with jq (Docs/Migration.md#json-files)"
+            throw Fault(
+                .exportInvalid, "the file is no export of Carillon: line \(number) is not its header; \(advice)")
         }
         self.header = header
         lastNumber = number

@@ -39,17 +39,24 @@ extension Settings {
         return text
     }
 
+    /// A section, or one of its settings.
+    private typealias Match = (path: String, section: SectionDescription, setting: KeyDescription?)
+
     /// Returns the help text of `carillon config explain` for a setting or section, such as `delivery.connections` or
-    /// `budget.app`. Fails with `unknown-setting` if there is no such name.
+    /// `budget.app`. A setting's last name is enough. Fails with `unknown-setting` if there is no such name.
     package static func explain(_ key: String) -> Result<String, Fault> {
-        find(key).map { section, setting in setting.map { explained($0, key) } ?? explained(section) }
+        find(key).map { matches in
+            matches.map { path, section, setting in setting.map { explained($0, path) } ?? explained(section) }
+                .joined(separator: "\n")
+        }
     }
 
     /// What `explain` says of each setting, by field. `fallback` is a JSON value, and null if the setting is required.
     package static func describe(_ key: String) throws(Fault) -> [(texts: [(String, String)], fallback: String)] {
-        let (section, setting): (SectionDescription, KeyDescription?) = try find(key).get()
-        return (setting.map { [$0] } ?? section.keys).map { one in
-            let path: String = setting == nil ? "\(key).\(one.name)" : key
+        let settings: [(String, KeyDescription)] = try find(key).get().flatMap { path, section, setting in
+            setting.map { [(path, $0)] } ?? section.keys.map { ("\(path).\($0.name)", $0) }
+        }
+        return settings.map { path, one in
             let texts: [(String, String)] = [
                 ("key", path), ("description", one.meaning), ("type", one.type.description),
                 ("variable", Variables.name(of: path)),
@@ -58,16 +65,20 @@ extension Settings {
         }
     }
 
-    private static func find(_ key: String) -> Result<(SectionDescription, KeyDescription?), Fault> {
+    private static func find(_ key: String) -> Result<[Match], Fault> {
         for section in SectionDescription.all {
-            if matches(section, key) { return .success((section, nil)) }
+            if matches(section, key) { return .success([(key, section, nil)]) }
             guard let dot = key.lastIndex(of: "."), matches(section, String(key[..<dot])) else { continue }
             let name = key[key.index(after: dot)...]
-            if let found = section.keys.first(where: { $0.name == name }) { return .success((section, found)) }
+            if let found = section.keys.first(where: { $0.name == name }) { return .success([(key, section, found)]) }
         }
-        let known = SectionDescription.all.flatMap { section in
-            [section.path] + section.keys.map { "\(section.path).\($0.name)" }
+        let settings: [Match] = SectionDescription.all.flatMap { section in
+            section.keys.map { ("\(section.path).\($0.name)", section, $0) }
         }
+        let namesakes: [Match] = settings.filter { $0.path.hasSuffix(".\(key)") }
+        guard namesakes.isEmpty else { return .success(namesakes) }
+        let known: [String] =
+            SectionDescription.all.map(\.path) + settings.map(\.path) + settings.compactMap(\.setting?.name)
         return .failure(Fault(.unknownSetting, "unknown setting '\(key)'\(Suggestion.phrase(for: key, among: known))"))
     }
 

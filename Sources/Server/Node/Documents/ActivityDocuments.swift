@@ -49,8 +49,9 @@ struct ActivityDocuments {
         report.lockedOutCount = Int64(core.owner.status.lockedOutCount)
         report.lockedOut = inspector.lockedOutKeys(atMost: 3, now: now).map(listed)
         report.busiest = busiestKeys(now: now)
-        report.traffic = Array(history.traffic.intervals)
-        for (stage, times) in history.trace.stageTimes(ofLast: 6_000) {
+        for span in TrafficSpan.allCases { report[span] = history.traffic.intervals(of: span) }
+        let aMinuteAgo: Int64 = now.wall.milliseconds - 60_000
+        for (stage, times) in history.trace.stageTimes(ofLast: 6_000, since: aMinuteAgo) {
             let buckets: [[Int64]] = times.counts.map { [($0.upTo + 999) / 1_000, Int64(clamping: $0.times)] }
             report.stages.entries.append((stage.rawValue, buckets))
         }

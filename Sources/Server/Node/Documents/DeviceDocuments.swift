@@ -11,7 +11,6 @@ import Wire
 struct DeviceDocuments {
     /// The maximum number of topics listed for one device.
     private static let ownTopicsShown: Int = 100
-    private static let topicsShown: Int = 50
     private static let usesShown: Int = 500
     private static let recipientsShown: Int = 3
     private static let refusalsShown: Int = 100
@@ -41,7 +40,7 @@ struct DeviceDocuments {
     }
 
     func topicList(holding text: [UInt8], after: Int) -> TopicListReport {
-        let found = topics.largest(holding: text, from: after, atMost: Self.topicsShown)
+        let found = topics.largest(holding: text, from: after, atMost: TopicListReport.topicsMax)
         let used = topics.inUse(holding: text, atMost: Self.usesShown)
         var report = TopicListReport()
         report.node = nodeName

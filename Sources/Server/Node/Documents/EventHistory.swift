@@ -1,8 +1,11 @@
+internal import CarillonAPI
 internal import CarillonAPNs
 internal import CarillonActivityTypes
 internal import CarillonCluster
+import CarillonCoordination
 internal import CarillonDelivery
 internal import CarillonGateway
+import CarillonMembership
 import CarillonOwner
 import CarillonPrimitives
 internal import CarillonTelemetry
@@ -73,11 +76,18 @@ final class EventHistory {
 
     private func trafficTotals() -> TrafficHistory.Totals {
         var totals = TrafficHistory.Totals(events: core.owner.counters.accepted)
+        totals.acks = Dictionary(responseNanoseconds.counts.map { ($0.upTo, $0.times) }, uniquingKeysWith: +)
+        if core.state.appPauses.contains(where: \.isPaused) { totals.marks.append(.pause) }
+        if core.state.members.contains(where: { !$1.isRemoved && core.member($0)?.state != .alive }) {
+            totals.marks.append(.nodeDown)
+        }
         guard let statistics = apns?.statistics() else { return totals }
         for app in statistics.apps + statistics.android.values.map(\.sending) {
             totals.pushes += app.accepted
             totals.errors += app.responsesLost + UInt64(app.failedConnects)
             for refusal in app.refused { totals.errors += refusal.count }
+            for (upTo, times) in app.latencyNanosecondCounts { totals.responses[upTo, default: 0] += times }
+            if app.problem != nil { totals.marks.append(.outage) }
         }
         return totals
     }

@@ -67,8 +67,9 @@ struct EventTrace {
     }
 
     /// For each stage, a histogram of the nanoseconds from an event's arrival to the end of that stage, over the last
-    /// `count` notes. A superseded event counts for the stages that it reached, and a repeated event counts once.
-    func stageTimes(ofLast count: Int) -> [(stage: Stage, times: LatencyHistogram)] {
+    /// `count` notes. Only stages that have ended `since` that time count. A superseded event counts for the stages
+    /// that it reached, and a repeated event counts once.
+    func stageTimes(ofLast count: Int, since: Int64) -> [(stage: Stage, times: LatencyHistogram)] {
         var arrivals: [TraceID: (at: Int64, seen: Set<Stage>)] = [:]
         var times: [Stage: LatencyHistogram] = [:]
         for note in notes.suffix(count) {
@@ -76,7 +77,9 @@ struct EventTrace {
             guard let arrival = arrivals[note.id]?.at else { continue }
             let milliseconds = max(0, note.atMilliseconds - arrival)
             if case .settled(let outcome) = note.text, outcome != .apnsAccepted { continue }
-            guard arrivals[note.id]?.seen.insert(note.stage).inserted == true else { continue }
+            guard arrivals[note.id]?.seen.insert(note.stage).inserted == true, note.atMilliseconds >= since else {
+                continue
+            }
             times[note.stage, default: LatencyHistogram()].record(milliseconds * 1_000_000)
         }
         return Stage.allCases.compactMap { stage in times[stage].map { (stage, $0) } }
@@ -123,6 +126,10 @@ extension EventTrace {
             self.record(id, stage, at: milliseconds, text)
         }
         switch stage {
+        case .called(let key, let producer, let waited):
+            let user = String(decoding: producer, as: UTF8.self)
+            self.record(id, key: key, .ingest, at: milliseconds - Int64(waited), .from(user))
+            record(.route, "this node owns the key")
         case .accepted: break
         case .admitted: record(.admit, "released")
         case .admittedAfter(let cause):

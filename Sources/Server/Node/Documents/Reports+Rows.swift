@@ -67,6 +67,7 @@ extension CardlessReport {
             cause = .noFollower
             topics = names.map { String(decoding: $0, as: UTF8.self) }
         case .noDevice: cause = .noDevice
+        case .noAttributesType: cause = .noAttributesType
         case .devices(let byReason):
             counts.entries = CardAbsence.Reason.allCases.compactMap { reason in
                 byReason[reason].map { (reason.rawValue, Int64($0)) }

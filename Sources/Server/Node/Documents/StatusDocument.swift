@@ -125,7 +125,10 @@ struct StatusDocument {
 
     private func apps(_ readings: MetricReadings) -> [StatusReport.App] {
         let channels: [String: Int] = core.owner.status.channelCounts
-        return zip(settings.apps, readings.apns.apps).map { app, apns in
+        return zip(settings.apps.indices, readings.apns.apps).map { index, apns in
+            let app: AppSettings = settings.apps[index]
+            let keys: Int = core.owner.status.keyCount(ofApp: UInt16(index))
+            let devices: Int = core.owner.status.deviceCount(ofApp: UInt16(index))
             var report = StatusReport.App()
             report.name = app.name
             report.environment = app.environment.rawValue
@@ -136,7 +139,7 @@ struct StatusDocument {
                     connection: Int64(clamping: $0.connection), reason: $0.reason,
                     atMilliseconds: $0.atMilliseconds.milliseconds)
             }
-            report.metrics = Metrics.apps.values((channels[app.name] ?? 0, apns))
+            report.metrics = Metrics.apps.values((channels[app.name] ?? 0, keys, devices, apns))
             return report
         }
     }

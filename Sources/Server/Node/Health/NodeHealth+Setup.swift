@@ -39,6 +39,7 @@ extension NodeHealth {
                 case .shardsUnserved:
                     "\(name) runs on a former volume, and keeps it until the cluster serves every shard without it"
                 case .successorRuns: "a second process runs as \(name), on a former volume"
+                case .noCoordinator: "\(name) runs on a former volume, with which it cannot vote for a coordinator"
                 case .removed: "\(name) runs on a former volume, which was removed from the cluster"
                 }
             return (name, text)

@@ -83,6 +83,9 @@ struct Remedies {
         case .successorRuns:
             "Stop the process on the former volume. To use its host instead, stop the other process, then restart "
                 + "this one."
+        case .noCoordinator:
+            "Start \(volume.name) on the volume that it used last. If most voters have lost theirs, follow "
+                + "\"Lost quorum\" in Docs/Recovery.md."
         case .removed:
             "Stop that process. If \(volume.name) runs nowhere else, start it on the volume that it used last, or on "
                 + "an empty one."

@@ -243,6 +243,8 @@ final class NodeIO: PipelineIO {
         case .lossAccepted(let stuck): pipeline.gateway.finish(origin, document: documents.document(of: stuck))
         case .memberRemoved(let name): pipeline.gateway.finish(origin, document: documents.document(ofRemoved: name))
         case .acknowledged(let ack): history.record(ack, now: now)
+        // A call that has stored no event is answered with an earlier one, which has no hash.
+        case .put(let response) where response.event.keyHash != 0: history.record(response.event, now: now)
         case .acknowledgedBoth(let channel, let activity):
             for ack in [channel, activity] { history.record(ack, now: now) }
         default: break

@@ -12,10 +12,12 @@ extension Metrics {
         Series("carillon_apns_requests_total", help: "APNs requests by response status and reason.", labels)
     }
 
-    static let apps = MetricSection<(channels: Int, apns: ProviderStatistics.App)>(
+    static let apps = MetricSection<(channels: Int, keys: Int, devices: Int, apns: ProviderStatistics.App)>(
         [eachApp],
         [
             .gauge(APNsMetric.channels.rawValue, "Channels of the app.") { $0.channels },
+            .gauge(APNsMetric.keys.rawValue, "The app's activities and channels that this node owns.") { $0.keys },
+            .gauge(APNsMetric.devices.rawValue, "Registered devices of the app.") { $0.devices },
             .gauge(
                 APNsMetric.connections.rawValue, "Open connections to APNs.", metric: "carillon_apns_connections"
             ) { $0.apns.connections.count },

@@ -1,3 +1,4 @@
+internal import CarillonAPI
 internal import CarillonActivityTypes
 internal import CarillonCluster
 internal import CarillonWeb
@@ -41,7 +42,8 @@ extension Metrics {
         ["memory"],
         [
             .gauge(
-                "used_bytes", "Resident memory at the last measurement.", metric: "carillon_memory_used_bytes"
+                MemoryMetric.usedBytes.rawValue, "Resident memory at the last measurement.",
+                metric: "carillon_memory_used_bytes"
             ) { $0?.used ?? 0 },
             .gauge(
                 "failover_reserve_bytes", "Memory kept free for serving the shards of a failed node.",
@@ -52,7 +54,7 @@ extension Metrics {
                 metric: "carillon_memory_room_bytes"
             ) { $0?.room ?? 0 },
             .gauge(
-                "limit_bytes", "The cgroup's memory limit, or the machine's memory.",
+                MemoryMetric.limitBytes.rawValue, "The cgroup's memory limit, or the machine's memory.",
                 metric: "carillon_memory_limit_bytes"
             ) { $0?.limit ?? 0 },
         ])

@@ -36,6 +36,37 @@ function allowBreaks(root) {
   }
 }
 
+// Charts: the values under the pointer
+
+/** How far along the charts the pointer is, from 0 to 1; undefined while it is over none. */
+let pointed;
+
+function readCharts() {
+  for (const chart of document.querySelectorAll('.chart svg[data-values]')) {
+    const caption = chart.closest('.chart').querySelector('small');
+    const values = chart.dataset.values.split('|');
+    const index = Math.min(values.length - 1, Math.floor(pointed * values.length));
+    chart.querySelector('.pointer').setAttribute('d', pointed === undefined ? '' : `M${index + 0.5} 0V100`);
+    caption.textContent = caption.dataset.scale;
+    if (pointed === undefined) continue;
+    const marks = [...chart.querySelectorAll('.mark')]
+      .filter(({ x, width }) => x.baseVal.value <= index && index < x.baseVal.value + width.baseVal.value)
+      .map(mark => mark.dataset.words);
+    const time = clock(new Date(Number(chart.dataset.start) + index * Number(chart.dataset.step)));
+    caption.textContent = [`${time}: ${values[index] || 'no data'}`, ...marks].join(', ');
+  }
+}
+
+function point({ target, clientX }) {
+  const box = target.closest?.('.chart svg[data-values]')?.getBoundingClientRect();
+  if (!box && pointed === undefined) return;
+  pointed = box && Math.max(0, (clientX - box.left) / box.width);
+  readCharts();
+}
+
+document.addEventListener('pointermove', point);
+document.addEventListener('pointerdown', point);
+
 // Up to date
 
 /** Makes `from` what `to` is and leaves alone what is the same, so that focus, selection and scrolling stay. */
@@ -109,6 +140,7 @@ async function renew() {
     document.title = page.title;
     become(document.querySelector('main'), page.querySelector('main'));
     become(document.querySelector('footer'), page.querySelector('footer'));
+    readCharts();
     say(', live', false);
   } catch {
     say('. The last refresh failed, so this page is out of date.', true);

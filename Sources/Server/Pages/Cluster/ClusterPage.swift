@@ -94,7 +94,6 @@ struct ClusterPage {
         let why: String? = nodes.count == 1 ? "it is the only node" : obstacle(toStop: node.name)
         let stop: HTML = why.map { "No<small>\($0)</small>" } ?? "Yes"
         let ping: String? = status.mesh.pings[.p99Microseconds].map { Format.duration(microseconds: $0) }
-        let memory: String? = status.process[.residentBytes].map { "\($0 / 1_048_576) MiB" }
         return """
             <tr><th scope="row"><bdi>\(node.name)</bdi><small>\(node.state), version \(node.version), up \
             <span class="time">\(status.uptimeMilliseconds.map { Format.duration($0) } ?? "unknown")</span>\
@@ -104,7 +103,7 @@ struct ClusterPage {
             <td class="number wide">\(Format.count(reported: status.replicas.metrics[.short]))</td>
             <td class="number wide">\(Format.count(reported: node.weight))</td>
             <td class="number wide">\(ping ?? "unknown")</td>
-            <td class="number wide">\(memory ?? "unknown")</td>
+            <td class="number wide">\(NodeStrip.memory(of: status))</td>
             <td class="wide">\(status.store.disk ?? "unknown")</td></tr>
             """
     }

@@ -207,7 +207,10 @@ struct Diagnosis {
             return ("late", "The search is incomplete.", unsearched)
         }
         guard let group = cause ?? current.first(where: \.hasActivity) ?? current.first else {
-            return ("bad", "No match was found.", (isFCMToken ? AndroidWords.unknownToken : Self.unknown) + stranger)
+            let advice: String = (isFCMToken ? AndroidWords.unknownToken : Self.unknown) + stranger
+            // A token is never shown whole.
+            let isToken: Bool = isFCMToken || text.utf8.count >= 32 && PushToken(text) != nil
+            return ("bad", "No match was found for \(isToken ? "this token" : text).", advice)
         }
         let name: String = groups.count(where: { !$0.isAside }) > 1 ? group.report?.device.name ?? "" : ""
         let first: DiagnosisFinding = group.findings[0]

@@ -37,6 +37,13 @@ enum Format {
         return microseconds < 100 ? "< 0.1 ms" : "\(microseconds / 1000).\(microseconds % 1000 / 100) ms"
     }
 
+    /// As in `67 MiB` and `2.0 GiB`.
+    static func bytes(_ count: Int64) -> String {
+        let mebibytes: Int64 = count >> 20
+        let tenths: Int64 = (mebibytes * 10 + 512) >> 10
+        return mebibytes < 1024 ? "\(mebibytes) MiB" : "\(tenths / 10).\(tenths % 10) GiB"
+    }
+
     /// Formats a rate, with one decimal below 10: `0`, `0.4`, `12`, `1,234`.
     static func rate(_ perSecond: Double) -> String {
         guard perSecond.isFinite, perSecond > 0 else { return "0" }

@@ -3,8 +3,8 @@ enum SVGBar {
     /// A bar from `from` to `to` microseconds, on a logarithmic scale that ends at `most`.
     static func spread(_ from: Int64, _ to: Int64, of most: Int64) -> HTML {
         guard most > 0, to > 0 else { return "" }
-        let start = place(from, most)
-        let end = max(place(from, most) + 2, place(to, most))
+        let start = min(98, place(from, most))
+        let end = max(start + 2, place(to, most))
         return """
             <svg viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true">\
             <rect class="rail" x="0" y="3" width="100" height="2"/>\

@@ -1,49 +1,81 @@
 internal import CarillonAPI
 internal import LiveActivity
 
-/// The cluster's traffic over the last 15 minutes. It keeps what a node has reported after that node has stopped.
+/// The cluster's traffic over each `TrafficSpan`. It keeps what a node has reported after that node has stopped.
 package struct Traffic: Sendable {
     enum Series {
-        case events, pushes, lag, errors
+        case events, pushes, lag, errors, ackLatency, pushLatency
 
-        fileprivate func value(in interval: TrafficInterval) -> Int64 {
+        /// A sum of rates per second, or the nodes' highest time. Nil if nothing was timed.
+        fileprivate func value(in nodes: [TrafficInterval], of span: TrafficSpan) -> Double? {
+            func bounded(_ value: Int64) -> Double { Double(min(max(0, value), 1 << 50)) }
+            func highest(_ column: KeyPath<TrafficInterval, Int64>) -> Double {
+                bounded(nodes.map { $0[keyPath: column] }.max() ?? 0)
+            }
+            func rate(_ column: KeyPath<TrafficInterval, Int64>) -> Double {
+                nodes.reduce(0) { sum, node in
+                    let time: Int64 =
+                        node.coveredMilliseconds > 0 ? node.coveredMilliseconds : span.intervalMilliseconds
+                    return sum + bounded(node[keyPath: column]) * 1000 / Double(time)
+                }
+            }
             switch self {
-            case .events: interval.events
-            case .pushes: interval.pushes
-            case .lag: interval.lagMilliseconds
-            case .errors: interval.errors
+            case .events: return rate(\.events)
+            case .pushes: return rate(\.pushes)
+            case .errors: return rate(\.errors)
+            case .lag: return highest(\.lagMilliseconds)
+            case .ackLatency, .pushLatency:
+                let time: Double = highest(self == .ackLatency ? \.ackMicroseconds : \.pushMicroseconds)
+                return time > 0 ? time : nil
             }
         }
     }
 
-    static let intervalMilliseconds: Int64 = 5_000
-    private static let intervalCount: Int64 = 180
-    /// The time that nodes get to close and report an interval. Without it the last point would lack some nodes.
+    /// The intervals that a chart shows.
+    struct Window {
+        let span: TrafficSpan
+        /// When the first interval starts, in milliseconds since 1970.
+        let start: Int64
+        /// What the nodes have reported for each interval, oldest first.
+        fileprivate let intervals: [[TrafficInterval]]
+
+        /// Nil where no node has data.
+        func points(_ series: Series) -> [Double?] {
+            intervals.map { $0.isEmpty ? nil : series.value(in: $0, of: span) }
+        }
+
+        func has(_ mark: TrafficInterval.Mark) -> [Bool] { intervals.map { $0.contains { $0.has(mark) } } }
+    }
+
+    /// The time that nodes get to close and report five seconds. Without it the last point would lack some nodes.
     private static let graceMilliseconds: Int64 = 1_500
 
-    /// The values that the nodes reported, by the interval's start time and then by node name.
-    private var intervals: [Int64: [String: TrafficInterval]] = [:]
+    /// The values that the nodes reported, by span, the interval's start time and the node's name.
+    private var intervals: [TrafficSpan: [Int64: [String: TrafficInterval]]] = [:]
 
     /// Creates an empty history.
     package init() {}
 
     mutating func add(_ responses: [(node: String, document: JSONValue)], now: Int64) {
         for (node, document) in responses {
-            for interval in WaitingReport(json: document).traffic ?? [] {
-                intervals[interval.start, default: [:]][node] = interval
+            let report = WaitingReport(json: document)
+            for span in TrafficSpan.allCases {
+                for interval in report[span] ?? [] {
+                    intervals[span, default: [:]][interval.start, default: [:]][node] = interval
+                }
             }
         }
-        let kept: ClosedRange<Int64> = (now - (Self.intervalCount + 2) * Self.intervalMilliseconds)...now
-        intervals = intervals.filter { kept.contains($0.key) }
+        for span in TrafficSpan.allCases {
+            let kept: ClosedRange<Int64> = (now - span.milliseconds - 2 * span.intervalMilliseconds)...now
+            intervals[span] = intervals[span]?.filter { kept.contains($0.key) }
+        }
     }
 
-    /// One point for each interval, oldest first: a rate per second, or the highest lag. Nil where no node has data.
-    func points(_ series: Series, now: Int64) -> [Double?] {
-        let end = (now - Self.graceMilliseconds) / Self.intervalMilliseconds
-        return (end - Self.intervalCount..<end).map { number -> Double? in
-            guard let nodes = intervals[number * Self.intervalMilliseconds] else { return nil }
-            let values: [Double] = nodes.values.map { Double(min(max(0, series.value(in: $0)), 1 << 50)) }
-            return series == .lag ? values.max() : values.reduce(0, +) * 1000 / Double(Self.intervalMilliseconds)
-        }
+    /// The window ends with the interval that has the latest five seconds that all nodes have reported.
+    func window(_ span: TrafficSpan, now: Int64) -> Window {
+        let latest: Int64 = now - Self.graceMilliseconds - TrafficSpan.quarterHour.intervalMilliseconds
+        let start: Int64 = span.start(ofIntervalAt: latest) + span.intervalMilliseconds - span.milliseconds
+        let starts = stride(from: start, to: start + span.milliseconds, by: Int(span.intervalMilliseconds))
+        return Window(span: span, start: start, intervals: starts.map { Array((intervals[span]?[$0] ?? [:]).values) })
     }
 }

@@ -72,9 +72,9 @@ struct LockScreen {
 
     /// The content and the alert as running text. Values that differ from `other` are emphasized.
     func summary(changedFrom other: LockScreen?) -> HTML {
-        let fields = members.map { field -> HTML in
-            let isNew: Bool = other?.members.contains { $0 == field } == false
-            let value: HTML = isNew ? "<strong>\(field.value)</strong>" : "\(field.value)"
+        let changed = members.filter { other?.members.contains($0) == false }
+        let fields = (changed + members.filter { !changed.contains($0) }).map { field -> HTML in
+            let value: HTML = changed.contains(field) ? "<strong>\(field.value)</strong>" : "\(field.value)"
             return "<span>\(field.name): <bdi>\(value)</bdi></span> "
         }
         let line: HTML = alert.isEmpty ? "" : "<p class=\"alert\">Alert: <bdi>\(alert)</bdi></p>"

@@ -6,14 +6,16 @@ internal import Wire
 /// The console's overview page: delivery status, charts, the busiest keys and the pipeline.
 struct NowPage {
     let data: PageData
+    private let span: TrafficSpan
     private let health: ClusterHealth
     /// The keys with a pending update, the longest wait first.
     private let waiting: [KeyListRow]
     private let stages: [String: Times]
     let verdict: Headline
 
-    init(_ data: PageData) {
+    init(_ data: PageData, span: TrafficSpan = .quarterHour) {
         self.data = data
+        self.span = span
         health = ClusterHealth(data.nodes)
         let reports: [(node: String, report: WaitingReport)] = data.waiting
         waiting = reports.flatMap { node, report in
@@ -34,18 +36,19 @@ struct NowPage {
             \(.answer(verdict.mood.rawValue, about: "Delivery status", "\(verdict.word)", verdict.sentence))
             \(.conditions(title, health.conditions, atMost: 6))
             \(LockoutSection(data: data).body)\(RefusalSection(data: data).body)
-            \(data.nodes.count > 1 ? NodeStrip(data).body : "")
+            \(data.nodes.count > 1 ? NodeStrip(data).shards : "")
             </div>
             """
         if verdict.word == Headline.unused { return first }
         return """
             \(first)
-            \(TrafficSections(data: data).charts)
+            \(TrafficSections(data: data).charts(over: span))
             \(waits)
             \(Undelivered(data, .missed).table)
             \(Undelivered(data, .tokenless).table)
             \(TrafficSections(data: data).busiest)
             \(metrics)
+            \(NodeStrip(data).memory)
             <div class="pair">
             \(way)
             \(answers)
@@ -134,7 +137,7 @@ struct NowPage {
         let columns: [Column] = [
             .text("Stage"), .number("Per second"), .number("p50"), .number("p99"), .picture,
         ]
-        return .section("Pipeline: time since arrival", .table(columns, rows, kind: "stages"))
+        return .section("Pipeline: time since arrival, last minute", .table(columns, rows, kind: "stages"))
     }
 
     private var answers: HTML {

@@ -5,24 +5,40 @@ internal import Wire
 struct TrafficSections {
     let data: PageData
 
-    var charts: HTML {
-        func points(_ series: Traffic.Series) -> [Double?] { data.traffic.points(series, now: data.now) }
-        let charts: [Chart] = [
-            Chart(title: "Events/s", points: points(.events), format: Format.rate),
-            Chart(title: "Pushes accepted/s", points: points(.pushes), format: Format.rate),
-            Chart(title: "Delivery lag", points: points(.lag)) { Format.duration(Int64($0)) },
+    func charts(over span: TrafficSpan) -> HTML {
+        let window: Traffic.Window = data.traffic.window(span, now: data.now)
+        func chart(_ title: String, _ series: Traffic.Series, _ format: @escaping (Double) -> String) -> HTML {
             Chart(
-                title: "\(data.platform().services) errors/s", points: points(.errors), isAlarming: true,
-                format: Format.rate),
+                title: title, points: window.points(series), window: window, isAlarming: series == .errors,
+                format: format
+            ).body
+        }
+        func latency(_ microseconds: Double) -> String { Format.duration(microseconds: Int64(microseconds)) }
+        let services: String = data.platform().services
+        let charts: [HTML] = [
+            chart("Events/s", .events, Format.rate), chart("Pushes accepted/s", .pushes, Format.rate),
+            chart("\(services) errors/s", .errors, Format.rate),
+            chart("Delivery lag", .lag) { Format.duration(Int64($0)) },
+            chart("Ack latency, p99", .ackLatency, latency), chart("\(services) latency, p99", .pushLatency, latency),
         ]
-        let reporting: [String] = data.waiting.filter { $0.report.traffic != nil }.map(\.node)
+        let reporting: [String] = data.waiting.filter { $0.report[span] != nil }.map(\.node)
         let missing: String = data.silent { $0.subject == .waiting && reporting.contains($0.node ?? data.own) }
             .joined(separator: ", ")
         let note: HTML = missing.isEmpty ? "" : "<p class=\"after\">The charts may lack the traffic of \(missing).</p>"
         return """
-            <section><h2 class="hidden">Last 15 minutes</h2><div class="figures">\(charts.map(\.body))</div>\(note)\
-            </section>
+            <section><h2 class="hidden">Last \(span.words)</h2>\(Self.controls(span))
+            <div class="figures charts">\(charts)</div>\(note)</section>
             """
+    }
+
+    /// The choice of the span, and the legend of the marks.
+    private static func controls(_ shown: TrafficSpan) -> HTML {
+        let spans: [HTML] = TrafficSpan.allCases.map { span in
+            let current: HTML = span == shown ? " aria-current=\"true\"" : ""
+            return "<a href=\"\(Link(Page.home, ("range", span.rawValue)).text)\"\(current)>\(span.words)</a>"
+        }
+        let marks: [HTML] = TrafficInterval.Mark.allCases.map { "<span class=\"\($0.style)\">\($0.words)</span>" }
+        return "<div class=\"controls\"><p class=\"ranges\">\(spans)</p><p class=\"marks\">\(marks)</p></div>"
     }
 
     var busiest: HTML {

@@ -79,7 +79,8 @@ extension ActivityHistory {
     /// As in `update, priority 10, revision 7, with alert`.
     package static func words(for record: RecordReport) -> String {
         var facts: [String] = [record.event, "priority \(Format.count(reported: record.priority))"]
-        if let revision = record.revision { facts.append("revision \(revision)") }
+        // The libraries take a revision from the clock, in microseconds. It tells a reader nothing.
+        if let revision = record.revision, revision < 1_000_000_000_000_000 { facts.append("revision \(revision)") }
         if record.isImportant { facts.append("important") }
         if record.hasAlert { facts.append("with alert") }
         return facts.joined(separator: ", ")

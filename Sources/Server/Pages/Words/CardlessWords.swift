@@ -11,6 +11,8 @@ struct CardlessWords {
         case .noFollower:
             "no device follows the topic\(report.topics.count == 1 ? "" : "s") \(report.topics.joined(separator: ", "))"
         case .noDevice: Words.failure("no-start-token")
+        case .noAttributesType:
+            "the call names no attributes type and so starts no card, and no app's own card is known"
         case .devices:
             report.counts.entries.map { "\(clause($0.name)) on \(Format.count($0.value, "device"))" }
                 .joined(separator: "; ")
@@ -22,6 +24,9 @@ struct CardlessWords {
         switch report.cause {
         case .noFollower: return "Check the spelling. Devices that follow it later are still started."
         case .noDevice: return "Check the spelling of the user. " + Words.start("no-start-token", on: platform).advice
+        case .noAttributesType:
+            return "Pass `attributes_type` in the `put`. If the app starts its cards itself, it must register their "
+                + "update tokens."
         case .devices:
             let remedies: [String] = report.counts.entries.sorted { $0.value > $1.value }.compactMap { remedy($0.name) }
             return remedies.first ?? "Nothing needs repair. `carillon why USER` explains each device."

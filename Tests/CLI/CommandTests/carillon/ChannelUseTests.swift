@@ -22,4 +22,9 @@ import Wire
         let expected: [String] = ["--app shop 'my match'`", "2 running activities (a, b)", "checked: no-answer"]
         #expect(use.warnings.count == 3 && zip(use.warnings, expected).allSatisfy { $0.contains($1) })
     }
+
+    @Test mutating func aConfirmedDeletionGetsNoAdviceThatComesTooLate() {
+        (use.progress, use.isConfirmed) = (.running, true)
+        #expect(use.warnings == ["my match has not ended, so its cards keep running."])
+    }
 }

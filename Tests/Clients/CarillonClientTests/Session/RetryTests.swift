@@ -16,6 +16,42 @@ import Wire
         return driver
     }
 
+    @Test(arguments: [Code.noCoordinator, .shardMoves, .noAnswer, .notStored, .overloaded], [1, 3])
+    func aRequestThatKeepsBeingRefusedTriesEachNodeOnce(code: Code, nodes: Int) {
+        var driver = SessionDriver(nodes: nodes)
+        driver.open()
+        driver.session.request(waiter: 1, deadline: driver.now + 10_000) { .ping(sequence: $0) }
+        var changes = 0
+        for _ in 0..<98 {
+            driver.pass(100)
+            if driver.commands().contains("change") {
+                changes += 1
+                driver.open()
+            }
+            for (sequence, request) in driver.session.requests where request.isSent {
+                driver.nack(code, sequence, retry: 100)
+            }
+        }
+        #expect(changes == (code == .overloaded ? 0 : nodes - 1))
+    }
+
+    @Test func aNodeIsNotLeftWhileItServesARequest() throws {
+        var driver = SessionDriver(nodes: 3)
+        driver.open()
+        for waiter: UInt64 in 1...2 {
+            driver.session.request(waiter: waiter, deadline: driver.now + 10_000) { .ping(sequence: $0) }
+        }
+        let numbers = driver.session.requests.keys.sorted()
+        driver.pass(0)
+        driver.pass(2_600)
+        driver.nack(.noCoordinator, numbers[0], retry: 100)
+        driver.pass(200)
+        #expect(!driver.commands().contains("change"))
+        driver.nack(.unknownKey, numbers[1])
+        driver.pass(100)
+        #expect(driver.commands() == ["change"])
+    }
+
     /// The node takes 10 s for what the credit allows, which is longer than the client waits before it resends.
     @Test func aSlowNodeGetsEachEventOnce() throws {
         var driver = SessionDriver()

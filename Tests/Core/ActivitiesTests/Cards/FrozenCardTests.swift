@@ -113,7 +113,7 @@ import Wire
         stadium.run()
         #expect(stadium.starts.filter { $0.has("TkVX") }.map(\.address) == ["u1"])
         #expect(try frozen == ["2 channel-lost reset-remove"] && cause(of: "u1") == nil)
-        try replaceChannel { $0.alsoServed = [Array("Q0g=".utf8)] }
+        try replaceChannel { $0.alsoServed = [.init(id: Array("Q0g=".utf8))] }
         #expect(try put().isEmpty && frozen.isEmpty)
     }
 

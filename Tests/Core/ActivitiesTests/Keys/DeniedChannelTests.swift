@@ -16,7 +16,7 @@ import Wire
     private func entry(revision: UInt32 = 0, also: [String] = [], keptUntil: WallTime = 0) -> OwnerInput {
         var entry = ChannelEntry(app: 0, policy: .none, state: .live)
         (entry.channelID, entry.revision, entry.keptUntil) = (Array("A".utf8), revision, keptUntil)
-        entry.alsoServed = also.map { Array($0.utf8) }
+        entry.alsoServed = also.map { .init(id: Array($0.utf8)) }
         return .channelChanged(key: key, entry)
     }
 
@@ -40,6 +40,31 @@ import Wire
 
     private func run(_ driver: inout OwnerDriver) -> [OwnerEffect] {
         driver.commitAll() + driver.wait(milliseconds: 2_000) + driver.commitAll()
+    }
+
+    @Test(arguments: [StoragePolicy.none, .mostRecent]) func eachIDGetsTheExpirationOfItsPolicy(own: StoragePolicy) {
+        var entry = ChannelEntry(app: 0, policy: own, state: .live)
+        entry.channelID = Array("A".utf8)
+        entry.alsoServed = [.init(id: Array("B".utf8), otherPolicy: own == .none ? .mostRecent : StoragePolicy.none)]
+        var driver = owner(.channelChanged(key: key, entry))
+        driver.adopt([driver.shard(key)])
+        driver.publish(CoreDriver.event("goal", key))
+        let unstored = driver.commitAll().offers.filter { $0.item.expirationSeconds == 0 }.flatMap(\.destinations)
+        #expect(unstored == [Destination(kind: .channel, app: 0, address: Array((own == .none ? "A" : "B").utf8))])
+    }
+
+    @Test func aRestoreChangesNoPolicyOfARunningChannel() {
+        var entry = ChannelEntry(app: 0, policy: .mostRecent, state: .live)
+        let (unstored, stored) = (Array("A".utf8), Array("B".utf8))
+        (entry.channelID, entry.alsoServed) = (stored, [.init(id: unstored, otherPolicy: StoragePolicy.none)])
+        var driver = owner(.channelChanged(key: key, entry))
+        driver.adopt([driver.shard(key)])
+        (entry.policy, entry.channelID) = (.none, unstored)
+        entry.alsoServed = [.init(id: stored, otherPolicy: .mostRecent)]
+        driver.send(.channelChanged(key: key, entry))
+        driver.publish(CoreDriver.event("goal", key))
+        let offers = driver.commitAll().offers.filter { $0.item.expirationSeconds == 0 }
+        #expect(offers.flatMap(\.destinations) == [Destination(kind: .channel, app: 0, address: unstored)])
     }
 
     @Test func aRefusedAlertDoesNotSoundAtTheNextOwner() {

@@ -1,3 +1,4 @@
+import CarillonActivityTypes
 import CarillonCoreFixtures
 import Testing
 import Wire
@@ -18,6 +19,6 @@ import Wire
         for id: UInt8 in [1, 2, 3] { formers.add([id], isServed: true) }
         formers.add([3], isServed: false)
         #expect(formers.channels.map(\.id) == [[1], [2], [3]])
-        #expect(formers.served == [[1], [2]])
+        #expect(formers.served.map(\.id) == [[1], [2]])
     }
 }

@@ -57,6 +57,38 @@ import Wire
         #expect(channel(send(.show(origin: 1, key: key)))?.replacements == (isServed ? 0 : 1))
     }
 
+    @Test func eachChannelKeepsItsPolicyThroughARestore() throws {
+        load()
+        send(.restore(origin: 1, app: 0, key: key, channelID: former))
+        #expect(channel(respond(.policy(.mostRecent)))?.policy == .mostRecent)
+        let stored = try #require(catalog.formers[key]?.row.flatMap { FormerChannels(row: $0) })
+        #expect(stored.served == [.init(id: current, otherPolicy: StoragePolicy.none)])
+        send(.restore(origin: 2, app: 0, key: key, channelID: current))
+        respond(.policy(.none))
+        #expect(catalog.entries[key]?.alsoServed == [.init(id: former, otherPolicy: .mostRecent)])
+    }
+
+    @Test func aRestoreToAnotherPolicyWaitsForTheUpgrade() {
+        load()
+        catalog.storesOtherPolicies = false
+        send(.restore(origin: 1, app: 0, key: key, channelID: former))
+        #expect(channel(respond(.policy(.mostRecent))) == nil && catalog.entries[key]?.channelID == current)
+    }
+
+    /// Release 0.10 stored one policy for all of a name's channels.
+    @Test func theCheckOfAFormerChannelCorrectsItsPolicy() {
+        load(formerIsServed: true)
+        _ = wait(seconds: 0)
+        respond(.policy(.mostRecent))
+        #expect(catalog.entries[key]?.alsoServed == [.init(id: former, otherPolicy: .mostRecent)])
+    }
+
+    @Test(arguments: [false, true]) func aCreateWithoutStorageTakesTheExistingChannel(isOpen: Bool) {
+        load()
+        let effects = send(.create(origin: 1, app: 0, key: key, policy: .mostRecent, takesAnyPolicy: isOpen))
+        #expect(channel(effects)?.channelID == (isOpen ? current : nil))
+    }
+
     @Test func aFormerChannelThatGoesMissingIsLookedForWithoutBackoff() {
         load(formerIsServed: true)
         #expect(wait(seconds: 0) == [.read(channelID: former)])

@@ -52,6 +52,20 @@ import Wire
         }
     }
 
+    @Test mutating func formerVolumesOnAllNodesAreNamed() throws {
+        var volumes: [String: Volume] = [:]
+        try settle()
+        for name in ["n1", "n2", "n3"] {
+            volumes[name] = net.nodes[name]!.disk
+            net.start(name, from: [:])
+            net.advance(30_000)
+        }
+        for name in net.up { net.kill(name) }
+        for name in ["n1", "n2", "n3"] { net.start(name, from: volumes[name]) }
+        net.advance(20_000)
+        #expect(net.coordinator == nil && obstacles(seenBy: "n3") == [.noCoordinator, .noCoordinator])
+    }
+
     @Test mutating func itKeepsTheVolumeUntilTheClusterServesWithoutIt() throws {
         let volume: Volume = try forgetVolume()
         net.kill("n2")

@@ -122,6 +122,9 @@ final class LoneNode {
 
     func setClockAhead(milliseconds: Int64) { now.wall += milliseconds }
 
+    /// The node serves nothing until its next turns.
+    func expireLease() { now.boot += 60_000 }
+
     /// Lets time pass without any turn.
     func standStill(milliseconds: Int64) {
         gateway.noteTime(now)

@@ -192,7 +192,8 @@ enum ActivityReportSamples {
     private static let waiting: String = """
         "node":"s2", "names":[{\(key)}], "missed_count":3, "missed_earlier_count":4, "missed":[{\(key)}],
         "tokenless_count":5, "tokenless":[{\(key)}], "refusing_count":6, "refusing":[{\(key)}],
-        "busiest":[{\(waitingBusyKey)}], "traffic":[[1,2,3,4,5]],
+        "busiest":[{\(waitingBusyKey)}], "traffic":[[1,2,3,4,5,6,7,8,1]], "traffic_2h":[[2,2,3,4,5,6,7,8,2]],
+        "traffic_day":[[3,2,3,4,5,6,7,8,4]],
         "stages":{"a":[[6]]}
         """
     private static let waitingBusyKey: String = """

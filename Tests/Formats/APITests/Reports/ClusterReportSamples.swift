@@ -79,7 +79,8 @@ enum ClusterReportSamples {
         """
     private static let statusApp: String = """
         "app":"s2", "environment":"s3", "failing_reason":"s4", "refused":[{\(statusRefused)}],
-        "last_replaced":{\(statusReplacedConnection)}, "channels":5, "connections":6, "streams":7, "accepted":8,
+        "last_replaced":{\(statusReplacedConnection)}, "channels":5, "keys":20, "devices":21,
+        "connections":6, "streams":7, "accepted":8,
         "replaced":9, "streams_limit":10, "answers_lost":11, "latency_counts":[[100,2]], "token_age_ms":12,
         "failing_ms":13
         """
@@ -173,6 +174,7 @@ enum ClusterReportSamples {
         "copies":{\(statusReplicas)}, "mesh":{\(statusMesh)}, "stages":{\(statusStages)}, "store":{\(statusStore)},
         "apps":[{\(statusApp)}], "android":[{\(statusAndroidApp)}], "budgets":[{\(statusBudget)}],
         "producers":[{\(statusNamed)}], "webhooks":[{\(statusNamed)}], "listeners":[{\(statusNamed)}],
-        "limits":[{\(statusLimit)}], "event_log":{}, "process":{"resident_bytes":17}, "memory":{}
+        "limits":[{\(statusLimit)}], "event_log":{}, "process":{"resident_bytes":17},
+        "memory":{"used_bytes":18,"limit_bytes":19}
         """
 }

@@ -9,8 +9,10 @@ import Testing
     init() throws { directory = try TemporaryDirectory() }
 
     private func pair(_ change: (inout MeshSettings) -> Void = { _ in }) throws -> (MeshNode, MeshNode) {
+        // The receiver takes nothing while these tests send, and must not cut the connection for that.
         let nodes = (
-            try MeshNode("n1", directory: directory.path, change), try MeshNode("n2", directory: directory.path)
+            try MeshNode("n1", directory: directory.path, change),
+            try MeshNode("n2", directory: directory.path) { $0.dataWaitingMax = 4 << 30 }
         )
         try nodes.0.meet(nodes.1)
         try nodes.1.meet(nodes.0)

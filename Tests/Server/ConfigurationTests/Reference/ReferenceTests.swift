@@ -59,6 +59,8 @@ import Testing
                 #expect(text.contains(Variables.name(of: "\(section.path).\(key.name)")))
             }
         }
+        #expect(try Settings.explain("stale_after_s").get().hasPrefix("app.NAME.stale_after_s\n"))
+        #expect(try Settings.describe("burst").count > 1)
         #expect(try Settings.explain("node.n7.producers").get().contains("CARILLON_NODE_N7_PRODUCERS"))
     }
 

@@ -42,15 +42,21 @@ import Wire
         #expect(found["stages"]?.array?.last?["key"]?.string == "shop/activity/1600")
     }
 
-    @Test func trafficKeepsFifteenMinutesOfIntervals() {
+    @Test func trafficKeepsEachSpanInBoundedIntervals() {
         var history = TrafficHistory()
         for second: Int64 in 0...1_000 {
-            history.sample(
-                at: second * 1_000, lag: { second == 997 ? 40 : 0 },
-                totals: { .init(events: UInt64(second), pushes: UInt64(second * 3), errors: 7) })
+            history.sample(at: second * 1_000, lag: { second == 997 ? 40 : 0 }) {
+                var totals = TrafficHistory.Totals(events: UInt64(second), pushes: UInt64(second * 3), errors: 7)
+                totals.acks = [2_000: 1_000, 9_000: second < 990 ? 0 : 1]
+                totals.marks = second == 970 ? [.pause] : []
+                return totals
+            }
         }
-        #expect(history.intervals.first == TrafficInterval(reported: [100_000, 5, 15, 0, 0]))
-        #expect(history.intervals.last == TrafficInterval(reported: [995_000, 5, 15, 40, 0]))
+        let short = history.intervals(of: .quarterHour)
+        #expect(short.first == TrafficInterval(reported: [95_000, 5, 15, 0, 0, 0, 0, 5_000]))
+        #expect(short.last == TrafficInterval(reported: [995_000, 5, 15, 40, 0, 0, 0, 5_000]))
+        let day = history.intervals(of: .day)
+        #expect(day.count == 3 && day.last == TrafficInterval(reported: [960_000, 40, 120, 40, 0, 9, 0, 40_000, 4]))
     }
 
     @Test func onlyTheFirstAcknowledgmentEndsReplicate() {
@@ -83,9 +89,18 @@ import Wire
         trace.record(id(1), .route, at: 61_001, "owned here")
         let known = try #require(trace.times(of: Self.key("a"))[id(1).event])
         #expect(known.first == 1_000 && known.settled == 1_050)
-        let times = trace.stageTimes(ofLast: 100)
+        let times = trace.stageTimes(ofLast: 100, since: 0)
         #expect(times.map(\.stage) == [.ingest, .route, .settle])
         #expect(times.allSatisfy { ($0.times.counts.last?.upTo ?? 0) < 1_000_000_000 })
+    }
+
+    @Test func aCallWithoutAnIDIsTimedFromItsArrivalAndForAMinute() {
+        var trace = EventTrace()
+        trace.record(id(1), .called(Self.key("a"), producer: Array("shop".utf8), waited: 800), at: 1_000)
+        trace.record(id(1), .settled(.apnsAccepted), at: 1_700)
+        #expect(trace.notesByKey(of: [1]).joined().map(\.atMilliseconds) == [200, 1_000, 1_700])
+        #expect(trace.stageTimes(ofLast: 100, since: 1_500).map(\.times.maximum) == [1_500_000_000])
+        #expect(trace.stageTimes(ofLast: 100, since: 1_701).isEmpty)
     }
 
     @Test func shardsAreListedWithTheKeyThatWasAskedFor() throws {

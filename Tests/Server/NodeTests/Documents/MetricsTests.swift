@@ -69,7 +69,7 @@ import Testing
             (Metrics.settle.group, SettleMetric.self), (Metrics.startsByType.group, StartMetric.self),
             (Metrics.apps.group, APNsMetric.self), (Metrics.android.group, FCMMetric.self),
             (Metrics.appRefusals.group, RefusalMetric.self), (Metrics.androidRefusals.group, RefusalMetric.self),
-            (Metrics.budgets.group, BudgetMetric.self),
+            (Metrics.budgets.group, BudgetMetric.self), (Metrics.memory.group, MemoryMetric.self),
         ]
         func names<Key: MetricKey>(_ key: Key.Type) -> Set<String> { Set(key.allCases.map(\.rawValue)) }
         for (group, key) in sections {

@@ -6,6 +6,8 @@ package enum Omission: Hashable, Sendable {
     case repeatedAlert
     /// The run had ended already, with another state or dismissal.
     case changedEnd
+    /// The `end` is for a name that has had neither a run nor a card.
+    case noRun
     /// The start counts as a retry of one that was cancelled, or replaced by another schedule.
     case cancelledStart
     /// The call asks for a later start, but the run's cards have been started.

@@ -3,9 +3,11 @@ package import Wire
 
 /// An input to the coordinator's `ChannelCatalog`. `origin` identifies the caller's connection and request.
 package enum ChannelInput: Sendable {
-    /// Creates a channel for this name; `key` is of kind channel.
+    /// Creates a channel for this name; `key` is of kind channel. An existing one must have `policy`, unless
+    /// `takesAnyPolicy`.
     case create(
-        origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, by: ChannelProducer = ChannelProducer())
+        origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, by: ChannelProducer = ChannelProducer(),
+        takesAnyPolicy: Bool = false)
     /// Makes the name's channel permanent, and creates it if need be. If `policy` is given, it must match.
     case createPermanent(origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy?, by: ChannelProducer)
     /// Registers a channel that already exists at APNs under the new name `key`. If `policy` is given, it must match
@@ -63,7 +65,7 @@ extension ChannelInput {
     /// The origin of the request that waits for a response, if any.
     package var origin: UInt64? {
         switch self {
-        case .create(let origin, _, _, _, _), .delete(let origin, _, _), .list(let origin, _, _, _),
+        case .create(let origin, _, _, _, _, _), .delete(let origin, _, _), .list(let origin, _, _, _),
             .show(let origin, _), .compare(let origin, _, _), .discard(let origin, _, _),
             .restore(let origin, _, _, _, _),
             .adopt(let origin, _, _, _, _, _), .createPermanent(let origin, _, _, _, _):

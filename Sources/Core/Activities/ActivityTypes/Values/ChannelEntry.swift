@@ -23,6 +23,19 @@ package struct ChannelEntry: Hashable, Sendable {
         }
     }
 
+    /// A former channel of the name that still exists.
+    package struct Former: Hashable, Sendable {
+        /// Apple's ID.
+        package let id: [UInt8]
+        /// Its storage policy if that differs from the name's. APNs never changes the policy of a channel.
+        package let otherPolicy: StoragePolicy?
+
+        package init(id: [UInt8], otherPolicy: StoragePolicy? = nil) {
+            self.id = id
+            self.otherPolicy = otherPolicy
+        }
+    }
+
     /// The app's index in `OwnerSettings.apps`.
     package var app: UInt16
     /// Whether APNs stores the channel's last message for offline devices.
@@ -45,8 +58,8 @@ package struct ChannelEntry: Hashable, Sendable {
     package var createdAt: WallTime = .zero
     package var marks: ChannelMarks = []
     package var sender = ChannelSender()
-    /// Apple's IDs of the name's former channels that still exist and also get its events. Stored in a separate row.
-    package var alsoServed: [[UInt8]] = []
+    /// The name's former channels that still exist and also get its events. Stored in a separate row.
+    package var alsoServed: [Former] = []
     /// Whether APNs may already have a channel for this name, because a create got no response. An app in
     /// `OwnerSettings.exclusiveApps` then looks for that channel before it creates another.
     package var mayExist = false
@@ -122,6 +135,9 @@ package struct ChannelEntry: Hashable, Sendable {
 
     /// Whether events for the name are accepted. During a replacement the newest event waits for the new channel.
     package var takesEvents: Bool { state == .live || state == .replacing }
+
+    /// Apple's IDs of the current channel and of those in `alsoServed`.
+    package var servedIDs: [[UInt8]] { (channelID.map { [$0] } ?? []) + alsoServed.map(\.id) }
 
     package var isPermanent: Bool { marks.contains(.permanent) }
 

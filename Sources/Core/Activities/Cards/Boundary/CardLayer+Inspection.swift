@@ -93,6 +93,8 @@ package enum CardAbsence: Hashable, Sendable {
     case noFollower(topics: [[UInt8]])
     /// None of the users and devices that its starts name is registered.
     case noDevice
+    /// Its calls name an audience but no `attributes_type`, and no app has registered a card of its own.
+    case noAttributesType
     /// How many devices lack the card for each reason. It is not empty.
     case devices([Reason: Int])
 
@@ -145,6 +147,11 @@ extension CardLayer {
         guard keyState.wholeTokenCount(of: keyState.instance) == 0, keyState.namedChannel == nil else { return nil }
         guard let plan = records.current(of: keyState) else { return keyState.closedCards.map { CardAbsence($0) } }
         guard scheduledTime(of: keyState) == nil, !isCancelled(keyState) else { return nil }
+        if plan.anchor?.options.startsNoCards == true, keyState.closedCards == nil,
+            keyState.runMemory.attributesType == 0, !keyState.runMemory.notifiesUsers
+        {
+            return .noAttributesType
+        }
         let totals = startTotals(of: keyState).filter { $0.count > 0 }
         if let others = keyState.share?.others {
             // Partitions report most changes of their records only with the next event, so their counts prove nothing.

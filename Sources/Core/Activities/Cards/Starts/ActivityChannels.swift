@@ -318,4 +318,8 @@ final class ActivityChannels {
         else { return false }
         return now.wall < time + keepMilliseconds
     }
+
+    func storesNothing(_ channel: ChannelSubscriber, of keyState: KeyState) -> Bool {
+        keys.channels.storesNothing(channel, of: keyState)
+    }
 }

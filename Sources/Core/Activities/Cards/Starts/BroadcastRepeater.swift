@@ -202,7 +202,7 @@ final class BroadcastRepeater {
     private func sendStaleDate(_ update: PushItem, to channels: [ChannelSubscriber], _ repeats: Repeats) {
         for channel in channels {
             var item: PushItem = update
-            if channel.account.scope == .channelUnstored { item.expirationSeconds = 0 }
+            if self.channels.storesNothing(channel, of: repeats.keyState) { item.expirationSeconds = 0 }
             inLanes[channel.destination] = repeats
             context.buffer.afterWrites(repeats.keyState.shard, .offer(item, [channel.destination]))
         }
@@ -218,7 +218,7 @@ final class BroadcastRepeater {
         item.offer = Offer(subject: .reminder)
         item.quiet = true
         item.passesPause = end.isAdminEnd
-        if channel.account.scope == .channelUnstored { item.expirationSeconds = 0 }
+        if channels.storesNothing(channel, of: keyState) { item.expirationSeconds = 0 }
         context.buffer.afterWrites(keyState.shard, .offer(item, [channel.destination]))
     }
 

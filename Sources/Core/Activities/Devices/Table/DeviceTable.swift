@@ -39,7 +39,7 @@ package final class DeviceTable {
     }
 
     /// The maximum number of devices per user, and of tokens per device.
-    package static let devicesPerUserMax: Int = 64
+    package static let devicesPerUserMax: Int = ProducerProtocol.devicesPerUserMax
     package static let tokensPerDeviceMax: Int = 32
 
     let tableVersion: Int

@@ -18,6 +18,7 @@ final class OfferBuilder {
         /// lanes group unproven tokens by it, so one producer's bad tokens affect only its own new tokens.
         var registrant: UInt32
         var isChannel: Bool
+        var isUnstored: Bool = false
         /// Whether the push drops to priority 5, as when the device has used up its hourly allowance of priority 10.
         var isDemoted: Bool
         /// Whether the push repeats at priority 10 a state that was sent at priority 5 (see `PriorityRepeats`).
@@ -79,6 +80,7 @@ final class OfferBuilder {
     private static let twoPushesMilliseconds: Int64 = 15_000
 
     private let context: OwnerContext
+    private let keys: KeyStore
     private let writer: KeyWriter
     private let registry: DeviceRegistry
     private let monitor: DeliveryMonitor
@@ -88,14 +90,15 @@ final class OfferBuilder {
     private let repeats: PriorityRepeats
 
     init(
-        context: OwnerContext, writer: KeyWriter, registry: DeviceRegistry, monitor: DeliveryMonitor,
+        context: OwnerContext, keys: KeyStore, registry: DeviceRegistry, monitor: DeliveryMonitor,
         scheduler: SendScheduler, mutes: MuteFilter, reminders: StateReminders, repeats: PriorityRepeats
     ) {
         self.mutes = mutes
         self.reminders = reminders
         self.repeats = repeats
         self.context = context
-        self.writer = writer
+        self.keys = keys
+        writer = keys.writer
         self.registry = registry
         self.monitor = monitor
         self.scheduler = scheduler
@@ -154,9 +157,7 @@ final class OfferBuilder {
             item.traceMark = marks[destinations[0].provider]
             marks[destinations[0].provider] = 0
             item.isBulk = subscribers.count > Self.smallAudienceMax && !treatment.isChannel
-            let own = treatment.isChannel && !keyState.isChannel ? keyState.subscribers.channel(destinations[0]) : nil
-            item.expirationSeconds =
-                own.flatMap { $0 as? ChannelSubscriber }?.account.scope == .channelUnstored ? 0 : expiration
+            item.expirationSeconds = treatment.isUnstored ? 0 : expiration
             item.offer = Offer(event: event.originalSequence, number: keyState.offerCount, counts: treatment.counts)
             if treatment.hasLateAlert, let late {
                 var alerting: PushItem = item
@@ -205,6 +206,7 @@ final class OfferBuilder {
                 registrant: subscriber.registrant, isChannel: subscriber.destination.kind == .channel,
                 isDemoted: isDemoted(event, for: subscriber, by: excess), isRepeat: isRepeat,
                 card: subscriber.destination.provider == .fcm ? CardAddress(subscriber.destination) : nil)
+            treatment.isUnstored = treatment.isChannel && keys.channels.storesNothing(subscriber, of: keyState)
             if hasLateAlert, subscriber.isOwedLateAlert, !alerts || treatment.isQuiet,
                 !mutes.isMuted(subscriber, topics: topics)
             {

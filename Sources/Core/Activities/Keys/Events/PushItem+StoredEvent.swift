@@ -15,16 +15,13 @@ extension PushItem {
             keyHandle: event.keyHandle, sequence: event.sequence, timestampSeconds: timestamp,
             event: event.record.event, important: event.needsProtectedSlot, quiet: false,
             priority: event.record.priority,
-            expirationSeconds: Self.expiration(of: event, keyState, timestamp, storedSeconds),
+            expirationSeconds: Self.expiration(of: event, timestamp, storedSeconds),
             expiresAtMilliseconds: event.record.expiresAtMilliseconds, payload: payload, layout: layout)
     }
 
-    /// The push's `apns-expiration`, in seconds since 1970. It is 0 for an event that is not to be stored, and on a
-    /// channel that stores nothing, where APNs refuses any other value (Docs/APNs.md 3.2).
-    private static func expiration(
-        of event: StoredEvent, _ keyState: KeyState, _ timestamp: Int64, _ storedSeconds: Int64
-    ) -> Int64 {
-        if keyState.account.scope == .channelUnstored || event.record.flags.contains(.unstored) { return 0 }
+    /// The push's `apns-expiration`, in seconds since 1970. It is 0 for an event that is not to be stored.
+    private static func expiration(of event: StoredEvent, _ timestamp: Int64, _ storedSeconds: Int64) -> Int64 {
+        if event.record.flags.contains(.unstored) { return 0 }
         guard let expiry = event.record.expiresAtMilliseconds else { return timestamp + storedSeconds }
         return min(max(1, expiry.secondsRoundedUp), timestamp + Self.storedSecondsMax)
     }

@@ -14,6 +14,8 @@ package struct KnownChannels {
     package private(set) var entries: [Key: ChannelEntry] = [:]
     /// How many keys send their events to each APNs channel.
     private var users: [Destination: Int] = [:]
+    /// The storage policy of each of those APNs channels.
+    private var policies: [Destination: StoragePolicy] = [:]
 
     package subscript(key: Key) -> ChannelEntry? { entries[key] }
 
@@ -31,19 +33,19 @@ package struct KnownChannels {
 
     /// The name of the channel with this ID at APNs. It scans the catalog.
     package func name(ofID id: [UInt8], app: UInt16) -> String? {
-        entries.first { $0.value.app == app && ($0.value.channelID == id || $0.value.alsoServed.contains(id)) }?.key
-            .name
+        entries.first { $0.value.app == app && $0.value.servedIDs.contains(id) }?.key.name
     }
 
     /// Whether the events of some key go to this APNs channel.
     package func serves(_ channel: Destination) -> Bool { users[channel] != nil }
 
     private mutating func count(_ entry: ChannelEntry?, by change: Int) {
-        guard let entry, entry.state == .live, let own = entry.channelID else { return }
-        for id in [own] + entry.alsoServed {
+        guard let entry, entry.state == .live else { return }
+        for id in entry.servedIDs {
             let channel = Destination(kind: .channel, app: entry.app, address: id)
             let count = users[channel, default: 0] + change
             users[channel] = count > 0 ? count : nil
+            policies[channel] = count > 0 ? entry.alsoServed.first { $0.id == id }?.otherPolicy ?? entry.policy : nil
         }
     }
 
@@ -69,8 +71,16 @@ package struct KnownChannels {
     /// The APNs channels that get the key's events: its current one, and the former ones that still exist. Empty unless
     /// the channel is live.
     package func destinations(of key: Key, app: UInt16) -> [Destination] {
-        guard let entry = entries[key], entry.state == .live, let id = entry.channelID else { return [] }
-        return ([id] + entry.alsoServed).map { Destination(kind: .channel, app: app, address: $0) }
+        guard let entry = entries[key], entry.state == .live else { return [] }
+        return entry.servedIDs.map { Destination(kind: .channel, app: app, address: $0) }
+    }
+
+    /// Whether APNs stores nothing on this channel, and so refuses any expiration but 0 (Docs/APNs.md 3.2).
+    package func storesNothing(_ channel: Subscriber, of keyState: KeyState) -> Bool {
+        if let policy = policies[channel.destination] { return policy == .none }
+        let account: Account =
+            keyState.isChannel ? keyState.account : (channel as? ChannelSubscriber)?.account ?? keyState.account
+        return account.scope == .channelUnstored
     }
 
     /// The budgets that the events of a channel or an activity are charged to.

@@ -194,6 +194,7 @@ package final class PutHandler {
         guard let keyState = known ?? events.keys.makeKeyState(key, app: input.event.app, by: input.event.producer)
         else { return context.outbox.refuseAtKeyLimit(origin) }
         var stored: Acknowledgment? = newestEvent(of: keyState)
+        if context.settings.traces { traceArrival(plan, planner, keyState) }
         if plan.newChannel != nil { keyState.skipTimestamp(ofSecond: context.now) }
         if let event = plan.event {
             if event.replaces, let fault = publisher.endInstance(replacedBy: event, in: keyState, next: instance) {
@@ -240,6 +241,19 @@ package final class PutHandler {
             plan.start == nil && plan.movedStart == nil && [.updated, .refreshed].contains(plan.result)
         guard isPlainUpdate else { return splits.respond(to: origin, with: reply, for: keyState) }
         context.buffer.respondAfterWrites(keyState.shard, origin, reply)
+    }
+
+    /// Begins the traces of the events that the caller has not named.
+    private func traceArrival(_ plan: PutPlan, _ planner: PutPlanner, _ keyState: KeyState) {
+        let input: PutInput = planner.input
+        let waited = Int32(clamping: context.now.boot - planner.since)
+        func trace(_ eventID: [UInt8]?) {
+            guard let eventID, !input.call.digest.hasID || eventID != input.event.eventID else { return }
+            let stage: TraceStage = .called(keyState.key, producer: input.event.producer, waited: waited)
+            context.outbox.emit(.stage(TraceID(eventID, keyState.key), stage))
+        }
+        trace(plan.event?.eventID)
+        trace(plan.start?.eventID)
     }
 
     /// The cards that have waited for the run join it at once, so that the ack counts them.

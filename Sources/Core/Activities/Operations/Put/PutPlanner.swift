@@ -343,6 +343,7 @@ struct PutPlanner {
             let end: PublishInput = makeEvent(remembering: &plan.memory)
             plan.event = end
             if input.hasAlert, !end.layout.hasAlert, call.alertID == 0 { plan.omission = .repeatedAlert }
+            if rules.phase == .unused, keyState?.tokenCount ?? 0 == 0 { plan.omission = .noRun }
         }
         return plan
     }

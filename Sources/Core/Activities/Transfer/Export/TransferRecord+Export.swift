@@ -15,7 +15,7 @@ extension TransferRecord {
         record.key = key
         record.channelID = id
         record.storage = entry.policy
-        record.formerIDs = entry.alsoServed
+        record.formerIDs = entry.alsoServed.map(\.id)
         record.isPermanent = entry.isPermanent
         record.isAdopted = entry.marks.contains(.adopted)
         self = .channel(record)

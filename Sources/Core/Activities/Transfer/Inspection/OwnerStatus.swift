@@ -26,6 +26,10 @@ package final class OwnerStatus {
 
     package var keyCount: Int { events.keys.keyCount }
 
+    package func keyCount(ofApp app: UInt16) -> Int { events.keys.states.countsByApp[app] }
+
+    package func deviceCount(ofApp app: UInt16) -> Int { registry.table.slots(following: nil, app: app).count }
+
     package var channelCounts: [String: Int] { events.keys.channelCounts }
 
     /// What is wrong with the cluster's channels, by app. An automatic channel is reported only by its activity's

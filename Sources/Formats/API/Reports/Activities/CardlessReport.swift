@@ -4,6 +4,7 @@ package struct CardlessReport: TypedReport {
         case noFollower = "no-follower"
         /// None of the named users and devices is registered.
         case noDevice = "no-device"
+        case noAttributesType = "no-attributes-type"
         /// Every device lacks the card for a reason that `counts` gives.
         case devices
     }

@@ -1,5 +1,8 @@
 /// The most followed topics, and those of a node's running and scheduled activities.
 package struct TopicListReport: ListReport {
+    /// The most that `topics` has, besides those that match a search exactly.
+    package static let topicsMax: Int = 50
+
     package var node: String = ""
     package var list: String?
     package var topics: [TopicReport] = []

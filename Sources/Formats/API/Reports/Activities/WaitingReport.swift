@@ -26,11 +26,17 @@ package struct WaitingReport: TypedReport {
     package var lockedOutCount: Int64 = 0
     package var lockedOut: [KeyReport] = []
     package var busiest: [BusyKey] = []
-    package var traffic: [TrafficInterval]?
+    private var traffic: [TrafficSpan: [TrafficInterval]] = [:]
     /// By stage, the times since an event's arrival, as pairs of an upper bound in microseconds and a count.
     package var stages = ReportMap<[[Int64]]>()
 
     package init() {}
+
+    /// Nil if the node does not report its traffic over this span.
+    package subscript(span: TrafficSpan) -> [TrafficInterval]? {
+        get { traffic[span] }
+        set { traffic[span] = newValue }
+    }
 
     package mutating func code(_ fields: inout ReportCoder) {
         fields.field("node", &node)
@@ -43,7 +49,9 @@ package struct WaitingReport: TypedReport {
         fields.field("refusing_count", &lockedOutCount)
         fields.field("refusing", &lockedOut)
         fields.field("busiest", &busiest)
-        fields.field("traffic", &traffic)
+        fields.field("traffic", &traffic[.quarterHour])
+        fields.field("traffic_2h", &traffic[.twoHours])
+        fields.field("traffic_day", &traffic[.day])
         fields.field("stages", &stages)
     }
 }

@@ -39,6 +39,11 @@ package enum ProcessMetric: String, MetricKey {
     case residentBytes = "resident_bytes"
 }
 
+package enum MemoryMetric: String, MetricKey {
+    case usedBytes = "used_bytes"
+    case limitBytes = "limit_bytes"
+}
+
 package enum IngestMetric: String, MetricKey {
     case messages, events
 }
@@ -75,7 +80,7 @@ package enum StartMetric: String, MetricKey {
 }
 
 package enum APNsMetric: String, MetricKey {
-    case channels, connections, streams, accepted, replaced
+    case channels, keys, devices, connections, streams, accepted, replaced
     case streamsLimit = "streams_limit"
     case answersLost = "answers_lost"
     case latencyCounts = "latency_counts"

@@ -29,7 +29,7 @@ package struct StatusReport: TypedReport {
     package var limits: [Limit] = []
     package var eventLog = MetricValues<UnreadMetric>()
     package var process = MetricValues<ProcessMetric>()
-    package var memory = MetricValues<UnreadMetric>()
+    package var memory = MetricValues<MemoryMetric>()
 
     package init() {}
 
