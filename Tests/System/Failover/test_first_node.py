@@ -59,6 +59,9 @@ class FirstNodeTests(unittest.TestCase):
         self.start_n1("n1", advertise_as=advertised, **self.unused("control", "data"))
         self.wait_until_n1_refuses("no-coordinator")
         self.assert_commands_work()
+        urls = ",".join("http://{}:{}".format(*nodes.address(name, "HTTP")) for name in nodes.names)
+        listed = nodes.attempt(f"app list --url {urls}", CARILLON_TOKEN=nodes._token)
+        self.assertRegex(listed.stdout, "cricket +simulator +paused +0 +2 ")
 
         nodes.stop(["n1"], kill=True)
         self.start_n1("successor", data_dir="data/new", **self.unused("producers", "control", "data", "http", "probes"))

@@ -24,7 +24,7 @@ final class NodeConnections: Sendable {
 
     private let members: [Link]
     /// Set if all members are reached through one URL.
-    private let entrance: (url: String, client: CarillonProducer)?
+    private let entrance: (cluster: RemoteCluster, client: CarillonProducer)?
     /// Whether to query the cluster's other members too, by relay.
     private let discovers: Bool
     private let relay = Lock<Relay?>(nil)
@@ -52,7 +52,7 @@ final class NodeConnections: Sendable {
             try RemoteCluster.requireMember(only, client)
             self.init(links: [(only, .success(client.relaying(to: only)))], discovers: false)
         } else {
-            self.init(links: [], entrance: (remote.url, client), discovers: true)
+            self.init(links: [], entrance: (remote, client), discovers: true)
         }
     }
 
@@ -106,7 +106,7 @@ final class NodeConnections: Sendable {
         self.init(links: links, discovers: discovers)
     }
 
-    private init(links: [Link], entrance: (url: String, client: CarillonProducer)? = nil, discovers: Bool) {
+    private init(links: [Link], entrance: (cluster: RemoteCluster, client: CarillonProducer)? = nil, discovers: Bool) {
         members = links
         self.entrance = entrance
         self.discovers = discovers
@@ -159,10 +159,18 @@ final class NodeConnections: Sendable {
     private func discover(_ responses: [NodeResponse], isStatus: Bool) -> NodeResponse? {
         relay.withLock { $0 = nil }
         let responder = responder(among: responses)
-        let remote: Link? = entrance.map { ($0.url, .success($0.client)) }
+        let remote: Link? = entrance.map { ($0.cluster.url, .success($0.client)) }
         guard let link = remote ?? responder?.link, case .success(let client) = link.client else { return nil }
         var status = isStatus ? responder?.response : nil
         if status == nil {
+            status = Self.wait(for: [link]) { client throws(Refusal) in try await client.nodeStatus() }.first
+        }
+        // A node that reaches no majority may be cut off, and another URL may lead to the rest of the cluster.
+        for _ in 1..<(entrance?.cluster.urlCount ?? 1) {
+            guard let seen = status?.document.flatMap(Roster.init), 2 * seen.reachable.count <= seen.names.count else {
+                break
+            }
+            entrance?.cluster.preferNextURL()
             status = Self.wait(for: [link]) { client throws(Refusal) in try await client.nodeStatus() }.first
         }
         guard let roster = status?.document.flatMap(Roster.init) else { return remote == nil ? nil : status }

@@ -49,7 +49,7 @@ enum AppListCommand {
         examples: [CommandExample("carillon app list", "Shows which apps are paused, and their sizes.")])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let connections = try NodeConnections(program, invocation)
+        let connections = try NodeConnections(program, invocation, asksAll: true)
         defer { connections.close() }
         let responses: [NodeResponse] = connections.askStatus()
         _ = try responses.documents()
@@ -64,7 +64,8 @@ enum AppListCommand {
         ]
         program.console.show(Table(columns).with(apps.map(\.cells)), json: .array(apps.map(\.json)))
         for silent in responses where silent.status == nil {
-            program.console.say("\(Printable.text(silent.name)) is not responding, so NAMES may be too low.")
+            program.console.say(
+                "\(Printable.text(silent.name)) is not responding, so this list may be incomplete or out of date.")
         }
         return statuses.count == responses.count ? .success : .failed
     }

@@ -114,6 +114,15 @@ struct RemoteCluster: Sendable {
         CarillonProducer(transport: { message throws(Refusal) in try await send(message, within: timeoutMilliseconds) })
     }
 
+    var urlCount: Int { nodes.count }
+
+    /// Makes the next request begin with the URL after the one that has responded last.
+    func preferNextURL() {
+        Self.preferred.withLock { preferred in
+            preferred = nodes[((nodes.firstIndex { $0.url == preferred } ?? 0) + 1) % nodes.count].url
+        }
+    }
+
     /// Throws if the cluster has no node of this name. A relayed request would only get no response.
     static func requireMember(_ name: String, _ client: CarillonProducer) throws(Fault) {
         let status: [UInt8] = try Waiting.value { () throws(Refusal) in try await client.nodeStatus() }
@@ -141,6 +150,8 @@ struct RemoteCluster: Sendable {
                 Self.preferred.withLock { $0 = node.url }
                 guard case .nack(let nack) = reply else { return reply }
                 refusal = Refusal(nack)
+                // A node that has just been cut off may take all the time to notice.
+                if nack.mayBeServedElsewhere, attempts < nodes.count { deadline = Clock.bootMilliseconds() + timeout }
             } catch {
                 if attempts < nodes.count {
                     deadline = Clock.bootMilliseconds() + timeout

@@ -1,5 +1,5 @@
 import Codes
-import Wire
+package import Wire
 
 /// A request other than `publish`.
 struct ClientRequest: Sendable {
@@ -80,6 +80,15 @@ extension ClientSession {
 
     /// Changes nodes once every request in flight has its response, so that none is carried out twice.
     func leaveForRequest(_ now: Int64) {
+        // A node that has just been cut off holds a request for seconds before it notices. An admin's pause cannot wait
+        // for that, and is safe to repeat.
+        for (sequence, request) in requests where request.isSent && request.nodesLeft < nodes - 1 {
+            guard case .placement = request.message, now - (request.firstSentAt ?? now) >= patience.silenceMilliseconds
+            else { continue }
+            requests[sequence]?.isSent = false
+            requests[sequence]?.nodesLeft += 1
+            isLeavingForRequest = true
+        }
         guard isLeavingForRequest, !requests.values.contains(where: \.isSent) else { return }
         loseSession()
         phase = .connecting(since: now)
@@ -117,5 +126,5 @@ extension ClientSession {
 
 extension Nack {
     /// Whether the cause may lie with the node that was asked, or with its connections to the others.
-    var mayBeServedElsewhere: Bool { [.shardMoves, .noCoordinator, .noAnswer, .notStored].contains(known) }
+    package var mayBeServedElsewhere: Bool { [.shardMoves, .noCoordinator, .noAnswer, .notStored].contains(known) }
 }

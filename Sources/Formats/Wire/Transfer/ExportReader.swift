@@ -41,9 +41,9 @@ package struct ExportReader {
         guard let (line, number) = try records.next() else { throw Fault(.exportInvalid, "the input is empty") }
         guard (try? TransferRecord.Kind(of: line)) == .header, case .header(let header) = try Self.parse(line, number)
         else {
-            let advice: String = "convert another provider's JSON to CSV with jq (Docs/Migration.md#json-files)"
-            throw Fault(
-                .exportInvalid, "the file is no export of Carillon: line \(number) is not its header; \(advice)")
+            let code = Code.exportInvalid.advising(
+                "Convert another provider's JSON to CSV with jq: see Docs/Migration.md#json-files.")
+            throw Fault(code, "the file is no export of Carillon: line \(number) is not its header")
         }
         self.header = header
         lastNumber = number

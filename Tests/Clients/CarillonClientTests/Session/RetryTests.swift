@@ -35,6 +35,21 @@ import Wire
         #expect(changes == (code == .overloaded ? 0 : nodes - 1))
     }
 
+    @Test func aPauseLeavesANodeThatAnswersOnlyPings() {
+        var driver = SessionDriver(nodes: 3)
+        driver.open()
+        driver.session.request(waiter: 1, deadline: driver.now + 5_000) { sequence in
+            var request = PlacementRequest(.pauseApp, app: "shop")
+            request.sequence = sequence
+            return .placement(request)
+        }
+        for _ in 0..<32 {
+            driver.pass(100)
+            driver.receive(.pong(sequence: 0, nowMilliseconds: 0))
+        }
+        #expect(driver.commands().contains("change") && driver.session.statistics.silences == 0)
+    }
+
     @Test func aNodeIsNotLeftWhileItServesARequest() throws {
         var driver = SessionDriver(nodes: 3)
         driver.open()
