@@ -75,7 +75,7 @@ struct HistoryTable {
     private func details(_ event: RecentEventReport, previous: RecentEventReport?) -> HTML {
         let facts: String = ActivityHistory.words(for: event.record)
         let content: HTML = screen(event)?.summary(changedFrom: screen(previous)) ?? ""
-        return "\(content)<p class=\"facts\">\(facts) · \(row.trace(of: event.record.id ?? ""))</p>"
+        return "\(content)<p class=\"call\">\(facts) · \(row.trace(of: event.record.id ?? ""))</p>"
     }
 
     private func time(_ milliseconds: Int64?) -> HTML {
