@@ -102,6 +102,28 @@ def put_with_a_stale_date(play: Play) -> None:
     play.expect(ann, state={"n": 1})
 
 
+def put_with_the_options_of_a_run(play: Play) -> None:
+    if not play.offers("min_interval_s"):
+        return
+    play.on_channel("channel create")
+    shown = play.on_channel("channel show")
+    channel_id = shown.get("channels", [shown])[0]["channel_id"]
+    play.transcript.aliases[channel_id] = "CHANNEL"
+    ann, ben = map(play.phone, ("ann", "ben"))
+    ann.start_card(channel=channel_id)
+    sign_in(play, ben)
+    keys = {"fallback": True, "notification": {"thread-id": "match"}}
+    entry = keys | {"at_ms": play.after(HOUR), "state": {"n": 9}, "alert": alert("Half time")}
+    play.on_activity(
+        "put", state={"n": 1}, channel=play.channel, users=[ben.owner["user"]], start_at_ms=play.soon(),
+        min_interval_s=1, timeline=[entry], **keys, **CARD,
+    )
+    for phone in (ann, ben):
+        play.expect(phone, state={"n": 1})
+    play.on_activity("end", state={"n": 2}, **keys)
+    play.expect(ann, state={"n": 2}, status="ended")
+
+
 def tokens_with_their_run(play: Play) -> None:
     ann, ben = map(play.phone, ("ann", "ben"))
     run = {"run": "final"} if play.offers("awaits_run") else {}
@@ -167,4 +189,5 @@ STORIES = [
     *map(Story, (put_repeated_through_every_node, put_with_mistakes, tokens_with_their_run)),
     Story(put_after_an_end, WITH_BATCHES),
     Story(put_with_a_stale_date, WITH_BATCHES),
+    Story(put_with_the_options_of_a_run, WITH_BATCHES),
 ]
