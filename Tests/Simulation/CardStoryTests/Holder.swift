@@ -24,6 +24,7 @@
         (self.timeline, self.handset, self.backend) = (timeline, handset, backend)
         wakesForChannels = !story.traits.contains(.channelStartsDoNotWake)
         inspector = Inspector(timeline, handset, person, nodeCount: story.nodeCount)
+        inspector.hasSplitAudiences = story.splitThreshold != nil
         app = StoryApp(timeline, story, handset, backend.node)
         handset.onEvent = { [weak self] in self?.receive($0) }
         app.onReport = { [weak self] in

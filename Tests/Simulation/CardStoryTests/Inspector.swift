@@ -3,6 +3,8 @@
     let referee: Referee
     let starts: StartInspector
     let alerts: AlertInspector
+    /// Whether the story splits its audiences, as if they were large.
+    var hasSplitAudiences = false
     private let timeline: Timeline
     private let screen: any Screen
     private let person: Person
@@ -188,7 +190,9 @@
     /// Why a card may have missed the last event.
     private func hasMissed(_ match: Match, _ card: ShownCard) -> Excuse? {
         if awaitsCheck(match, card) { return .allowPrompt }
-        if let time = card.skippedAt, timeline.now < time + 5 * Time.minute { return .idlePhone }
+        // Nobody knows the budgets of all phones on a split audience's channel, so it gets the small allowance.
+        let minutes: Int64 = hasSplitAudiences && card.link == .channel ? 25 : 5
+        if let time = card.skippedAt, timeline.now < time + minutes * Time.minute { return .idlePhone }
         return nil
     }
 
