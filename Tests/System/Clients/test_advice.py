@@ -82,6 +82,15 @@ class Advice(Case):
         wait_for("the entry", lambda: nodes.card(phone).get("state") == {"step": 2})
 
     @each()
+    def test_a_channel_that_another_activity_uses(self, variant):
+        client, name = variant.connect(), f"shared/{variant.name}"
+        client.create_channel(name)
+        client.put(f"{name}/1", {"step": 1}, channel=name)
+        self.advised("channel-in-use", f"{name}/1", client.put, f"{name}/2", {"step": 1}, channel=name)
+        client.end(f"{name}/1", None)
+        self.assertEqual(client.put(f"{name}/2", {"step": 1}, channel=name).result, "opened")
+
+    @each()
     def test_a_step_of_an_earlier_run_and_a_blank_alert(self, variant):
         client, name = variant.connect(), f"steps/{variant.name}"
         _, start = self.rider(client, name)
