@@ -98,6 +98,8 @@ import Testing
             ("but not over an end", show, .ended, .running, []),
             ("a stray card is removed once", .remove, .running, .running, ["remove a1"]),
             ("also if it ends and leaves the list", .remove, nil, .ended, ["remove a1"]),
+            ("a card that has ended keeps its final state", .remove, .ended, .ended, []),
+            ("unless it is another user's", .foreign, .ended, .ended, ["remove a1"]),
             ("but not once it is off the screen", .remove, nil, .dismissed, []),
         ]
         for (name, verdict, listed, next, calls) in rows {

@@ -68,13 +68,15 @@ import Foundation
         store.state.cards.reconcile(shown: Set(shown), now: phone.now)
     }
 
-    /// Does what the server's check says about a card, unless that has stopped meanwhile.
+    /// Does what the server's check says about a card, unless that has stopped meanwhile. Another user's card goes
+    /// even after its end, because it would stay on the Lock Screen for hours.
     func follow(_ verdict: CardVerdict, for id: String) async {
         read()
-        guard store.state.cards.entries.contains(where: { $0.id == id && $0.status == .running }) else { return }
+        let statuses: [CardLedger.Status] = if case .foreign = verdict { [.running, .ended] } else { [.running] }
+        guard store.state.cards.entries.contains(where: { $0.id == id && statuses.contains($0.status) }) else { return }
         switch verdict {
         case .keep: break
-        case .remove: store.state.cards.remove(as: .removed, now: phone.now) { $0.id == id }
+        case .remove, .foreign: store.state.cards.remove(as: .removed, now: phone.now) { $0.id == id }
         case .show(let content):
             await source(listing: id)?.show(content, in: id)
         }

@@ -42,6 +42,12 @@ struct CardLedger: Codable, Equatable {
         /// Whether it was started by push and gets no updates, as before the user taps Allow.
         var isUnreachable: Bool { status == .running && card.generation > 0 && !card.channel && token == nil }
 
+        /// Whether it was started by push, and has ended so recently that the server still knows for whom.
+        func isEndedPush(now: Date) -> Bool {
+            status == .ended && !mustRemove && card.generation > 0
+                && now.timeIntervalSince(stoppedAt ?? now) < CardLedger.listingTime
+        }
+
         /// Whether the server has known of its end for so long that a repeated report could hit the name's next card.
         func isLongOver(now: Date) -> Bool {
             [.ended, .removed].contains(status) && now.timeIntervalSince(reportedAt ?? now) >= CardLedger.listingTime

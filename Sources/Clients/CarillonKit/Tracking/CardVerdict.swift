@@ -1,16 +1,18 @@
 import Foundation
 
-/// The server's response to the check of a running card.
+/// The server's response to the check of a card.
 enum CardVerdict {
     case keep
     /// The newest update or end, which the card may have missed.
     case show(CardContent)
     case remove
+    /// The card was started for another user.
+    case foreign
 
     init(response body: Data) {
         let fields: [String: Any] = (try? JSONSerialization.jsonObject(with: body)) as? [String: Any] ?? [:]
         if fields["keep"] as? Bool == false {
-            self = .remove
+            self = fields["reason"] as? String == "not-in-audience" ? .foreign : .remove
         } else if let aps = (fields["payload"] as? [String: Any])?["aps"] as? [String: Any],
             let seconds = fields["timestamp"] as? Double
         {

@@ -64,6 +64,10 @@ extension Store.State {
             let isFresh: Bool = abs(now.timeIntervalSince(registeredAt ?? .distantPast)) <= Self.freshTokenTime
             if mayBeStray || !isFresh, !skipped.contains(entry.id) { outbox.put(.check(entry)) }
         }
+        // A former user's card may have ended before it could be checked.
+        for entry in cards.entries where mayBeStray && entry.isEndedPush(now: now) && !skipped.contains(entry.id) {
+            outbox.put(.check(entry))
+        }
     }
 
     /// A guest keeps its cards. The server moves its topics with its tokens, but it may have none that the
