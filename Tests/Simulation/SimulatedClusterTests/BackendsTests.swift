@@ -84,6 +84,18 @@ import Testing
         #expect(world.live().violations.map(\.text) == [])
     }
 
+    @Test func aCardThatAResetHasRemovedIsOwedNoAlert() {
+        var options = SimulationOptions()
+        (options.nodes, options.plan) = (3, NemesisPlan.none)
+        options.features = FeatureSet([
+            .events, .put, .ownChannels, .timelines, .shortJobs, .batch, .get, .namedChannels, .notifications,
+            .startTimes, .erasure, .pauses, .resets, .forget, .renewal, .idleEnds, .repeatPriority5, .makesChannels,
+            .ios17, .android, .forwardedTokens, .deadTokens, .appStarts, .severalCards, .olderNodes, .splitAudiences,
+        ])
+        var world = World(seed: 179_956_717_840_205, options: options)
+        #expect(world.live().violations.map(\.text) == [])
+    }
+
     @Test func aPhoneWhoseOnlyCardAwaitsAFinishedRunReportsTheMissingOne() throws {
         var world = world([.put, .identifyCards], seed: 1, nodes: 1)
         world.advance(to: 4_000)

@@ -61,12 +61,20 @@ struct AlertAudit {
                 !arrivals.contains(where: { $0.alert == alert.number })
             else { continue }
             let own: [Card] = cards.filter { $0.run == alert.run && $0.since < alert.sentAt }
+            if wasRemoved(own, before: alert) { continue }
             let missedAt: Int64? =
                 own.isEmpty ? missOfOpening(alert, endsCardsSince: endsCardsSince) : miss(of: alert, state: state)
             guard let missedAt, !hasReason(alert, by: missedAt, on: own, addresses: addresses) else { continue }
             return "never sounds alert \(alert.number), which was sent at \(alert.sentAt) and missed at \(missedAt)"
         }
         return nil
+    }
+
+    /// Whether an admin has removed the card that the app had started for a run, before that run's alert. The app's
+    /// next card registers after the alert, and nobody knows since when it has been there.
+    private func wasRemoved(_ cards: [Card], before alert: AlertLedger.Alert) -> Bool {
+        guard activity.style.cards == .startedByApp, let card = cards.last else { return false }
+        return arrivals.contains { $0.isRemoval && (card.since..<alert.sentAt).contains($0.at) }
     }
 
     /// When a running card got a state after which the alert could not ring any more. Nil if the card was removed or
