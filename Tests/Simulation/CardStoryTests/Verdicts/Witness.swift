@@ -72,7 +72,8 @@
             // The cluster may never have heard of a phone that joined and left without a start, or that was offline.
             let isUnheard = own.isEmpty || !sighting.isOpen && loss?.wasOnline == false
             let causes = isUnheard && loss?.hadStart == false ? [] : loss?.causes ?? []
-            sighting.losses.append(causes.isEmpty || isInDoubt(holder, match) ? [.unknown] : causes)
+            let hasReturned = causes == [.signOut] && !own.isEmpty
+            sighting.losses.append(causes.isEmpty || hasReturned || isInDoubt(holder, match) ? [.unknown] : causes)
         }
         return sighting
     }
