@@ -1,6 +1,26 @@
 extension PinnedStory {
+    private static let crowdedReturn = """
+        phone 0 signs in as alice; phone 0 follows red; a1 starts for user alice with fallback
+        a2 starts for user alice; a3 starts for user alice with fallback; a4 starts for user alice
+        a5 starts for topic red with fallback; a6 starts for user alice with fallback
+        a7 starts for user alice with fallback; after 42 min, phone 0 signs out
+        after 29 min, phone 0 signs in as alice; a4 plans states every 500 min
+        """
+
     /// Generated stories, shortened. Most need their delays.
     static let coincidences = [
+        PinnedStory(
+            "a card without a token is renewed although a full phone has dropped its needless successor",
+            on: ["iOS 17, delays 179956717800540"],
+            """
+            \(crowdedReturn); after 8 h, nothing happens
+            """),
+        PinnedStory(
+            "why blames the missing token of a card whose needless successor was dropped",
+            on: ["iOS 17, delays 179956717800540"],
+            """
+            \(crowdedReturn); after 7 h, nothing happens
+            """),
         PinnedStory(
             "why blames no missing token if a short job without a fallback finds Live Activities off",
             on: ["iOS 18, the backend polls, delays 1179955457500222"],

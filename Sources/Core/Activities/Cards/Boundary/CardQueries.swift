@@ -84,7 +84,9 @@ package struct CardQueries {
         guard !collector.hasMovedOn(facts, from: plan) else { return nil }
         let decision: CardDecision = collector.decision(on: facts)
         let limit: StartLimit? = collector.limit(on: facts, decision, in: plan)
-        var result = CardExplanation(limit == nil ? decision.reason : .refused)
+        // The user sees that card, and no further start would help while the app gets no tokens.
+        let lacksOnlyToken: Bool = decision.reason == .startLost && facts.rules.showsOlderCardWithoutToken
+        var result = CardExplanation(limit != nil ? .refused : lacksOnlyToken ? .noUpdateToken : decision.reason)
         result.limit = limit
         if case .wait(let time) = decision.action, decision.reason != .starting { result.nextAt = time }
         result.generation = facts.sent.card?.generation ?? 0

@@ -22,7 +22,9 @@ extension CardRules {
         default:
             // A list that lacked the card while the activity was stale has led to no repeat.
             let isOwed: Bool = phone.presence.isMissing && seen.reportedAt > time && mayRepeat(card)
-            guard phone.hasSignOfCard || isOwed else { return .wait(phone.condition) }
+            // A full phone has dropped the latest start, but the card before it is evidence too.
+            let listsOlderCard: Bool = phone.presence == .missing(.certain) && seen.listsCurrentCard
+            guard phone.hasSignOfCard || isOwed || listsOlderCard else { return .wait(phone.condition) }
             return start(.renewal(attempt: attempt), .renewing)
         }
     }

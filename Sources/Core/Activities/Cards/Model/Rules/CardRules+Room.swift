@@ -27,6 +27,14 @@ extension CardRules {
         return abs(now - endedAt) < Tolerance.endLead ? .wait(reason, until: endedAt + Tolerance.endLead) : nil
     }
 
+    /// Whether the phone has dropped the latest start, but still shows the card before it, which has no token.
+    var showsOlderCardWithoutToken: Bool {
+        guard let card = sent.card, now < (card.predecessor?.sentAt ?? card.sentAt) + Tolerance.lifetime else {
+            return false
+        }
+        return seen.listsRunningCard && !phone.getsUpdates && !sent.isOnChannel && !seen.phone.subscribesAtStart
+    }
+
     /// Whether the app is to remove its running card of this generation, to make room for the successor.
     func givesWay(_ generation: UInt16, _ decision: CardDecision) -> Bool {
         guard wanted.stage == .running, seen.runningGenerations.contains(generation) else { return false }
