@@ -58,7 +58,8 @@ import Testing
             accept(&s)
             edit(&s)
             s.queueChecks(in: .sandbox, now: now + age)
-            #expect(s.outbox.pending.compactMap(\.report.checkedID) == (isChecked ? ["a1"] : []), name)
+            let ended = s.mayHaveStrayCard(now: now + age) ? ["c1"] : []
+            #expect(s.outbox.pending.compactMap(\.report.checkedID) == (isChecked ? ["a1"] + ended : []), name)
         }
         row("not right after its registration", false, at: 20) { _ in }
         row("after the clock was set back", true, at: -21) { _ in }
