@@ -20,7 +20,7 @@ light_end_to_end="$end_to_end.*/(Access|Audit|Curl|Doctor|LintCommand|PythonClie
 node='^NodeTests\.'
 kit='^CarillonKitTests\.'
 long_seeds='^SimulatedClusterTests\.(SimulationTests/(?!promisesHoldThroughFaults)|'
-long_seeds+='(Story|MutantHunt|Polling|Backends)Tests/)'
+long_seeds+='(Story|MutantHunt|Polling|Backends|PinnedSeed)Tests/)'
 long_stories='^CardStoryTests\.CardStoryTests/'
 passed_file=.build/tests-passed
 

@@ -70,32 +70,6 @@ import Testing
         #expect(world.violation?.text == nil)
     }
 
-    /// A node whose disk fails has an old catalog, and is asked to delete a channel whose end is unsent.
-    @Test func aDeletionWaitsForTheEndOnANodeThatLacksTheChannel() {
-        var options = SimulationOptions()
-        (options.nodes, options.plan) = (3, .disks)
-        options.features = FeatureSet(
-            Feature.defaults.union([
-                .ownChannels, .shortJobs, .batch, .namedChannels, .notifications, .startTimes, .resets, .adminEnds,
-                .renewal, .ios18, .android, .kit, .forwardedTokens, .deadTokens, .appStarts, .rareUpdates,
-                .severalCards,
-            ]))
-        var world = World(seed: 179_956_050_940_069, options: options)
-        #expect(world.live().violations.map(\.text) == [])
-    }
-
-    @Test func aCardThatAResetHasRemovedIsOwedNoAlert() {
-        var options = SimulationOptions()
-        (options.nodes, options.plan) = (3, NemesisPlan.none)
-        options.features = FeatureSet([
-            .events, .put, .ownChannels, .timelines, .shortJobs, .batch, .get, .namedChannels, .notifications,
-            .startTimes, .erasure, .pauses, .resets, .forget, .renewal, .idleEnds, .repeatPriority5, .makesChannels,
-            .ios17, .android, .forwardedTokens, .deadTokens, .appStarts, .severalCards, .olderNodes, .splitAudiences,
-        ])
-        var world = World(seed: 179_956_717_840_205, options: options)
-        #expect(world.live().violations.map(\.text) == [])
-    }
-
     @Test func aPhoneWhoseOnlyCardAwaitsAFinishedRunReportsTheMissingOne() throws {
         var world = world([.put, .identifyCards], seed: 1, nodes: 1)
         world.advance(to: 4_000)

@@ -81,14 +81,13 @@ package struct AppReports {
         editor.apply(.tokenSignedOut, at: ordinal, in: plan)
     }
 
-    /// Records that APNs has called a card's token dead. Only a later list can tell that from a swipe, so nothing is
-    /// written for a phone that sends none.
+    /// Records that APNs has called a card's token dead. Only a later list can tell that from a swipe. That may
+    /// be the phone's first, as after an import.
     func noteDeadToken(of owner: TokenOwner) {
         let device = DeviceName(app: owner.keyState.account.app, user: owner.user, device: owner.device)
         guard owner.keyState.isUsed, context.shards.serves(owner.keyState.shard), !owner.keyState.hasEnded,
             let plan = records[owner.keyState], plan.instance == owner.instance,
-            let ordinal = plan.ledger.ordinal(of: device),
-            registry.table.profileWithoutTopics(of: device)?.cardsReportedAt ?? .zero > .zero
+            let ordinal = plan.ledger.ordinal(of: device), records.policy(of: plan) != nil
         else { return }
         editor.apply(.tokenDied, at: ordinal, in: plan)
     }

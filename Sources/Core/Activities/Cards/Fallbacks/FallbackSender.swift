@@ -46,6 +46,7 @@ final class FallbackSender {
             registry.mayUse(token, ifRefused: registry.mayTryDevices(device.app))
         else { return false }
         editor.apply(.fallbackSent, at: ordinal, in: request.plan)
+        guard ordinal >= request.recordsNotifiedByUpdate else { return false }
         if due.last?.event.request !== request {
             let event = FallbackEvent(request.storedEvent, of: request.keyState, request: request)
             // This holds the start's outcome back until `sendQueued` has counted the alerts.

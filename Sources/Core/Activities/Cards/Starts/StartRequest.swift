@@ -45,6 +45,8 @@ final class StartRequest {
     /// Whether the published payload already says whether the card gets a channel or an update token.
     let choosesSubscription: Bool
     private var fitsLabel: Bool?
+    /// How many devices had a record when the start adopted an update's alert. That update's own fallback reaches them.
+    private(set) var recordsNotifiedByUpdate: Int = 0
     /// `StartTime.number` of its producer, by which the hourly limit counts.
     let producer: UInt32
     var channelsMax: Int = .max
@@ -210,6 +212,7 @@ final class StartRequest {
 
     func adoptAlert(of update: StoredEvent, in payload: StartPayload) {
         details.options.fallback = update.record.flags.contains(.fallback)
+        recordsNotifiedByUpdate = plan.ledger.count
         storedEvent.adoptAlert(of: update, in: payload, options: options)
     }
 

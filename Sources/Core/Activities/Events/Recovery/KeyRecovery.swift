@@ -141,7 +141,9 @@ package final class KeyRecovery {
         let outcome = keyState.recent.outcome(ofSequence: current.sequence)
         guard !current.isEnd || !entry.alsoServed.isEmpty || outcome != .apnsAccepted else { return false }
         let dueAt = max(current.record.acceptedAtMilliseconds, current.record.notBeforeMilliseconds ?? .distantPast)
-        return current.stands || dueAt >= now.wall - Self.missedMilliseconds
+        // A replacement gets even an old state with a fresh timestamp, and the former channel may be found soon after.
+        let sentAt: WallTime = max(dueAt, WallTime(seconds: current.record.timestampSeconds))
+        return current.stands || sentAt >= now.wall - Self.missedMilliseconds
     }
 
     /// After data loss or a restore, closes the key's newest record and its due timeline entries, because

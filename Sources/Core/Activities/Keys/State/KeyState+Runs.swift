@@ -102,9 +102,11 @@ extension KeyState {
     /// Whether the backend has tried to end the latest run. An end that names another run says nothing about this one.
     package var hasUnappliedEnd: Bool { calls?.unappliedEnd.map { $0.cause != .otherRun } ?? false }
 
-    /// Whether an event with an alert still waits, as during a pause.
+    /// Whether an event with an alert still waits, as during a pause. A former owner may have sent one with an intent.
     package var hasUnsentAlert: Bool {
-        [protected, newest].compactMap(\.self).contains { $0.record.layout.hasAlert && !$0.isReleased && !$0.isSettled }
+        [protected, newest].compactMap(\.self).contains {
+            $0.record.layout.hasAlert && !$0.isReleased && !$0.isSettled && !hasIntent(for: $0)
+        }
     }
 
     package func changeCalls<Result>(_ change: (inout CallHistory) -> Result) -> Result {

@@ -121,7 +121,8 @@ extension PutPlanner {
         guard plan.result == .opened else {
             return cards.channelCardsSince(of: keyState) ?? (keyState.instance > 1 ? rules.memory.grownAt : .zero)
         }
-        if newest.isUnaskedIdleEnd { return .zero }
+        // The previous run's channel has not got such an end, so its cards still run.
+        if newest.isUnaskedIdleEnd, !rules.memory.channel.isEmpty { return .zero }
         return (newest.isEnd ? newest.record.dueAtMilliseconds : now) + Self.endArrivalMilliseconds
     }
 
