@@ -162,7 +162,7 @@ let singlePass: String = "-no-emit-module-separately-wmo"
 // Optimization takes three quarters of a module's build time, and none of these runs per event, push or imported row.
 // A module that a library product needs cannot be listed: SwiftPM may refuse dependencies with unsafe flags.
 #if os(Linux)
-    let unoptimized: [String] = ["Configuration", "LocalCluster", "Overview", "Pages", "carillon"]
+    let unoptimized: [String] = ["LocalCluster", "Overview", "Pages", "carillon"]
     for target in server + simulation + cli where unoptimized.contains(where: target.name.hasSuffix) {
         target.swiftSettings?.append(
             .unsafeFlags(["-Onone", "-assert-config", "Release", singlePass], .when(configuration: .release)))

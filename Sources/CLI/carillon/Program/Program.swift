@@ -18,6 +18,7 @@ struct Program {
     /// Where the configuration is, or is to be.
     let configPath: String
     let commandConnection = CommandConnection()
+    private let askedSettings = Lock<Settings?>(nil)
 
     init(environment: [String: String], invocation: Invocation?) {
         var environment = environment
@@ -59,8 +60,10 @@ struct Program {
     }
 
     /// Reads and checks the configuration; several problems are all shown, the last one is thrown.
-    func settings() throws(Fault) -> Settings {
-        switch load() {
+    func settings() throws(Fault) -> Settings { try settings(of: load()) }
+
+    private func settings(of result: Result<LoadedSettings, SettingsProblems>) throws(Fault) -> Settings {
+        switch result {
         case .success(let loaded):
             for warning in loaded.warnings { console.warn(warning) }
             return loaded.settings
@@ -76,10 +79,18 @@ struct Program {
     }
 
     /// Like `settings()`, but errors become warnings as long as the nodes can be read: a mistake elsewhere in the file
-    /// must not keep an operator from querying the cluster.
+    /// must not keep an operator from querying the cluster. The file is read once for all of a command's requests.
     func settingsToAsk() throws(Fault) -> Settings {
-        guard case .failure(let problems) = load(), let readable = problems.readable, !readable.nodes.isEmpty else {
-            return try settings()
+        if let known = askedSettings.withLock({ $0 }) { return known }
+        let read: Settings = try readableSettings()
+        askedSettings.withLock { $0 = read }
+        return read
+    }
+
+    private func readableSettings() throws(Fault) -> Settings {
+        let result: Result<LoadedSettings, SettingsProblems> = load()
+        guard case .failure(let problems) = result, let readable = problems.readable, !readable.nodes.isEmpty else {
+            return try settings(of: result)
         }
         for fault in problems.faults + problems.warnings { console.warn(fault) }
         return readable

@@ -238,7 +238,6 @@ struct SettingsReader {
 
     /// Warns of every `CARILLON_` variable that overrides nothing and is none of `others`.
     mutating func warnOfUnknownVariables(others: Set<String>) {
-        let known = others.union(variables.keys).sorted()
         for name in environment.keys.sorted()
         where name.hasPrefix(Variables.prefix) && variables[name] == nil && !others.contains(name) {
             // The nearest name would be that of another caller's credential.
@@ -248,7 +247,7 @@ struct SettingsReader {
             let guess: String =
                 isCredential
                 ? "; it needs its caller's section in CARILLON_EXTRA_CONFIG"
-                : Suggestion.phrase(for: name, among: known)
+                : Suggestion.phrase(for: name, among: others.union(variables.keys).sorted())
             warnings.append(
                 Fault(.unknownVariable, "matches no setting\(guess)", at: "environment variable \(name)"))
         }

@@ -11,6 +11,14 @@ enum Variables {
     /// The variable for a key: `delivery.connections` gives `CARILLON_DELIVERY_CONNECTIONS`. Every character other than
     /// a letter or digit becomes `_`.
     static func name(of key: String) -> String {
-        prefix + String(key.uppercased().map { $0.isLetter || $0.isNumber ? $0 : "_" })
+        prefix + String(decoding: key.utf8.map(variableByte), as: UTF8.self)
+    }
+
+    private static func variableByte(_ byte: UInt8) -> UInt8 {
+        switch Unicode.Scalar(byte) {
+        case "a"..."z": byte - UInt8(ascii: "a") + UInt8(ascii: "A")
+        case "A"..."Z", "0"..."9": byte
+        default: UInt8(ascii: "_")
+        }
     }
 }
