@@ -3,7 +3,24 @@ internal import Wire
 
 /// Converts the cells of one row to a device. It undoes what spreadsheets add, and refuses what they have damaged.
 struct CSVDevice {
+    /// What a cell holds. Each is examined once, because the rules ask for it many times.
+    private enum Content {
+        case nothing, invalid
+        case text(String)
+
+        private static let nulls: [String] = ["", "NULL", "null", "\\N", "#N/A", "N/A", "NaN", "<NA>"]
+
+        init(_ cell: String) {
+            // The formula ="007" keeps a spreadsheet from reading a cell as a number.
+            let isFormula: Bool = cell.hasPrefix("=\"") && cell.hasSuffix("\"")
+            let text: String = isFormula ? String(cell.dropFirst(2).dropLast()) : cell
+            let isInvalid: Bool = text.utf8.contains { $0 > 0x7F } && text.unicodeScalars.contains("\u{FFFD}")
+            self = isInvalid ? .invalid : Self.nulls.contains(text) ? .nothing : .text(text)
+        }
+    }
+
     let cells: [String]
+    private let contents: [Content]
     let columns: CSVColumns
     /// The kind of the `token` column, unless the row has its own.
     let kind: String?
@@ -15,6 +32,7 @@ struct CSVDevice {
 
     init(cells: [String], columns: CSVColumns, kind: String?) {
         self.cells = cells
+        contents = cells.map(Content.init)
         self.columns = columns
         self.kind = kind
         let stated: Bool? = statedAndroid
@@ -211,13 +229,11 @@ struct CSVDevice {
 
     private func text(_ field: CSVColumns.Field) throws(Fault) -> String? {
         guard let position = columns.positions[field], position < cells.count else { return nil }
-        var text = cells[position]
-        // The formula ="007" keeps a spreadsheet from reading a cell as a number.
-        if text.hasPrefix("=\""), text.hasSuffix("\"") { text = String(text.dropFirst(2).dropLast()) }
-        guard !text.unicodeScalars.contains("\u{FFFD}") else {
-            throw fault(field, "is not UTF-8; save the file as CSV UTF-8")
+        switch contents[position] {
+        case .nothing: return nil
+        case .invalid: throw fault(field, "is not UTF-8; save the file as CSV UTF-8")
+        case .text(let text): return text
         }
-        return ["", "NULL", "null", "\\N", "#N/A", "N/A", "NaN", "<NA>"].contains(text) ? nil : text
     }
 
     private func identifier(_ field: CSVColumns.Field) throws(Fault) -> String? {
@@ -235,7 +251,7 @@ struct CSVDevice {
         guard !strayFields.contains(field), let text = try identifier(field) else { return nil }
         // Apps have long logged tokens as <0123abcd 4567…>, and databases print binary columns with a prefix.
         let digits = text.utf8.dropFirst(["0x", "\\x", "\\\\x"].first(where: text.hasPrefix)?.count ?? 0)
-        guard let token = PushToken(digits.filter { $0 > 0x3E || !" <>'".utf8.contains($0) }) else {
+        guard let token = PushToken(digits.filter { !Self.isDecoration($0) }) else {
             let isSecond: Bool = field != .startToken && columns.positions[.startToken] != nil
             let advice: String = isSecond ? "; to ignore the column, add --column \(field.rawValue)=" : ""
             let mayBeAndroid: Bool = statedAndroid == nil && Self.apnsFields.count { has($0) } == 1
@@ -248,6 +264,13 @@ struct CSVDevice {
             throw fault(field, "was rounded: " + Self.numberAdvice)
         }
         return token
+    }
+
+    private static func isDecoration(_ byte: UInt8) -> Bool {
+        switch Unicode.Scalar(byte) {
+        case " ", "<", ">", "'": true
+        default: false
+        }
     }
 
     private func unknown(_ field: CSVColumns.Field, _ text: String, _ expected: String) -> Fault {

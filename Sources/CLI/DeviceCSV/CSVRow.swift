@@ -6,6 +6,7 @@ struct CSVRow {
 
     private static let linesMax: Int = 1_000
     private static let quote: UInt8 = 0x22
+    private static let visibleASCII: ClosedRange<UInt8> = 0x21...0x7E
 
     /// The cells without surrounding spaces. Invalid UTF-8 has become U+FFFD.
     private(set) var cells: [String] = []
@@ -60,7 +61,10 @@ struct CSVRow {
     }
 
     private mutating func endCell() {
-        cells.append(Self.trimmed(String(decoding: cell, as: UTF8.self)[...]))
+        let text = String(decoding: cell, as: UTF8.self)
+        let hasVisibleEnds: Bool =
+            Self.visibleASCII.contains(cell.first ?? 0) && Self.visibleASCII.contains(cell.last ?? 0)
+        cells.append(hasVisibleEnds ? text : Self.trimmed(text[...]))
         cell.removeAll(keepingCapacity: true)
         state = .start
     }
