@@ -171,6 +171,10 @@ import Wire
                 && Set(rows(with: "annabel")).isSuperset(of: before.filter { $0 != StoredKind.behind.rawValue }))
     }
 
+    @Test func aLongerPassIsFollowedByALongerRest() {
+        #expect([1, 5, 80, 1_000].map(UserEraser.restMilliseconds) == [1_000, 1_000, 16_000, 30_000])
+    }
+
     @Test func rewritesOutlastTheTombstonesAndThenStop() {
         var schedule = RewriteSchedule(intervalMilliseconds: 600_000, tombstoneKeepMilliseconds: 600_000)
         let minutes = (0..<300).filter {

@@ -27,7 +27,9 @@ package final class UserEraser {
     private static let entriesPerStep: Int = 2_000
     private static let stepMilliseconds: Int64 = 10
     private static let revisitMilliseconds: Int64 = 50
-    private static let restMilliseconds: Int64 = 1_000
+
+    /// The rest after a pass grows with its length, so that a stream of erasures takes a small share of the CPU.
+    static func restMilliseconds(afterSteps steps: Int64) -> Int64 { min(max(1_000, 200 * steps), 30_000) }
 
     /// The tables left to scan for erased users, as a stack. Each is scanned backwards from `end`, so that insertions
     /// and removals in between make it skip nothing.
@@ -35,6 +37,7 @@ package final class UserEraser {
     /// `revision` when the last pass began; nil if that pass had to skip a shard.
     private var scanned: Int?
     private var stepAt: BootTime = .zero
+    private var stepsOfPass: Int64 = 0
     /// The entries that wait for their erasure to be committed.
     private var postponed: [(table: Table, position: Int)] = []
     private var revisitAt: BootTime = .zero
@@ -90,6 +93,7 @@ package final class UserEraser {
     private func scan(now: BootTime) {
         if pass.isEmpty {
             scanned = revision
+            stepsOfPass = 0
             postponed = []
             let tables: [Table] = [
                 .signOuts, .cards(cards.erasure.startTimes), .cardRemovals, .quarantine, .tokens,
@@ -104,7 +108,8 @@ package final class UserEraser {
             pass.append((table, position))
             visit(table, at: position)
         }
-        stepAt = now + (pass.isEmpty ? Self.restMilliseconds : Self.stepMilliseconds)
+        stepsOfPass += 1
+        stepAt = now + (pass.isEmpty ? Self.restMilliseconds(afterSteps: stepsOfPass) : Self.stepMilliseconds)
     }
 
     private func count(of table: Table) -> Int {
