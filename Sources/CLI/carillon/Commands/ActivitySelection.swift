@@ -10,6 +10,7 @@ struct ActivitySelection: Sendable {
     var topic: String = ""
     var status: ActivityListing.Status?
     var scope: ActivityListing.Scope = .activities
+    var isExact: Bool = false
 
     /// Reads up to `limit` entries from `cursor` on.
     func read(with client: CarillonProducer, cursor: String? = nil, limit: Int = .max) async throws(Refusal)
@@ -20,15 +21,26 @@ struct ActivitySelection: Sendable {
         repeat {
             let page: ActivityList = try await client.listActivities(
                 app: app, prefix: prefix, topic: topic, status: status, cursor: cursor,
-                limit: min(limit - entries.count, DeviceRequest.pageMax), scope: scope)
+                limit: min(limit - entries.count, DeviceRequest.pageMax), scope: scope, isExact: isExact)
             entries += page.activities
             cursor = page.next
         } while entries.count < limit && cursor != nil
         return ActivityList(entries, next: cursor)
     }
-}
 
-extension ActivitySelection {
+    /// Reads the activities with these names, or the whole selection if there are none.
+    func read(named names: Set<String>, with client: CarillonProducer) async throws(Refusal) -> [ActivityList.Entry] {
+        guard !names.isEmpty else { return try await read(with: client).activities }
+        var entries: [ActivityList.Entry] = []
+        // The node would refuse a name that is too long to exist.
+        for name in names.sorted() where Key(app: app, kind: .activity, name: name) != nil {
+            var one: ActivitySelection = self
+            (one.prefix, one.isExact) = (name, true)
+            entries += try await one.read(with: client).activities.filter { $0.activity == name }
+        }
+        return entries
+    }
+
     /// The narrowest prefix that selects all of these names.
     static func commonPrefix(of names: Set<String>) -> String {
         var prefix: String = names.first ?? ""

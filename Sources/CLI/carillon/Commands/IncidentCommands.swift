@@ -156,10 +156,10 @@ enum IncidentCommands {
             throw Fault(.argumentMissing, "must not be empty", at: "--\(filter)")
         }
         let selection = ActivitySelection(
-            app: app, prefix: invocation.text("prefix") ?? ActivitySelection.commonPrefix(of: names),
-            topic: invocation.text("topic") ?? "", status: change.isForNotApplied ? .notApplied : nil)
+            app: app, prefix: invocation.text("prefix") ?? "", topic: invocation.text("topic") ?? "",
+            status: change.isForNotApplied ? .notApplied : nil)
         let found: [ActivityList.Entry] = try program.ask(invocation) { client throws(Refusal) in
-            try await selection.read(with: client).activities
+            try await selection.read(named: names, with: client)
         }
         let hints = ChannelHints(app: app, operation: change.operation, program: program, invocation: invocation)
         if let hint = invocation.text("prefix").flatMap(hints.forPrefix) { program.console.say(hint) }
@@ -170,6 +170,6 @@ enum IncidentCommands {
                     + (hints.forName(unknown).map { ". \($0)" } ?? "")
             ).naming(StrayText(inArgument: unknown))
         }
-        return names.isEmpty ? found : found.filter { names.contains($0.activity) }
+        return found
     }
 }

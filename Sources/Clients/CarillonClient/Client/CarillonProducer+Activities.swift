@@ -64,11 +64,12 @@ extension CarillonProducer {
 
     package func listActivities(
         app: String, prefix: String = "", topic: String = "", status: ActivityListing.Status?, cursor: String?,
-        limit: Int, scope: ActivityListing.Scope = .activities
+        limit: Int, scope: ActivityListing.Scope = .activities, isExact: Bool = false
     ) async throws(Refusal) -> ActivityList {
         var listing = ActivityListing(prefix: prefix, status: status, limit: limit)
         listing.topic = topic
         listing.scope = scope
+        listing.isExact = isExact
         if let cursor {
             guard let place = ActivityListing.Cursor(cursor) else {
                 throw Refusal(Fault(.badField, "must be the `next` of the previous page", at: "cursor"))

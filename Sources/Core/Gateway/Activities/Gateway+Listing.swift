@@ -52,6 +52,7 @@ extension Gateway {
         }
         let step = Step(awaiting: shards.count) { gateway, parts, _, now in gateway.merge(parts, of: page, now: now) }
         var part: ActivityListing = page.listing
+        part.limit = page.listing.share(ofOwners: shards.count)
         var request: DeviceRequest = page.request
         for shard in shards {
             part.partOf = shard

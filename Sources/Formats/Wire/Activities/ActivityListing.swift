@@ -58,8 +58,12 @@ package struct ActivityListing: Hashable, Sendable {
     /// `ProducerProtocol.documentBytesMax`.
     package static let pageBytesMax: Int = 256 << 10
 
+    private static let shareMin: Int = 200
+
     package var scope: Scope = .activities
     package var prefix: String
+    /// Whether `prefix` is a whole name, which is then looked up and not searched for.
+    package var isExact: Bool = false
     package var status: Status?
     /// If not empty, only activities whose latest instance was started for this topic.
     package var topic: String = ""
@@ -77,8 +81,13 @@ package struct ActivityListing: Hashable, Sendable {
         self.limit = limit
     }
 
+    /// How many entries to ask each of so many owners for. If one has more than that, the page ends early. A small page
+    /// may come from a single shard, so it is not divided.
+    package func share(ofOwners count: Int) -> Int { min(limit, max(Self.shareMin, limit * 5 / (4 * max(1, count)))) }
+
     init(_ header: inout HeaderReader) throws(WireFault) {
         prefix = try header.text("prefix", limit: Key.nameBytesMax)
+        isExact = try header.flag("exact")
         status = try header.text("status").isEmpty ? nil : header.requireWord("status", Status.self)
         topic = try header.text("topic", limit: DeviceRequest.topicBytesMax)
         if try header.flag("channels") { scope = .channels }
@@ -97,6 +106,7 @@ package struct ActivityListing: Hashable, Sendable {
 
     func write(_ header: inout HeaderWriter) {
         header.text("prefix", prefix)
+        header.flag("exact", isExact)
         header.text("status", status?.rawValue ?? "")
         header.text("topic", topic)
         header.flag("channels", scope == .channels)

@@ -95,7 +95,7 @@ extension DeviceRequest {
 
     private var weight: Int {
         switch action {
-        case .listActivities: 1_000
+        case .listActivities(let listing): listing.isExact ? 10 : 1_000
         case .list(_, _, let limit): 1 + limit / 10
         default: 1 + (lines?.count ?? 0) / 25
         }

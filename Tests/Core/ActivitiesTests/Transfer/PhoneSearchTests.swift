@@ -1,10 +1,13 @@
 import CarillonActivityTypes
+import CarillonCards
 import CarillonCoreFixtures
 import CarillonDelivery
-import CarillonOwner
+import CarillonKeys
 import CarillonTransfer
 import Testing
 import Wire
+
+@testable import CarillonOwner
 
 /// `why` follows a user to tokens that were registered without the user.
 @Suite struct PhoneSearchTests {
@@ -55,5 +58,20 @@ import Wire
         addRide(&driver, user: "ann")
         addRide(&driver, user: "bob", startToken: "other")
         #expect(updateTokens("ann", &driver).map(\.destination) == [CoreDriver.token("ann")])
+    }
+
+    @Test func aSearchReadsOnlyTheActivitiesThatMayNameItsUser() {
+        var driver = CoreDriver()
+        let users = (0..<200).map { "user-\($0)" }
+        for user in users { addRide(&driver, user: user, startToken: "start-\(user)") }
+        var counts: [Int] = []
+        for user in users {
+            let found = driver.core.cards.queries.activities(naming: [Array(user.utf8)], amongLast: 200).found
+            #expect(found.contains { $0.key.name == "ride-\(user)" })
+            counts.append(found.count)
+        }
+        #expect(counts.reduce(0, +) < 2 * users.count)
+        #expect(updateTokens("user-17", &driver).map(\.destination) == [CoreDriver.token("user-17")])
+        #expect(updateTokens("phone", &driver).count > 64 && updateTokens("nobody", &driver).isEmpty)
     }
 }

@@ -65,7 +65,7 @@ import Wire
             let lender = shards.rows(of: Shard.registry).first { $0.content.kind == StoredKind.deviceToken.rawValue }
             let rows =
                 shards.rows(of: core.shard(of: key)!).map(\.content).filter { $0.kind == StoredKind.token.rawValue }
-                + tokens.some(scanning: 9).entries.map(\.stored)
+                + tokens.some(scanning: 9).map(\.stored)
             return rows.map { $0.storage.borrows(from: lender?.content.bytes ?? []) }
         }
     }

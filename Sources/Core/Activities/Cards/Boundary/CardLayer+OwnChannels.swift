@@ -1,7 +1,6 @@
 import CarillonActivityTypes
 package import CarillonKeys
 package import CarillonPrimitives
-import LiveActivity
 
 /// Finds the channels that a backend has chosen for an activity's cards.
 extension CardLayer {
@@ -16,12 +15,11 @@ extension CardLayer {
     /// The `input-push-channel` of the newest instance's first and latest starts.
     package func chosenChannelIDs(of keyState: KeyState) -> [[UInt8]] {
         guard let plan = records[keyState], plan.instance == keyState.instance else { return [] }
-        return plan.someRequests(Self.scannedStartsMax).compactMap { start in
-            guard start.options.followsChannel, !start.isCancelled,
-                let id = RawObject(RawObject(Array(start.storedEvent.record.payload))?["aps"] ?? [])?[
-                    "input-push-channel"]
-            else { return nil }
-            return (try? JSONValue(parsing: id.span))?.string.map { Array($0.utf8) }
-        }
+        return plan.someRequests(Self.scannedStartsMax).filter { !$0.isCancelled }.compactMap(\.chosenChannelID)
+    }
+
+    /// The activities whose `chosenChannelIDs` may have this one, in no order.
+    package func activities(choosing channelID: [UInt8]) -> Set<KeyState> {
+        records.chosenChannels.activities(on: channelID)
     }
 }

@@ -79,7 +79,7 @@ package final class CardLayer {
         let queue = StartQueue(context: context, scheduler: events.scheduler)
         let outcomes = StartOutcomes(events: events, records: records)
         reconciler = StartReconciler(
-            context: context, registry: registry, index: index, queue: queue, conditions: conditions,
+            context: context, registry: registry, records: records, index: index, queue: queue, conditions: conditions,
             selector: selector, sender: sender, outcomes: outcomes, audiences: audiences, timetable: timetable)
         schedules = ScheduleEditor(
             context: context, events: events, records: records, index: index, timetable: timetable,

@@ -50,8 +50,21 @@ package struct CardQueries {
         StartList(records[keyState]?.ledger ?? StartLedger(app: keyState.account.app, instance: keyState.instance))
     }
 
-    /// Up to `count` of the activities that have starts.
-    package func activities(atMost count: Int) -> [KeyState] { records.plans.last(count).map(\.key) }
+    /// Up to `count` of the activities that have had a start for a topic.
+    package func activitiesWithTopics(atMost count: Int) -> [KeyState] { records.withTopics.last(count).map(\.key) }
+
+    /// Of the last `count` activities with starts, those whose audience or records may have one of these user or
+    /// device IDs. `isWhole` says that there are no more than `count`.
+    package func activities(naming ids: [[UInt8]], amongLast count: Int) -> (found: [KeyState], isWhole: Bool) {
+        let sought: [IDFilter] = ids.map { IDFilter(of: $0) }
+        var found: [KeyState] = []
+        for position in (0..<records.plans.count).suffix(sought.isEmpty ? 0 : count).reversed() {
+            let plan: StartPlan = records.plans.entry(at: position).value
+            let known: IDFilter = plan.ids
+            if sought.contains(where: known.mayContain) { found.append(plan.keyState) }
+        }
+        return (found, records.plans.count <= count)
+    }
 
     package typealias Request = (
         targets: StartTargets, attributesType: [UInt8], cancelledAt: WallTime?, startsNoCards: Bool

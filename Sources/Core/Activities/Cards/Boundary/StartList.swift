@@ -23,4 +23,11 @@ package struct StartList: RandomAccessCollection {
     package func start(on device: DeviceName) -> ActivityStart? {
         ledger.ordinal(of: device).map { self[$0] }.flatMap { $0.name.isNamed ? $0 : nil }
     }
+
+    /// The devices of the last `count` records whose user and device ID are wanted. Only those are copied.
+    package func devices(
+        amongLast count: Int, where isWanted: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Bool
+    ) -> [DeviceName] {
+        indices.suffix(count).filter { ledger.withName(at: $0, isWanted) }.map { self[$0].name }
+    }
 }

@@ -119,6 +119,8 @@ final class StartPlan {
     var lastScheduledAt: WallTime = .zero
     /// The sum of the starts' `StartRequest.unrecordedCount`.
     var unrecordedCount: Int = 0
+    /// The user and device IDs that the starts name, and those of the records that have been packed.
+    private var knownIDs = IDFilter()
     private var unpacked: Tables?
     private var packed: StartLedger.Packed?
     private let finished: FinishedPlans
@@ -181,15 +183,26 @@ final class StartPlan {
     @inline(__always) private var tables: Tables { unpacked ?? unpack() }
 
     var isPacked: Bool { unpacked == nil }
-    /// These two leave a plan packed, for loops over all plans.
+    /// These three leave a plan packed, for loops over all plans.
+    var ids: IDFilter { unpacked.map { knownIDs.union($0.ledger.ids) } ?? knownIDs }
     var recordCount: Int { packed?.count ?? ledger.count }
     var hasCards: Bool { packed?.hasCards ?? ledger.hasCards }
+
+    /// Call it for each new start. Anyone may follow a topic.
+    func noteIDs(of targets: StartTargets) {
+        guard targets.topics.isEmpty else { return knownIDs = .everyone }
+        for recipient in targets.recipients {
+            knownIDs.insert(recipient.user)
+            knownIDs.insert(recipient.device)
+        }
+    }
 
     /// Has the plan packed at the end of this turn, if its activity has ended and it is small.
     func packSoon() { if keyState.hasEnded { finished.add(self) } }
 
     func pack() {
         guard let tables = unpacked, tables.areSmall, tables.requests.entry(at: 0).value === anchor else { return }
+        knownIDs = ids
         packed = tables.ledger.packed
         unpacked = nil
     }

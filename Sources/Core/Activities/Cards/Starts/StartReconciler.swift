@@ -28,6 +28,7 @@ final class StartReconciler {
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
+    private let records: StartRecords
     private let index: AudienceIndex
     private let queue: StartQueue
     private let conditions: StartConditions
@@ -38,12 +39,13 @@ final class StartReconciler {
     private let timetable: Timetable
 
     init(
-        context: OwnerContext, registry: DeviceRegistry, index: AudienceIndex, queue: StartQueue,
+        context: OwnerContext, registry: DeviceRegistry, records: StartRecords, index: AudienceIndex, queue: StartQueue,
         conditions: StartConditions, selector: StartSelector, sender: StartSender, outcomes: StartOutcomes,
         audiences: Audiences, timetable: Timetable
     ) {
         self.context = context
         self.registry = registry
+        self.records = records
         self.index = index
         self.queue = queue
         self.conditions = conditions
@@ -63,6 +65,7 @@ final class StartReconciler {
     func open(_ request: StartRequest) {
         let replaced = request.plan.requests.updateValue(request, forKey: request.storedEvent.record.eventMark)
         if let replaced { audiences.unwatch(replaced) }
+        records.index(request)
         guard !request.isCancelled else { return request.closure = .superseded }
         guard !request.options.startsNoCards else {
             request.closure = .superseded

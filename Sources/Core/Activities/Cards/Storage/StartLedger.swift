@@ -43,6 +43,8 @@ struct StartLedger: RandomAccessCollection {
     private(set) var restartedUsers: [[UInt8]: [Int]] = [:]
     /// How many records are `joined` through an older card, while its successor has yet to report its own token.
     private(set) var successorCount: Int = 0
+    /// The user and device IDs of all records.
+    private(set) var ids = IDFilter()
     private var entries: [Entry] = []
     /// Each record's card, by position. It stays empty until a record has one, and may be shorter than `entries`.
     private var cards: [StoredCard?] = []
@@ -147,6 +149,8 @@ struct StartLedger: RandomAccessCollection {
                 since: status.since, nameOffset: names.count, userLength: UInt8(user.count),
                 deviceLength: UInt8(device.count), code: code))
         hasAnonymous = hasAnonymous || user.isEmpty && !device.isEmpty
+        ids.insert(user)
+        ids.insert(device)
         names += user
         names += device
         count(code, 1)

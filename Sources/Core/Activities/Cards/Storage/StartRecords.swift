@@ -33,6 +33,9 @@ final class StartRecords {
     /// The devices that have yet to register an update token, by when their wait began. An entry is obsolete if `since`
     /// no longer matches its `CardRecord.since`.
     var tokenWaits = TimeLine<BootTime, (plan: StartPlan, ordinal: Int, since: WallTime, attributesType: [UInt8])>()
+    /// The activities that have had a start for a topic.
+    private(set) var withTopics = LargeMap<KeyState, Void>()
+    private(set) var chosenChannels = ChosenChannels()
     private var dirty = LargeMap<KeyState, StartPlan>()
     private var serial: UInt64 = 0
 
@@ -69,9 +72,19 @@ final class StartRecords {
         return plan
     }
 
+    /// Lets searches find a new start by its recipients, its topics and its channel.
+    func index(_ request: StartRequest) {
+        request.plan.noteIDs(of: request.targets)
+        guard request.plan.isCurrent else { return }
+        if request.hasTopics { withTopics.updateValue((), forKey: request.keyState) }
+        if let id = request.chosenChannelID { chosenChannels.add(request.keyState, to: id) }
+    }
+
     /// Drops an instance's starts and start records from memory. Their rows stay.
     func remove(_ plan: StartPlan) {
         plans.removeValue(forKey: plan.keyState)
+        withTopics.removeValue(forKey: plan.keyState)
+        chosenChannels.remove(plan.keyState)
         dirty.removeValue(forKey: plan.keyState)
         count(plan, -1)
         plan.ledger = StartLedger(app: plan.ledger.app, instance: plan.instance)

@@ -400,13 +400,18 @@ package final class DeviceTable {
     /// The slots of a user's devices; none if `user` is empty.
     package func slots(ofUser user: [UInt8], app: UInt16) -> [Int] { Array(userSlots(from: firstSlot(app, user[...]))) }
 
-    /// Up to `count` devices, in no order.
-    package func someDevices(_ count: Int) -> [DeviceName] {
+    /// Of up to `count` devices, in no order, those whose user and device ID are wanted. Only those are copied.
+    package func someDevices(
+        _ count: Int, where isWanted: (ArraySlice<UInt8>, ArraySlice<UInt8>) -> Bool = { _, _ in true }
+    ) -> [DeviceName] {
         var found: [Int] = []
         for app in byApp.keys.sorted() {
             found += slots(following: nil, app: app).page(from: 0, atMost: count - found.count).slots
         }
-        return found.compactMap(name(at:))
+        return found.compactMap { slot in
+            let key: RegistryKey = key(at: slot)
+            return isWanted(key.bytes[key.user], key.bytes[key.device]) ? key.name(app: entries[slot].app) : nil
+        }
     }
 
     /// Frees up to `count` devices, tokens and topics of a table that is no longer used. Returns whether any are left.

@@ -121,10 +121,15 @@ package final class TokenTable {
 
     package func token(at position: Int) -> TokenEntry { entries.entry(at: position).key.token }
 
-    /// Samples up to `most` tokens in no particular order, and returns those whose key is still here. `isWhole` says
-    /// whether the sample covered the whole table.
-    package func some(scanning most: Int) -> (entries: [TokenEntry], isWhole: Bool) {
-        (entries.prefix(most).map(\.key.token).filter { !$0.keyState.hasLeft }, entries.count <= most)
+    /// Of up to `most` tokens, in no order, those whose user and device ID are wanted and whose key is still here.
+    package func some(
+        scanning most: Int, where isWanted: (ArraySlice<UInt8>, ArraySlice<UInt8>) -> Bool = { _, _ in true }
+    ) -> [TokenEntry] {
+        entries.prefix(most).compactMap { entry in
+            let token: TokenEntry = entry.key.token
+            let (user, device): (ArraySlice<UInt8>, ArraySlice<UInt8>) = token.deviceParts
+            return isWanted(user, device) && !token.keyState.hasLeft ? token : nil
+        }
     }
 
     /// Creates the entry of a token that has been sent nothing, and adds it to this table and to its key. `destination`

@@ -35,7 +35,7 @@ package final class ActivityLister {
         }
         let prefix: [UInt8] = Array(listing.prefix.utf8)
         let topic: [UInt8] = Array(listing.topic.utf8)
-        let part: ActivityListPart = part(of: listing) { keyState in
+        let part: ActivityListPart = part(of: listing, among: candidates(for: listing, app: app)) { keyState in
             guard keyState.account.app == app else { return false }
             let name: ArraySlice<UInt8> = keyState.stem.ownNameBytes
             guard name.starts(with: prefix), scope.contains(where: { name.starts(with: $0) }) else { return false }
@@ -71,15 +71,18 @@ package final class ActivityLister {
         return keys.channels.destinations(of: key, app: keyState.account.app).contains { chosen.contains($0.address) }
     }
 
-    private func part(of listing: ActivityListing, where isListed: (KeyState) -> Bool) -> ActivityListPart {
-        let scheduled: [UInt16: [KeyState]]? = listing.status == .scheduled ? scheduledByShard() : nil
+    private func part(of listing: ActivityListing, among candidates: [KeyState]?, where isListed: (KeyState) -> Bool)
+        -> ActivityListPart
+    {
+        let byShard: [UInt16: [KeyState]]? = candidates.map { Dictionary(grouping: $0, by: \.shard) }
         let visitsMax: Int = visitsInTurn + Self.visitsPerRequest
         var part = ActivityListPart()
         var bytes: Int = 0
         for shard in listing.cursor.shard..<Shard.count where context.shards.serves(shard) {
             guard visitsInTurn < visitsMax else { break }
-            let all: [KeyState] = scheduled.map { $0[shard] ?? [] } ?? keys.states(in: shard)
+            let all: [KeyState] = byShard.map { $0[shard] ?? [] } ?? keys.states(in: shard)
             part.shards.append(shard)
+            guard !all.isEmpty else { continue }
             visitsInTurn += all.count
             let found: [(place: ActivityListing.Cursor, keyState: KeyState)] = all.filter(isListed).map {
                 (ActivityListing.Cursor(shard: shard, name: Array($0.stem.ownNameBytes), isChannel: $0.isChannel), $0)
@@ -98,12 +101,36 @@ package final class ActivityLister {
         return part
     }
 
-    /// The activities with a scheduled start, by shard, so that listing them need not scan all keys. Nil if there are
-    /// `visitsPerRequest` or more.
-    private func scheduledByShard() -> [UInt16: [KeyState]]? {
-        let all: [KeyState] = cards.schedules.activities(atMost: Self.visitsPerRequest)
-        visitsInTurn += all.count
-        return all.count < Self.visitsPerRequest ? Dictionary(grouping: all, by: \.shard) : nil
+    /// The keys that an index finds for the listing. Nil if all must be scanned, because no index fits, or because it
+    /// has `visitsPerRequest` or more.
+    private func candidates(for listing: ActivityListing, app: UInt16) -> [KeyState]? {
+        let found: [KeyState]
+        if listing.isExact {
+            found = Key.Kind.allCases.compactMap { state(of: $0, named: listing.prefix, app: app) }
+        } else if case .onChannel(let name) = listing.scope {
+            guard let key = Key(app: context.settings.apps[Int(app)], kind: .channel, name: name) else { return [] }
+            guard !key.isOfAutomaticChannel else { return nil }
+            found = Array(users(of: key, app: app))
+        } else if listing.status == .scheduled {
+            found = cards.schedules.activities(atMost: Self.visitsPerRequest)
+        } else {
+            return nil
+        }
+        visitsInTurn += min(found.count, Self.visitsPerRequest)
+        return found.count < Self.visitsPerRequest ? found : nil
+    }
+
+    private func state(of kind: Key.Kind, named name: String, app: UInt16) -> KeyState? {
+        Key(app: context.settings.apps[Int(app)], kind: kind, name: name).flatMap { keys.states[$0] }
+    }
+
+    /// The activities whose starts have chosen one of the backend's channels, and the one whose run has named it.
+    private func users(of channel: Key, app: UInt16) -> Set<KeyState> {
+        let sender = String(decoding: keys.channels[channel]?.sender.activity ?? [], as: UTF8.self)
+        let named: [KeyState] = state(of: .activity, named: sender, app: app).map { [$0] } ?? []
+        return keys.channels.destinations(of: channel, app: app).reduce(Set(named)) {
+            $0.union(cards.activities(choosing: $1.address))
+        }
     }
 
     private func status(of keyState: KeyState) -> ActivityListing.Status? {

@@ -69,27 +69,27 @@ package final class PhoneLookup {
     private func search(for text: [UInt8], _ direct: [DeviceName], _ now: Moment) -> PhoneFindings {
         let isLarge: Bool = max(registry.table.load, tokens.active.positionCount) > Self.phoneScanMax
         let scanMax: Int = isLarge && !direct.isEmpty ? 0 : Self.phoneScanMax
-        let activities: [KeyState] = cards.queries.activities(atMost: Self.phoneScanMax + 1)
         let held = tokens.quarantine.tokens.last(Self.phoneScanMax)
         let heldOwners: [DeviceName] = held.map { ActivityToken($0.key, $0.value.row).name }
-        var inUse: [TokenEntry] = scanMax == 0 ? [] : tokens.active.some(scanning: scanMax).entries
-        var started: [DeviceName] = []
-        for keyState in activities where started.count < scanMax {
-            started += cards.queries.starts(of: keyState).suffix(scanMax - started.count).map(\.name)
+        let departed: [DeviceName] = heldOwners + registry.signOuts.all.last(Self.phoneScanMax).map(\.key)
+        let scanned: IDScan = scan(for: [text], atMost: scanMax)
+        var search = PhoneSearch(text: text, direct: direct, among: scanned.devices + departed)
+        // Only a token without a user needs to know whether its device ID is unique.
+        let guests: [DeviceName] =
+            isLarge
+            ? [] : search.guests.filter { heldOwners.contains($0) || !tokens.active.tokens(matching: $0).isEmpty }
+        if !guests.isEmpty {
+            search.claim(guests, among: scan(for: guests.map(\.device), atMost: scanMax).devices + departed)
         }
-        let known: [[DeviceName]] = [
-            registry.table.someDevices(scanMax), heldOwners, inUse.map(Self.owner), started,
-            registry.signOuts.all.last(Self.phoneScanMax).map(\.key),
-        ]
-        var search = PhoneSearch(text: text)
-        search.follow(direct, among: Array(known.joined()), isComplete: !isLarge)
         let devices: [DeviceName] = Array(search.sortedDevices.prefix(DeviceTable.devicesPerUserMax))
         let named: [DeviceName] = devices.filter(\.isNamed)
+        let (activities, hasAllActivities): ([KeyState], Bool) = cards.queries.activities(
+            naming: Array(Set(named.map { $0.user.isEmpty ? $0.device : $0.user })), amongLast: Self.phoneScanMax)
         let (cancellations, leftToApp): ([Pair: WallTime], Set<Pair>) = cardlessPairs(of: named, among: activities)
         let pairs: [Pair] = self.pairs(named, among: activities).union(cancellations.keys).union(leftToApp).sorted {
             $0.keyState > $1.keyState
         }
-        if isLarge { inUse += indexedTokens(of: devices, pairs) }
+        let inUse: [TokenEntry] = scanned.tokens + indexedTokens(of: devices + guests, pairs)
 
         // Quarantined tokens come first, since they are the likely reason for the query.
         var rows: [PhoneRow] = []
@@ -99,7 +99,7 @@ package final class PhoneLookup {
         }
         var listed: Set<Destination> = []
         for entry in inUse where rows.count <= Self.phonesMax {
-            guard search.matches(token: Self.owner(of: entry), starts: cards.queries.starts(of: entry.keyState)),
+            guard search.matches(token: entry.ownerName, starts: cards.queries.starts(of: entry.keyState)),
                 listed.insert(entry.destination).inserted
             else { continue }
             rows.append(row(entry, now))
@@ -109,17 +109,21 @@ package final class PhoneLookup {
             for device in devices where rows.count <= Self.phonesMax { rows += tokens(of: device) }
         }
         let probeCount: Int = activities.count * max(1, devices.count)
-        let hasProbedAll: Bool = probeCount <= Self.probesMax && activities.count <= Self.phoneScanMax
+        let hasProbedAll: Bool = probeCount <= Self.probesMax && hasAllActivities
         // All starts of an app that identifies its cards are found by index.
         let isIndexed: Bool = !direct.isEmpty && direct.allSatisfy { context.settings.cardPolicies[$0.app] != nil }
         let hasAllStarts: Bool = hasProbedAll || isIndexed
-        let hasScannedAll: Bool = !isLarge && started.count < scanMax
+        let hasScannedAll: Bool = !isLarge && scanned.hasAllStarts
         let hasAllDevices: Bool = (!direct.isEmpty || hasScannedAll) && search.count == devices.count
         let hasAllRows: Bool = tokens.quarantine.count <= Self.phoneScanMax && rows.count <= Self.phonesMax
         let isWhole: Bool = hasAllDevices && hasAllStarts && hasAllRows
         return PhoneFindings(
             rows: Array(rows.prefix(Self.phonesMax)), devices: devices.map(describe),
-            unregistered: direct.isEmpty ? unregistered(text, among: activities, now) : [], isWhole: isWhole)
+            unregistered: direct.isEmpty ? unregistered(text, among: scanned.activities, now) : [], isWhole: isWhole)
+    }
+
+    private func scan(for ids: [[UInt8]], atMost most: Int) -> IDScan {
+        IDScan(for: ids, atMost: most, registry.table, tokens.active, cards.queries)
     }
 
     /// When each device's start was last cancelled, and whose card only the app starts.
@@ -178,7 +182,11 @@ package final class PhoneLookup {
         let reported: [Destination] = pairs.compactMap {
             tokens.reportedToken(of: $0.device, instance: $0.keyState.instance, $0.keyState)
         }
+        // The token of a card may name nobody, or be of an earlier run.
+        let small: [KeyState] = Set(pairs.map(\.keyState)).filter { $0.tokenCount <= DeviceTable.devicesPerUserMax }
+            .sorted()
         return Set(patterns).flatMap { tokens.active.tokens(matching: $0) } + reported.compactMap { tokens.active[$0] }
+            + small.flatMap { $0.subscribers.tokensByInstance.joined().compactMap { $0 as? TokenEntry } }
     }
 
     private func row(_ pair: Pair, cancelledAt: WallTime?, isLeftToApp: Bool, now: Moment) -> PhoneRow {
@@ -229,11 +237,6 @@ package final class PhoneLookup {
             provider: own.first?.destination.provider)
     }
 
-    private static func owner(of entry: TokenEntry) -> DeviceName {
-        let owner: TokenOwner = entry.owner
-        return DeviceName(app: entry.destination.app, user: owner.user, device: owner.device)
-    }
-
     private func tokens(of device: DeviceName) -> [PhoneRow] {
         registry.table.tokens(of: device).map { token in
             PhoneRow(app: device.app, name: nil, token: ActivityToken(token, of: device), start: nil)
@@ -249,7 +252,7 @@ package final class PhoneLookup {
     }
 
     private func row(_ entry: TokenEntry, _ now: Moment) -> PhoneRow {
-        let pair = Pair(keyState: entry.keyState, device: Self.owner(of: entry))
+        let pair = Pair(keyState: entry.keyState, device: entry.ownerName)
         let name: KeyRow = narrow(inspector.keyRow(entry.keyState, now), to: pair, entry, now)
         return PhoneRow(app: entry.destination.app, name: name, token: ActivityToken(entry), start: nil)
     }

@@ -9,17 +9,21 @@ import CarillonDevices
 struct PhoneSearch {
     private let text: [UInt8]
     private var devices: Set<DeviceName> = []
-    /// The matching devices with their user removed, leaving out device IDs that other users have too.
+    /// Those of `guests` that were claimed, and whose device ID no other user has.
     private var uniqueDevices: Set<DeviceName> = []
 
-    init(text: [UInt8]) { self.text = text }
-
-    /// Sets the devices that the query is about: `direct`, and those in `known` that match the text. Device IDs count
-    /// as unique only with `isComplete`, which says that `known` lists every device.
-    mutating func follow(_ direct: [DeviceName], among known: [DeviceName], isComplete: Bool) {
+    /// The query is about the devices in `direct`, and those in `known` that match the text.
+    init(text: [UInt8], direct: [DeviceName], among known: [DeviceName]) {
+        self.text = text
         devices = Set(direct + known.filter(matches))
-        guard !devices.isEmpty, isComplete else { return }
-        uniqueDevices = Set(devices.filter(\.isNamed).map(Self.withoutUser))
+    }
+
+    /// The matching devices with their user removed.
+    var guests: Set<DeviceName> { Set(devices.filter(\.isNamed).map(Self.withoutUser)) }
+
+    /// Attributes the tokens of those `guests` whose ID is unique. `known` must list every device with such an ID.
+    mutating func claim(_ guests: [DeviceName], among known: [DeviceName]) {
+        uniqueDevices = Set(guests)
         for other in known where !other.user.isEmpty && uniqueDevices.contains(Self.withoutUser(other)) {
             if !matches(other) { uniqueDevices.remove(Self.withoutUser(other)) }
         }

@@ -49,7 +49,7 @@ package struct TopicInspector {
     package func inUse(holding text: [UInt8], atMost most: Int) -> (rows: [TopicRow], isWhole: Bool) {
         var rows: [TopicRow] = []
         var effort: Int = 0
-        for keyState in cards.queries.activities(atMost: Self.scanMax + 1) {
+        for keyState in cards.queries.activitiesWithTopics(atMost: Self.scanMax + 1) {
             let topics: Set<[UInt8]> =
                 keyState.hasEnded || keyState.stem.isOfPartition ? [] : cards.topics(of: keyState)
             effort += max(1, topics.count)

@@ -155,6 +155,16 @@ import Wire
         #expect(try poller.list(#""on_channel":"match""#).isEmpty)
     }
 
+    @Test func anExactListingHasOnlyThatName() throws {
+        for name in ["order/1", "order/17"] {
+            try poller.cluster.ask(#""put","activity":"\#(name)""#, lines: [#"{"state":{}}"#])
+        }
+        #expect(try poller.list(#""prefix":"order/1""#).map(\.activity) == ["order/1", "order/17"])
+        #expect(try poller.list(#""prefix":"order/1","exact":true"#).map(\.activity) == ["order/1"])
+        #expect(try poller.list(#""prefix":"order/","exact":true"#).isEmpty)
+        #expect(try poller.list(#""prefix":"order/1","exact":true,"status":"ended""#).isEmpty)
+    }
+
     @Test(arguments: [3, 40]) func anAutomaticChannelLeadsToItsActivity(followers: Int) throws {
         try poller.cluster.addFollowers(1..<followers, osVersion: "18.2")
         try poller.put(1, #""topics":["t"],"attributes_type":"T""#)

@@ -180,4 +180,11 @@ import Wire
         try poller.put(2, Self.own, Poller.anna, #""run":"b""#)
         #expect(poller.pushes() == ["channel update 1", "channel end 1", "channel update 2"])
     }
+
+    @Test func theChannelLeadsToItsRunningActivity() throws {
+        try poller.put(1, Self.own)
+        #expect(try poller.list(#""on_channel":"own""#).map(\.activity) == ["match"])
+        try poller.end()
+        #expect(try poller.list(#""on_channel":"own""#).isEmpty)
+    }
 }
