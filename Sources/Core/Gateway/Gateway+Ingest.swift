@@ -13,6 +13,7 @@ extension Gateway {
     private static let capabilities: [String] = [
         "receipts", "tokens", "channels", "batch", "starts", Audience.capability, "devices",
         Publish.timelineCapability, Publish.replaceCapability, ProducerProtocol.packedCapability, PutCall.capability,
+        ProducerProtocol.joinedCapability,
     ]
 
     /// Handles a connection's message or its decoding error.

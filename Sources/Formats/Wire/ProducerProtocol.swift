@@ -15,6 +15,8 @@ public enum ProducerProtocol {
     public static let requestFramesMax = batchFramesMax + 1
     /// The capability in `ready` of a node that takes a message packed into one frame.
     package static let packedCapability: String = "packed"
+    /// The same for several such messages in one frame.
+    package static let joinedCapability: String = "joined"
     /// Longest header a producer may send, in bytes.
     public static let requestHeaderBytesMax = 4096
     /// Longest header of a `publish`, which may list an audience. It fits the default `limits.frame_bytes` with CURVE.

@@ -125,6 +125,7 @@ actor CoreLoop {
         let now: Moment = Moment.now()
         io.prepareTurn(now: now)
         let restEnd: Int64? = pipeline.turn(&io, now: now)?.milliseconds
+        io.producers.flush()
         io.maintain(now: now)
         for request in io.takeReloads() { reload(for: request.origin, isTrial: request.isTrial) }
         if let restEnd { Clock.sleep(milliseconds: restEnd - Clock.bootMilliseconds()) }
@@ -132,6 +133,7 @@ actor CoreLoop {
 
     /// Sleeps until there is input or the next turn is due.
     private func wait() {
+        io.producers.flush()
         let now: Moment = Moment.now()
         var next: BootTime = pipeline.nextTurn(now: now.boot)
         // A finishing loop ends after a turn without work, so start that turn soon.

@@ -66,7 +66,7 @@ final class FakeNode: Sendable {
                         }
                         guard case .success(let request) = decoded else { return }
                         for response in script(request) { port.send(response.frames(), to: message.identity) }
-                    }) == 256
+                    }) >= 256
                 {}
                 outgoing.wakeup.clear()
                 outgoing.take(into: &batch)

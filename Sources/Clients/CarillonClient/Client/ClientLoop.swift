@@ -36,6 +36,8 @@ final class ClientLoop {
     private var buffer: Multipart = .unpacking
     /// Whether the node that has answered the last `hello` takes `PackedFrames`.
     private var packs: Bool = false
+    /// The messages of this turn that wait to be sent together; nil unless that node takes a `JoinedFrame`.
+    private var joined: JoinedFrame?
     /// What the client is doing to get a connection. Only one with a `LimitWait` leaves `ordinary`.
     private enum Attempt {
         case ordinary
@@ -253,10 +255,12 @@ final class ClientLoop {
             case .empty: return taken > 0
             case .tooManyFrames: session.statistics.unexpected += 1
             case .received:
-                switch GatewayMessage.decode(buffer.frames) {
-                case .success(let message): session.receive(message, now: now)
-                case .failure: session.statistics.unexpected += 1
-                }
+                repeat {
+                    switch GatewayMessage.decode(buffer.frames) {
+                    case .success(let message): session.receive(message, now: now)
+                    case .failure: session.statistics.unexpected += 1
+                    }
+                } while buffer.advance()
             }
         }
         return true
@@ -282,22 +286,40 @@ final class ClientLoop {
         var wantsChange = false
         for effect in session.takeEffects() {
             switch effect {
-            // A failed send can be ignored, because the session resends unanswered messages.
-            case .send(let message):
-                if case .hello = message { packs = false }
-                _ = connection?.socket.send(packs ? PackedFrames.pack(message.frames()) : message.frames())
+            case .send(let message): send(message)
             case .settle(.tag(let tag), let result): results.append(PublishResult(tag: tag, result: result))
             case .settle(.waiter(let waiter), let result): shared.waiters.settle(waiter, result)
             case .response(let waiter, let result): shared.waiters.respond(waiter, result)
             case .receipt(let report): receipts.append(report)
             case .opened(let ready):
                 packs = ready.capabilities.contains(ProducerProtocol.packedCapability)
+                sendJoined()
+                joined = ready.capabilities.contains(ProducerProtocol.joinedCapability) ? JoinedFrame() : nil
                 shared.waiters.opened(ready)
             case .changeNode: wantsChange = true
             case .close: isDone = true
             }
         }
+        sendJoined()
         if wantsChange { changeNode(now) }
+    }
+
+    /// A failed send can be ignored, because the session resends unanswered messages.
+    private func send(_ message: ProducerMessage) {
+        if case .hello = message {
+            sendJoined()
+            (packs, joined) = (false, nil)
+        }
+        let frames: [[UInt8]] = message.frames()
+        if joined?.add(frames) == true { return }
+        sendJoined()
+        if joined?.add(frames) != true { _ = connection?.socket.send(packs ? PackedFrames.pack(frames) : frames) }
+    }
+
+    private func sendJoined() {
+        guard let frame = joined, frame.count > 0 else { return }
+        _ = connection?.socket.send([frame.bytes])
+        joined = JoinedFrame()
     }
 
     private func deliver() {

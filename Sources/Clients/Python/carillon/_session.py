@@ -5,7 +5,7 @@ import contextlib
 import itertools
 import json
 from collections import deque
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -16,12 +16,11 @@ from zmq.utils.monitor import parse_monitor_message
 from ._addresses import numeric_endpoints
 from ._encoding import encode
 from ._errors import RefusedError, UnavailableError, read_error, temporary_line_error
+from ._frames import SMALL_FRAME_BYTES, join, messages_in, pack
 from ._results import Outcome, read_outcome
 from ._transport import Request, Response
 
 _TAG: bytes = b"CRL1"
-_PACKED_TAG: bytes = b"CRLP"
-_SMALL_FRAME_BYTES: int = 8_000  # With the overhead of CURVE, it fits the lowest `limits.frame_bytes`.
 _FRAME_BYTES_MAX: int = 65_000  # The limit of 65,536 includes the overhead of CURVE.
 _OTHER_REQUESTS_MAX: int = 256
 _SILENCE_S: float = 3
@@ -115,8 +114,8 @@ class Session:
         header = {"command": request.command, "seq": seq, "strict": True, **request.fields}
         if request.command == "publish" and self._on_receipt:
             header["receipts"] = True
-        cuts = range(0, len(body), _SMALL_FRAME_BYTES)
-        parts = [body] if request.is_event else [body[start : start + _SMALL_FRAME_BYTES] for start in cuts]
+        cuts = range(0, len(body), SMALL_FRAME_BYTES)
+        parts = [body] if request.is_event else [body[start : start + SMALL_FRAME_BYTES] for start in cuts]
         frames = [_TAG, encode(header), *parts, *request.entry_payloads]
         call = _Call(seq, frames, self._loop.create_future())
         if error := self._too_large(call):
@@ -128,6 +127,7 @@ class Session:
         return call.response
 
     def _flush(self) -> None:
+        messages: list[list[bytes]] = []
         for window in (self._publishes, self._others):
             while window.queued and len(window.sent) < window.size and not self.is_closed:
                 call = window.queued.popleft()
@@ -135,7 +135,14 @@ class Session:
                     _resolve(call, error)
                 if not call.response.done():
                     window.sent[call.seq] = call
-                    self._write(_pack(call.frames) if "packed" in self._capabilities else call.frames)
+                    messages.append(call.frames)
+        for frames in self._for_wire(messages):
+            self._write(frames)
+
+    def _for_wire(self, messages: list[list[bytes]]) -> Iterable[list[bytes]]:
+        if "joined" in self._capabilities:
+            return join(messages)
+        return map(pack, messages) if "packed" in self._capabilities else messages
 
     def _too_large(self, call: _Call) -> RefusedError | None:
         """The node would disconnect without a response."""
@@ -146,6 +153,8 @@ class Session:
         return RefusedError(message, "too-large")
 
     def _write(self, frames: list[bytes]) -> None:
+        if self.is_closed:
+            return
         if error := self._socket.send_multipart(frames, zmq.DONTWAIT).exception():  # type: ignore[attr-defined]
             self.close(UnavailableError(f"Cannot send to {self._endpoint}: {error}"))
 
@@ -177,7 +186,9 @@ class Session:
         while not self.is_closed:
             if self._socket not in dict(await poller.poll()):
                 return parse_monitor_message(await self._monitor.recv_multipart())["event"]
-            self._receive(_unpack(await self._socket.recv_multipart()))
+            for frames in messages_in(await self._socket.recv_multipart()):
+                if not self.is_closed:
+                    self._receive(frames)
             self._flush()
         return zmq.EVENT_CLOSED
 
@@ -218,24 +229,6 @@ class Session:
             while window.queued:
                 _resolve(window.queued.popleft(), error)
         self._loop.call_later(after_s + _SILENCE_S, self.close, error)
-
-
-def _pack(frames: list[bytes]) -> list[bytes]:
-    if len(_PACKED_TAG) + sum(2 + len(frame) for frame in frames) > _SMALL_FRAME_BYTES:
-        return frames
-    return [_PACKED_TAG + b"".join(len(frame).to_bytes(2, "big") + frame for frame in frames)]
-
-
-def _unpack(message: list[bytes]) -> list[bytes]:
-    if not message[0].startswith(_PACKED_TAG):
-        return message
-    frames: list[bytes] = []
-    rest = message[0][len(_PACKED_TAG) :]
-    while rest:
-        end = 2 + int.from_bytes(rest[:2], "big")
-        frames.append(rest[2:end])
-        rest = rest[end:]
-    return frames
 
 
 def _dealer(context: zmq.asyncio.Context, keys: CurveKeys | None) -> zmq.asyncio.Socket:

@@ -5,7 +5,9 @@ import Wire
 /// Serves callers that read exactly one response after each request.
 extension Gateway {
     /// What a REQ socket cannot use.
-    static let dealerCapabilities: [String] = ["receipts", "batch", ProducerProtocol.packedCapability]
+    static let dealerCapabilities: [String] = [
+        "receipts", "batch", ProducerProtocol.packedCapability, ProducerProtocol.joinedCapability,
+    ]
 
     /// Opens the caller's session at its first request. Returns false if the message was refused.
     mutating func admitLockstep(

@@ -33,15 +33,17 @@ struct ConnectionTable {
         var sight: Sight?
         /// Whether the client has sent `PackedFrames`, and so can read them.
         var packs: Bool = false
+        /// Likewise for a `JoinedFrame`.
+        var joins: Bool = false
         /// The frames that a REQ socket expects before the response to its latest request.
         var envelope: [[UInt8]] = []
 
         fileprivate var record: ClosedConnections.Record { .init(peer: peer, acceptedAt: acceptedAt, wasCut: isCut) }
 
-        fileprivate mutating func send(_ frames: [[UInt8]], to identity: [UInt8], on socket: Socket)
+        fileprivate mutating func send(_ frames: [[UInt8]], mayPack: Bool, to identity: [UInt8], on socket: Socket)
             -> Socket.SendResult
         {
-            var frames: [[UInt8]] = packs ? PackedFrames.pack(frames) : frames
+            var frames: [[UInt8]] = packs && mayPack ? PackedFrames.pack(frames) : frames
             if !envelope.isEmpty { frames = envelope + frames }
             let result: Socket.SendResult = socket.send(frames, to: identity)
             guard case .sent = result else { return result }
@@ -121,13 +123,14 @@ struct ConnectionTable {
 
     /// Adds a received message of `bytes` bytes to the counters of connection `number`. Returns false, counting
     /// nothing, if that number is unknown, as for a first message; the caller must then call `noteReceived`.
-    mutating func read(_ number: UInt64, bytes: Int, wasPacked: Bool = false) -> Bool {
+    mutating func read(_ number: UInt64, bytes: Int, wasPacked: Bool = false, wasJoined: Bool = false) -> Bool {
         guard let descriptor = descriptors[number] else { return false }
         guard let index = open.index(forKey: descriptor) else { return true }
         // Mutating through the index avoids moving the entry out of the dictionary and back in.
         open.values[index].readBytes += Int64(bytes)
         open.values[index].messages += 1
         if wasPacked { open.values[index].packs = true }
+        if wasJoined { open.values[index].joins = true }
         return true
     }
 
@@ -135,12 +138,18 @@ struct ConnectionTable {
         if let descriptor = descriptors[number] { open[descriptor]?.envelope = envelope }
     }
 
+    func joins(_ identity: [UInt8]) -> Bool {
+        byIdentity[identity].flatMap(open.index).map { open.values[$0].joins } ?? false
+    }
+
     /// Sends a message in the form that the connection with this routing identity uses, and adds to its `sentBytes`.
-    mutating func send(_ frames: [[UInt8]], to identity: [UInt8], on socket: Socket) -> Socket.SendResult {
+    mutating func send(_ frames: [[UInt8]], mayPack: Bool = true, to identity: [UInt8], on socket: Socket)
+        -> Socket.SendResult
+    {
         guard let descriptor = byIdentity[identity], let index = open.index(forKey: descriptor) else {
             return socket.send(frames, to: identity)
         }
-        return open.values[index].send(frames, to: identity, on: socket)
+        return open.values[index].send(frames, mayPack: mayPack, to: identity, on: socket)
     }
 
     /// Records the number, user ID and routing identity of a connection when its first message arrives.
@@ -152,6 +161,7 @@ struct ConnectionTable {
         entry.userID = userID
         entry.identity = identity
         entry.packs = false
+        entry.joins = false
         entry.envelope = []
         open[descriptor] = entry
         byIdentity[identity] = descriptor

@@ -81,6 +81,8 @@ public final class ProducerPort {
     private let monitor: SocketMonitor
     private var spare: Multipart?
     private var counters = Statistics()
+    /// The number of ZeroMQ messages that were read. One with a `JoinedFrame` holds several of the caller's.
+    private var readCount: UInt64 = 0
     private var connections: ConnectionTable
     private var handshakes: HandshakeWatch
     /// Called for each connection refused before presenting a key; `Authenticator` reports the other refusals.
@@ -121,7 +123,8 @@ public final class ProducerPort {
     }
 
     /// Passes at most `budget` messages to `body`, and returns how many were read. Fewer than `budget` means that none
-    /// is left. Once they total `bytesMax` bytes, it stops early and returns `budget`.
+    /// is left. Once they total `bytesMax` bytes, it stops early and returns `budget`. A `JoinedFrame` is passed on
+    /// whole, so the result may exceed the budget.
     ///
     /// A message with too many frames is truncated, so `SocketOptions.framesMax` must exceed the frame count of every
     /// valid message, or a truncated one could pass as valid.
@@ -131,26 +134,35 @@ public final class ProducerPort {
         var buffer = spare.take() ?? .unpacking
         defer { spare = buffer }
         let began: Int64 = Clock.bootMilliseconds()
-        for taken in 0..<budget {
+        var taken: Int = 0
+        while taken < budget {
             let result = socket.receive(into: &buffer)
             guard result != .empty else {
                 emptyAt = began
                 connections.recentlyClosed.forgetUnheard()
                 return taken
             }
+            taken += 1
             guard let sender = noteRead(buffer) ? .connected : identifySender(of: buffer) else { continue }
             buffer.sender = sender
+            readCount += 1
             if result == .received { counters.received += 1 } else { counters.tooManyFrames += 1 }
             if buffer.isFromRequestSocket { connections.setEnvelope(buffer.takeEnvelope(), of: buffer.connection) }
             body(buffer)
+            while buffer.advance() {
+                taken += 1
+                counters.received += 1
+                body(buffer)
+            }
             bytes += buffer.wireBytes
             if bytes >= bytesMax { break }
         }
-        return budget
+        return max(taken, budget)
     }
 
     private func noteRead(_ buffer: Multipart) -> Bool {
-        connections.read(buffer.connection, bytes: buffer.wireBytes, wasPacked: buffer.wasPacked)
+        connections.read(
+            buffer.connection, bytes: buffer.wireBytes, wasPacked: buffer.wasPacked, wasJoined: buffer.wasJoined)
     }
 
     /// Handles a connection's first message, and those of a closed one. Returns nil if the message must be dropped.
@@ -205,12 +217,23 @@ public final class ProducerPort {
     /// `sent`, the message is dropped and counted; the producer will time out and repeat its request.
     @discardableResult
     public func send(_ frames: [[UInt8]], to identity: [UInt8]) -> Socket.SendResult {
-        let result = connections.send(frames, to: identity, on: socket)
+        count(connections.send(frames, to: identity, on: socket), messages: 1)
+    }
+
+    /// Whether the connection with this routing identity has sent a `JoinedFrame`, and so can read one.
+    package func joins(_ identity: [UInt8]) -> Bool { connections.joins(identity) }
+
+    /// Sends several messages likewise, to a connection that `joins`.
+    package func send(joined frame: JoinedFrame, to identity: [UInt8]) -> Socket.SendResult {
+        count(connections.send([frame.bytes], mayPack: false, to: identity, on: socket), messages: UInt64(frame.count))
+    }
+
+    private func count(_ result: Socket.SendResult, messages: UInt64) -> Socket.SendResult {
         switch result {
-        case .sent: counters.sent += 1
-        case .full: counters.sendsFull += 1
-        case .unreachable: counters.sendsUnreachable += 1
-        case .failed: counters.sendsFailed += 1
+        case .sent: counters.sent += messages
+        case .full: counters.sendsFull += messages
+        case .unreachable: counters.sendsUnreachable += messages
+        case .failed: counters.sendsFailed += messages
         }
         return result
     }
@@ -237,7 +260,7 @@ public final class ProducerPort {
     /// The buffered bytes of every connection, at one or two system calls each.
     public func loads() -> [Load] {
         readMonitor()
-        return connections.loads(isEmpty: checkIsEmpty(), messages: counters.received + counters.tooManyFrames)
+        return connections.loads(isEmpty: checkIsEmpty(), messages: readCount)
     }
 
     /// Shuts a connection down through its descriptor, because libzmq has no API for that.

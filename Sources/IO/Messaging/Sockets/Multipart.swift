@@ -41,6 +41,11 @@ public struct Multipart: Sendable {
     private(set) var wireBytes = 0
     /// Whether the message came as one frame of `PackedFrames`.
     private(set) var wasPacked: Bool = false
+    /// Whether it came in a `JoinedFrame`.
+    private(set) var wasJoined: Bool = false
+    /// The further messages of that frame, the next one last.
+    private var following: [[UInt8]] = []
+    private var framesMax: Int = 0
     private var unpacks: Bool = false
     private let wantsAddress: Bool
     /// The last `User-Id` property, cached to avoid parsing it again: consecutive messages often share a sender.
@@ -51,7 +56,7 @@ public struct Multipart: Sendable {
         self.wantsAddress = wantsAddress
     }
 
-    /// An empty buffer that also takes `PackedFrames`.
+    /// An empty buffer that also takes `PackedFrames` and a `JoinedFrame`. Its reader must call `advance`.
     package static var unpacking: Multipart {
         var buffer = Multipart()
         buffer.unpacks = true
@@ -61,6 +66,8 @@ public struct Multipart: Sendable {
     mutating func begin() {
         count = 0
         wasPacked = false
+        wasJoined = false
+        following = []
         wireBytes = 0
         peerAddress = ""
     }
@@ -81,8 +88,25 @@ public struct Multipart: Sendable {
         if !Self.same(identity, body) { identity = [UInt8](body) }
     }
 
-    /// Adds the only frame of a message, or else the frames that are packed in it.
+    /// Adds the only frame of a message, or else the frames of the first message that is packed in it.
     mutating func append(whole body: UnsafeRawBufferPointer, framesMax: Int) {
+        self.framesMax = framesMax
+        guard unpacks, let messages = JoinedFrame.messages(in: body) else { return unpack(body) }
+        following = messages.reversed()
+        wasJoined = true
+        _ = advance()
+    }
+
+    /// Moves on to the next message of a `JoinedFrame`. Returns false if there is none.
+    package mutating func advance() -> Bool {
+        guard let next = following.popLast() else { return false }
+        count = 0
+        next.withUnsafeBytes { unpack($0) }
+        finish()
+        return true
+    }
+
+    private mutating func unpack(_ body: UnsafeRawBufferPointer) {
         wasPacked = unpacks && PackedFrames.unpack(body, framesMax: framesMax) { append($0) }
         guard !wasPacked else { return }
         count = 0

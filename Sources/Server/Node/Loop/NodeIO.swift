@@ -255,7 +255,7 @@ final class NodeIO: PipelineIO {
     func perform(_ effect: GatewayEffect, now: Moment) {
         switch effect {
         case .response(let response, let connection): producers.send(response, to: connection.route)
-        case .receipt(let response, let connection): producers.sendReceipt(response.frames, to: connection.route)
+        case .receipt(let response, let connection): producers.send(response, to: connection.route, isReceipt: true)
         case .served(let taken): history.noteServed(since: taken)
         case .step(let eventID, let key, let step): history.record(eventID, key, step, now: now)
         case .session(let who, let client, let refusal): audit.session(who, client: client, refusal: refusal)

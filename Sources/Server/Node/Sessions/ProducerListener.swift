@@ -45,9 +45,7 @@ final class ProducerListener {
     private var startGate: StartGate
     /// Whether the last wait let the producers' messages accumulate into a batch.
     private var isBatching = false
-    private(set) var receipts: UInt64 = 0
-    /// The number of receipts that could not be sent, as when their producer's queue was full or it had disconnected.
-    private(set) var receiptsDropped: UInt64 = 0
+    private var sender: ResponseSender
 
     init(
         port: ProducerPort, web: HTTPBridge?, allowList: AllowList?, quotaTracker: Lock<QuotaTracker>, core: NodeCore,
@@ -55,6 +53,7 @@ final class ProducerListener {
         startedAtMilliseconds: BootTime
     ) {
         self.port = port
+        sender = ResponseSender(port: port)
         self.web = web
         self.allowList = allowList
         self.quotaTracker = quotaTracker
@@ -65,7 +64,10 @@ final class ProducerListener {
 
     func use(_ settings: Settings) { quotaTracker.withLock { $0.use(ListenerLimits.byName(settings.producers)) } }
 
-    func close() { port.close() }
+    func close() {
+        flush()
+        port.close()
+    }
 
     // MARK: Requests
 
@@ -118,9 +120,10 @@ final class ProducerListener {
                 closed.insert(connection.number)
             }
         }
-        // The items of batch requests count against the budget too. They are rounded down to a multiple of `step`,
-        // because the budget checks its deadline only at such multiples.
-        return ReadStep(cost: count + lines - lines % step, hasMore: count == step)
+        // The items of batch requests, and the rest of a joined frame, count against the budget too. They are rounded
+        // down to a multiple of `step`, because the budget checks its deadline only at such multiples.
+        let further: Int = lines + max(0, count - step)
+        return ReadStep(cost: min(count, step) + further - further % step, hasMore: count >= step)
     }
 
     /// Finishes this turn's reading of requests.
@@ -146,16 +149,19 @@ final class ProducerListener {
 
     // MARK: Responses
 
-    /// Sends a message to the caller with this identity, over HTTP or ZeroMQ.
-    @discardableResult
-    func send(_ response: Response, to identity: [UInt8]) -> Socket.SendResult {
-        guard let isSent = web?.send(response, to: identity) else { return port.send(response.frames, to: identity) }
-        return isSent ? .sent : .full
+    /// Sends a message to the caller with this identity, over HTTP or ZeroMQ. It may wait until `flush`.
+    func send(_ response: Response, to identity: [UInt8], isReceipt: Bool = false) {
+        guard let isSent = web?.send(response, to: identity) else {
+            return sender.send(response.frames, to: identity, isReceipt: isReceipt)
+        }
+        sender.count(receipts: isReceipt ? 1 : 0, isSent: isSent)
     }
 
-    func sendReceipt(_ frames: [[UInt8]], to identity: [UInt8]) {
-        if send(.frames(frames), to: identity) == .sent { receipts += 1 } else { receiptsDropped += 1 }
-    }
+    /// Call it before the thread sleeps.
+    func flush() { sender.flush() }
+
+    var receipts: UInt64 { sender.receipts.sent }
+    var receiptsDropped: UInt64 { sender.receipts.dropped }
 
     func noteOverLimit(_ user: String, _ limit: CallerLimit) { quotaTracker.withLock { $0.refused(user, limit) } }
 

@@ -61,4 +61,28 @@ import Testing
     func aBrokenOneIsLeftForTheDecoderToRefuse(text: String) throws {
         #expect(try echo([bytes(text)], on: connect()) == ([bytes(text)], [bytes(text)]))
     }
+
+    @Test func aJoinedFrameIsReadWholeAndInOrder() throws {
+        let (socket, messages) = (try connect(), (0..<100).map { [bytes("CRL1"), bytes("\($0)")] })
+        var frame = JoinedFrame()
+        for message in messages { try #require(frame.add(message) == true) }
+        try #require(wait(until: { socket.send([frame.bytes]) == .sent }))
+        var (read, identity): ([[[UInt8]]], [UInt8]) = ([], [])
+        _ = wait { port.receive(budget: 1) { (read, identity) = (read + [$0.frames], $0.identity) } == 100 }
+        #expect(read == messages && port.joins(identity))
+        #expect(port.send(joined: frame, to: identity) == .sent)
+        #expect(receive(socket) == [frame.bytes])
+        #expect(port.statistics.received == 100 && port.statistics.sent == 100)
+    }
+
+    @Test(arguments: [(7_988, true), (7_989, false)]) func aJoinedFrameHasALimit(size: Int, fits: Bool) {
+        var frame = JoinedFrame()
+        let wasAdded = frame.add([[UInt8](repeating: 7, count: size)])
+        #expect(wasAdded == fits && frame.bytes.count == (fits ? 8_000 : 4))
+    }
+
+    @Test(arguments: ["CRLJ", "CRLJ\0", "CRLJ\0\u{2}a", "CRLJ\0\u{1}a\0"])
+    func aBrokenJoinedFrameIsLeftForTheDecoderToRefuse(text: String) throws {
+        #expect(try echo([bytes(text)], on: connect()) == ([bytes(text)], [bytes(text)]))
+    }
 }

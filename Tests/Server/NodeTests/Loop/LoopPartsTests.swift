@@ -88,7 +88,7 @@ import Wire
             return listener.beginBatch(isReadable: true, &gateway, now: now)
         }
         #expect(reads == [false, true])
-        listener.sendReceipt([[1]], to: Array("gone".utf8))
+        listener.send(.frames([[1]]), to: Array("gone".utf8), isReceipt: true)
         #expect(listener.receipts == 0 && listener.receiptsDropped == 1)
     }
 
