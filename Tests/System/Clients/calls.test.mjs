@@ -105,6 +105,50 @@ test("one signal aborts calls in flight and in the queue, and frees their turns"
   assert.equal(await client.topicSize("a"), 3);
 });
 
+/** Leaves the first request unanswered, and acknowledges the single event of each later one. */
+async function serveAfterSilence(context, onSilence) {
+  let count = 0;
+  return serve(context, (_, response) => {
+    if (++count === 1) onSilence();
+    else response.end(JSON.stringify({ status: 202, answer: { instance: 1 } }));
+  });
+}
+
+test("an aborted call leaves the events that it carried to the other calls", async (context) => {
+  const controller = new AbortController();
+  const client = await serveAfterSilence(context, () => controller.abort("stop"));
+  const calls = [client.update("a", {}, { signal: controller.signal }), client.update("b", {})];
+  const [first, second] = await Promise.allSettled(calls);
+  assert.deepEqual([first.reason, second.value.target], ["stop", "b"]);
+});
+
+test("a call that the runtime has dropped does not hold up its name", async (context) => {
+  const client = await serve(context, (_, response) => response.end('{"status":202,"answer":{"instance":1}}'));
+  const fetch = context.mock.method(globalThis, "fetch", () => new Promise(() => {}), { times: 1 }).mock;
+  const timers = context.mock.method(globalThis, "setTimeout", () => undefined, { times: 1 }).mock;
+  client.update("a", {});
+  await new Promise(setImmediate);
+  assert.deepEqual([fetch.callCount(), timers.callCount()], [1, 1]);
+  const now = performance.now.bind(performance);
+  context.mock.method(performance, "now", () => now() + 9000);
+  assert.equal((await client.update("a", {}, { timeout_s: 5 })).target, "a");
+});
+
+test("a blocked event loop does not let a call pass an earlier one", async (context) => {
+  const steps = [];
+  const client = await serve(context, async (request, response) => {
+    const lines = `${Buffer.concat(await request.toArray())}`.trim().split("\n");
+    steps.push(...lines.map((line) => JSON.parse(line).payload.aps["content-state"].step));
+    if (steps.length === 1) response.writeHead(503, { "Retry-After": "1" }).end();
+    else response.end('{"status":202,"answer":{"instance":1}}\n'.repeat(lines.length));
+  });
+  const first = client.update("a", { step: 1 });
+  await new Promise((done) => setTimeout(done, 500));
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1700);
+  await Promise.all([first, client.update("a", { step: 2 })]);
+  assert.deepEqual(steps, [1, 1, 2]);
+});
+
 test("a signal ends the wait for a retry", async (context) => {
   const client = await serve(context, (_, response) => response.writeHead(503, { "Retry-After": "500" }).end());
   await assert.rejects(client.update("a", {}, { signal: AbortSignal.timeout(300) }), { name: "TimeoutError" });

@@ -91,20 +91,20 @@ class Queue(Case):
     def test_time_in_a_moving_queue_does_not_count(self):
         """Each request takes 0.25 s of the client's clock. calls.test.mjs does the same for TypeScript."""
 
-        def respond(request):
+        def respond(_):
             slots.append(limit.acquire(blocking=False))
             if len(slots) >= TURNS:
                 full.set()
             full.wait(60)
             limit.release()
-            return ack(json.loads(request[1])["id"])
+            return 200, {}, b'{"devices":0}'
 
         clock = SimpleNamespace(monotonic=lambda: 1 + len(slots) / 4)
         for kind in (SyncHTTP, AsyncHTTP):
             limit, slots, full = threading.Semaphore(TURNS), [], threading.Event()
             with kind(nodes) as variant, BusyServer(respond) as node, mock.patch("carillon._retries.time", clock):
-                acks = variant.burst(variant.connect(nodes=node.url, timeout_s=30), "update", [("a", {})] * 4 * TURNS)
-            self.assertEqual([result for result in acks if isinstance(result, Exception)], [])
+                counts = variant.burst(variant.connect(nodes=node.url), "erase_user", [("a",)] * 4 * TURNS)
+            self.assertEqual(counts, [0] * 4 * TURNS)
             self.assertTrue(all(slots), "too many requests at once")
 
     @each([AsyncHTTP, TypeScript])
@@ -119,15 +119,14 @@ class Queue(Case):
     @each([AsyncHTTP, TypeScript])
     def test_calls_that_wait_to_retry_do_not_block_the_others(self, variant):
         def respond(request):
-            event = json.loads(request[1])
-            if event["activity"] == "old":
+            if json.loads(request[1])["user"] == "old":
                 served.set()
-            return ack(event["id"]) if served.is_set() else (503, {}, json.dumps(problem).encode())
+            return (200, {}, b'{"devices":0}') if served.is_set() else (503, {}, json.dumps(problem).encode())
 
         served, problem = threading.Event(), {"code": "CRL-P136", "slug": "memory-limit", "retry_ms": 200}
         with BusyServer(respond) as node:
-            acks = variant.burst(variant.connect(nodes=node.url), "update", [("new", {})] * TURNS + [("old", {})])
-        self.assertEqual([result for result in acks if isinstance(result, Exception)], [])
+            counts = variant.burst(variant.connect(nodes=node.url), "erase_user", [("new",)] * TURNS + [("old",)])
+        self.assertEqual(counts, [0] * (TURNS + 1))
 
 
 class Requests(Case):

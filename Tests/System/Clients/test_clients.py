@@ -351,7 +351,7 @@ class Sessions(Case):
 
     def test_receipts(self):
         def on_receipt(outcome):
-            receipts.put((outcome, self.fails(RuntimeError, client.topic_size, "a")))
+            receipts.put((outcome, self.fails(RuntimeError, client.update, "receipt", {"step": 2})))
 
         receipts = queue.Queue()
         client = self.enterContext(SyncZeroMQ(nodes)).connect(nodes=self.route(on_receipt=on_receipt))

@@ -14,8 +14,9 @@ from ._connections import AsyncHTTPTransport, HTTPTransport
 from ._encoding import Seconds
 from ._http import Endpoints
 from ._operations import Operations
+from ._outbox import Outbox
 from ._process import PerProcess
-from ._retries import EndTurn, Steps, TakeTurn
+from ._retries import AwaitTicket, EndTurn, FindOutbox, Steps, TakeTurn
 from ._signatures import describe_method
 from ._threaded import AsyncThreadedTransport, ThreadedTransport
 from ._transport import AsyncTransport, Attempt, Transport
@@ -85,6 +86,7 @@ class Carillon:
         self._operations: Operations = Operations(app, node_count, timeout_s, default_instance)
         self._is_closed: bool = False
         self._turns: PerProcess[Turns] = PerProcess(functools.partial(Turns, self._turn_count))
+        self._outbox: PerProcess[Outbox] = PerProcess(Outbox)
         self._transport: PerProcess[Transport] = PerProcess(
             lambda: HTTPTransport(route) if isinstance(route, Endpoints) else ThreadedTransport(route._open)
         )
@@ -128,6 +130,8 @@ class Carillon:
     def _run(self, steps: Steps[_T]) -> _T:
         if self._is_closed:
             raise RuntimeError("The client is closed")
+        if isinstance(transport := self._transport.get(), ThreadedTransport):
+            transport.check_caller()
         turns, ticket = self._turns.get(), threading.Event()
         result: object = None
         try:
@@ -140,11 +144,17 @@ class Carillon:
                     result = ticket.wait(min(step.wait_s, threading.TIMEOUT_MAX))
                 elif isinstance(step, EndTurn):
                     turns.leave(ticket)
+                elif isinstance(step, FindOutbox):
+                    result = self._outbox.get(), ticket
+                elif isinstance(step, AwaitTicket):
+                    ticket.wait(min(step.wait_s, threading.TIMEOUT_MAX))
+                    ticket.clear()
                 else:
                     time.sleep(step)
         except StopIteration as finished:
             return cast(_T, finished.value)
         finally:
+            steps.close()
             turns.leave(ticket)
 
 
@@ -159,7 +169,9 @@ class AsyncCarillon:
         node_count, self._turn_count, route = _prepare(nodes, token, ca_file, headers)
         self._operations: Operations = Operations(app, node_count, timeout_s, default_instance)
         self._is_closed: bool = False
-        self._turns: PerProcess[WeakKeyDictionary[asyncio.AbstractEventLoop, Turns]] = PerProcess(WeakKeyDictionary)
+        self._queues: PerProcess[WeakKeyDictionary[asyncio.AbstractEventLoop, tuple[Turns, Outbox]]] = PerProcess(
+            WeakKeyDictionary
+        )
         self._transport: PerProcess[AsyncTransport] = PerProcess(
             lambda: AsyncHTTPTransport(route) if isinstance(route, Endpoints) else AsyncThreadedTransport(route._open)
         )
@@ -203,7 +215,8 @@ class AsyncCarillon:
     async def _run(self, steps: Steps[_T]) -> _T:
         if self._is_closed:
             raise RuntimeError("The client is closed")
-        turns = self._turns.get().setdefault(asyncio.get_running_loop(), Turns(self._turn_count))
+        queues, loop = self._queues.get(), asyncio.get_running_loop()
+        turns, outbox = queues.get(loop) or queues.setdefault(loop, (Turns(self._turn_count), Outbox()))
         ticket = asyncio.Event()
         result: object = None
         try:
@@ -216,11 +229,17 @@ class AsyncCarillon:
                     result = ticket.is_set() or await _wait(ticket, step.wait_s)
                 elif isinstance(step, EndTurn):
                     turns.leave(ticket)
+                elif isinstance(step, FindOutbox):
+                    result = outbox, ticket
+                elif isinstance(step, AwaitTicket):
+                    await _wait(ticket, step.wait_s)
+                    ticket.clear()
                 else:
                     await asyncio.sleep(step)
         except StopIteration as finished:
             return cast(_T, finished.value)
         finally:
+            steps.close()
             turns.leave(ticket)
 
 

@@ -5,6 +5,8 @@ from typing import Any
 
 from ._results import Ack, Finding, read_findings
 
+_RATE_LIMITS: tuple[str, ...] = ("requests_per_second", "http_requests", "http_work", "batch_lines")
+
 
 class CarillonError(Exception):
     """The base of this package's exceptions."""
@@ -36,6 +38,10 @@ class PausedError(UnavailableError):
     """The name can hold no more events until its app is resumed. Other names are not affected."""
 
 
+class ThrottledError(UnavailableError):
+    """The producer sends faster than its limits allow."""
+
+
 class BatchError(CarillonError):
     """Some items of a batch failed, and the others were stored. `errors` and `acks` are keyed by the item's index."""
 
@@ -64,6 +70,8 @@ def read_error(fields: Mapping[str, Any], retry_after_s: float | None = None) ->
         retry_after_s = 0
     if retry_after_s is None:
         return RefusedError(message, slug, fields.get("field", ""), findings)
+    if slug == "producer-limit" and fields.get("field") in _RATE_LIMITS:
+        return ThrottledError(message, slug, retry_after_s)
     is_paused = (slug, fields.get("field")) == ("overloaded", "app")
     return (PausedError if is_paused else UnavailableError)(message, slug, retry_after_s)
 

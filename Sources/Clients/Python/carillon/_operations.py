@@ -314,7 +314,11 @@ class Operations:
         return Request(event._command, without_none(fields), event._payload, event._entry_payloads)
 
     def _publish_one(self, event: Event, timeout_s: _Timeout) -> Steps[Ack]:
-        return _acknowledge(event, (yield from self._call(self._publish_request(event), timeout_s)))
+        request, deadline = self._publish_request(event), deadline_after(timeout_s)
+        response = yield from self._retries.get().send_event(event.target, request, _line_size(request), deadline)
+        if isinstance(response, dict):
+            return _acknowledge(event, response)
+        raise response
 
     def _find(self, request: Request, timeout_s: _Timeout) -> Steps[dict[str, Any] | None]:
         try:

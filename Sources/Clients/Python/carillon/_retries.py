@@ -1,14 +1,16 @@
 """Queueing and retries across nodes. This code does no I/O, so that the sync and async clients share it."""
 
 import logging
+import math
 import random
 import time
-from collections.abc import Generator, Sequence
+from collections.abc import Generator, Hashable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, TypeAlias, TypeVar
 
 from ._encoding import Seconds, seconds
-from ._errors import PausedError, UnavailableError
+from ._errors import PausedError, ThrottledError, UnavailableError
+from ._outbox import Exchange, Outbox, Seat
 from ._transport import Attempt, Request, Response
 
 
@@ -23,8 +25,19 @@ class EndTurn:
     """Leaves the queue, and lets the next call send."""
 
 
+class FindOutbox:
+    """The result is the outbox of the call's process or event loop, and the call's ticket."""
+
+
+@dataclass(frozen=True)
+class AwaitTicket:
+    """Waits up to this long for the call's ticket to be set, and clears it."""
+
+    wait_s: float
+
+
 _T = TypeVar("_T")
-Steps: TypeAlias = Generator[Attempt | TakeTurn | EndTurn | float, Any, _T]
+Steps: TypeAlias = Generator[Attempt | TakeTurn | EndTurn | FindOutbox | AwaitTicket | float, Any, _T]
 """Yields an attempt to get its responses, a step in the queue, or a number of seconds to sleep."""
 
 _ATTEMPT_S: float = 7  # A healthy node responds within 5 s, if only with no-answer.
@@ -35,6 +48,7 @@ _FAILOVER_S: float = 3.5
 _FAILOVER_BACKOFF_S: float = 0.25
 _SHORTEST_ATTEMPT_S: float = 0.25
 _AVOID_S: float = 15
+_GATHER_S: float = 0.025  # The longest that a slow request delays the calls behind it.
 _log: logging.Logger = logging.getLogger("carillon")
 
 
@@ -47,6 +61,26 @@ def _positive(timeout_s: Seconds) -> float:
     if not seconds(timeout_s) > 0:
         raise ValueError(f"timeout_s must be positive, not {timeout_s}")
     return seconds(timeout_s)
+
+
+@dataclass
+class _Course:
+    """What the attempts of one call have met so far."""
+
+    deadline: float
+    is_fixed: bool
+    """Whether the deadline is from the call's own timeout, which includes its time in a queue."""
+    backoff: float = 0.05
+    silences: int = 0
+    stay_until: float | None = None
+    """Until then, the refusals of a failover do not move the client on."""
+
+    def begin_attempt(self, now: float) -> float:
+        """Returns how long the attempt may take."""
+        left = max(self.deadline - now, _SHORTEST_ATTEMPT_S)
+        # A node that is cut off refuses alike, so some time is kept for another.
+        self.stay_until = self.stay_until or now + min(_FAILOVER_S, 0.7 * left)
+        return left
 
 
 class Retries:
@@ -65,59 +99,110 @@ class Retries:
         self, requests: Sequence[Request], call_deadline: float | None, *, awaits_resume: bool = True
     ) -> Steps[list[Response]]:
         """Repeats each request until it succeeds, is refused for good, or runs out of time."""
-        deadline = call_deadline or time.monotonic() + self._timeout_s
+        course = self._course(call_deadline)
         responses: dict[int, Response] = {}
         waiting = list(range(len(requests)))
-        backoff, silences = 0.05, 0
-        stay_until: float | None = None
-        while waiting and (extended := (yield from self._queue(deadline, is_fixed=call_deadline is not None))):
-            deadline, node = extended, self._node
-            left = max(deadline - time.monotonic(), _SHORTEST_ATTEMPT_S)
-            total_s = None if call_deadline is None else left
-            # A node that is cut off refuses alike, so some time is kept for another.
-            stay_until = stay_until or time.monotonic() + min(_FAILOVER_S, 0.7 * left)
-            sent = [requests[index] for index in waiting]
-            silence_s = _SILENCE_S if silences < _QUICK_DEPARTURES and self._may_hurry(node, sent) else _ATTEMPT_S
-            received = yield Attempt(node, sent, min(_ATTEMPT_S, left), total_s, min(silence_s, left))
-            responses.update(zip(waiting, received, strict=True))
+        while waiting and (yield from self._await_turn(course)):
+            exchange = yield from self._attempt([requests[index] for index in waiting], course)
+            responses.update(zip(waiting, exchange.responses, strict=True))
             failed = {index: error for index in waiting if isinstance(error := responses[index], UnavailableError)}
             if not awaits_resume:
                 failed = {index: error for index, error in failed.items() if not isinstance(error, PausedError)}
-            self._record(len(waiting), list(failed.values()))
-            if time.monotonic() < stay_until and all(map(_awaits_failover, failed.values())):
-                backoff = min(backoff, _FAILOVER_BACKOFF_S)
-            elif failed:
-                responded = any(error.slug for error in failed.values())
-                silences += not responded
-                self._leave(node, responded)
-            pause = backoff * random.uniform(0.5, 1)
-            left = deadline - time.monotonic()
-            waiting = [index for index, error in failed.items() if max(pause, error.retry_after_s) < left]
+            pauses = self._review(exchange, failed, course)
+            waiting = list(pauses)
             if not any(_affects_every_call(failed[index]) for index in waiting):
                 yield EndTurn()
             if waiting:
                 _log.info("Retrying %d of %d requests: %s", len(waiting), len(requests), failed[waiting[0]])
-                yield max(pause, *(failed[index].retry_after_s for index in waiting))
-                backoff = min(2 * backoff, 1)
+                yield max(pauses.values())
         if not responses:
             return [UnavailableError(f"The call timed out before it was sent.{self._last_failure}")] * len(requests)
         return [responses[index] for index in range(len(requests))]
 
-    def _queue(self, deadline: float, is_fixed: bool) -> Steps[float | None]:
-        """Waits for a turn, and returns the new deadline, or None if it passed.
+    def send_event(self, name: Hashable, event: Request, size: int, call_deadline: float | None) -> Steps[Response]:
+        """Like `send` for one event, which shares its requests with the events of other calls."""
+        course = self._course(call_deadline)
+        outbox, ticket = yield FindOutbox()
+        seat = Seat(name, event, size, ticket)
+        response: Response | None = None
+        try:
+            while exchange := (yield from self._share_attempt(outbox, seat, course)):
+                [response] = exchange.responses
+                # A rate limit that lets other events through is a queue that moves.
+                if isinstance(response, ThrottledError) and not course.is_fixed:
+                    course.deadline = max(course.deadline, self._progress_at + self._timeout_s)
+                failed = {0: response} if isinstance(response, UnavailableError) else {}
+                if not (pauses := self._review(exchange, failed, course)):
+                    return response
+                _log.info("Retrying 1 of 1 requests: %s", response)
+                yield pauses[0]
+        finally:
+            outbox.leave(seat)
+        progress = "before it was sent" if math.isinf(seat.sent_at) else "while it waited for the response"
+        return UnavailableError(f"The call timed out {progress}.{self._last_failure}") if response is None else response
+
+    def _course(self, call_deadline: float | None) -> _Course:
+        return _Course(call_deadline or time.monotonic() + self._timeout_s, is_fixed=call_deadline is not None)
+
+    def _extended(self, course: _Course, joined_at: float, left_at: float = math.inf) -> float:
+        """The deadline of a call that has waited in a queue.
 
         Time in a queue that moves does not count, so a burst of any size succeeds, and an outage fails it all at once.
         """
+        return course.deadline + (0 if course.is_fixed else max(0, min(self._progress_at, left_at) - joined_at))
+
+    def _await_turn(self, course: _Course) -> Steps[bool]:
+        """Returns False if the deadline has passed."""
         joined_at = time.monotonic()
-
-        def extended() -> float:
-            return deadline if is_fixed else deadline + max(0, self._progress_at - joined_at)
-
-        while (left := extended() - time.monotonic()) > 0:
-            if (yield TakeTurn(left)) and extended() > time.monotonic():
-                return extended()
+        while (left := self._extended(course, joined_at) - time.monotonic()) > 0:
+            if (yield TakeTurn(left)) and (deadline := self._extended(course, joined_at)) > time.monotonic():
+                course.deadline = deadline
+                return True
         yield EndTurn()
-        return None
+        return False
+
+    def _share_attempt(self, outbox: Outbox, seat: Seat, course: _Course) -> Steps[Exchange | None]:
+        """Waits until another call has sent the seat's event, or sends it as the leader. None if time has run out."""
+        joined_at = time.monotonic()
+        outbox.join(seat, course.deadline)
+        while seat.answer is None:
+            if (left := self._extended(course, joined_at, seat.sent_at) - time.monotonic()) <= 0:
+                return None
+            if outbox.leader is seat:
+                break
+            yield AwaitTicket(left)
+        course.deadline = self._extended(course, joined_at, seat.sent_at)
+        if seat.answer:
+            course.begin_attempt(seat.sent_at)
+            return seat.answer
+        yield 0.0  # The calls that are about to run join first.
+        gather_until = min(time.monotonic() + _GATHER_S, course.deadline)
+        while outbox.is_crowded and (left := gather_until - time.monotonic()) > 0:
+            yield AwaitTicket(left)
+        now = time.monotonic()
+        horizon = course.deadline + _SHORTEST_ATTEMPT_S if course.deadline < now + _ATTEMPT_S else math.inf
+        events = outbox.depart(seat, now, horizon)
+        return outbox.arrive(seat, (yield from self._attempt(events, course)))
+
+    def _attempt(self, requests: Sequence[Request], course: _Course) -> Steps[Exchange]:
+        node, left = self._node, course.begin_attempt(time.monotonic())
+        hurries = course.silences < _QUICK_DEPARTURES and self._may_hurry(node, requests)
+        silence_s, total_s = min(_SILENCE_S if hurries else _ATTEMPT_S, left), left if course.is_fixed else None
+        responses = yield Attempt(node, requests, min(_ATTEMPT_S, left), total_s, silence_s)
+        return Exchange(node, responses, random.uniform(0.5, 1))
+
+    def _review(self, exchange: Exchange, failed: Mapping[int, UnavailableError], course: _Course) -> dict[int, float]:
+        """Moves on if the node has failed. Returns the pause of each failed request that can still succeed in time."""
+        self._record(len(exchange.responses), list(failed.values()))
+        if time.monotonic() < (course.stay_until or 0) and all(map(_awaits_failover, failed.values())):
+            course.backoff = min(course.backoff, _FAILOVER_BACKOFF_S)
+        elif failed:
+            responded = any(error.slug for error in failed.values())
+            course.silences += not responded
+            self._leave(exchange.node, responded)
+        backoff, left = course.backoff * exchange.jitter, course.deadline - time.monotonic()
+        course.backoff = min(2 * course.backoff, 1)
+        return {index: pause for index, error in failed.items() if (pause := max(backoff, error.retry_after_s)) < left}
 
     def _record(self, count: int, failures: Sequence[UnavailableError]) -> None:
         if len(failures) < count:

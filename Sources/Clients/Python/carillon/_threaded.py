@@ -56,14 +56,13 @@ class ThreadedTransport:
             return asyncio.run_coroutine_threadsafe(worker.transport.send(attempt), worker.loop)
 
     def send(self, attempt: Attempt) -> list[Response]:
-        self._check_caller()
         with self._lock:
             worker = self._running_worker()
             wait = threads().submit(worker.transport.send(attempt), worker.loop)
         return wait()
 
     def close(self) -> None:
-        self._check_caller()
+        self.check_caller()
         with self._lock:
             worker = None if self._is_closed else self._worker
             self._is_closed = True
@@ -71,7 +70,7 @@ class ThreadedTransport:
             worker.stop()
             worker.join()
 
-    def _check_caller(self) -> None:
+    def check_caller(self) -> None:
         """Raises where waiting for the thread would hang."""
         if self._worker and self._worker.is_current():
             raise RuntimeError("on_receipt must not call the client. Pass the receipt to another thread.")

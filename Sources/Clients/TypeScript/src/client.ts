@@ -21,7 +21,16 @@ import {
   type Target,
   type UpdateOptions,
 } from "./events.js";
-import { Endpoint, type ExtraHeaders, type LineErrors, query, type Request, type Result, segment } from "./http.js";
+import {
+  Endpoint,
+  type ExtraHeaders,
+  eventsRequest,
+  type LineErrors,
+  query,
+  type Request,
+  type Result,
+  segment,
+} from "./http.js";
 import { type Ack, describe, type Finding, type Outcome, readFindings, readState, type State } from "./results.js";
 import { Retries } from "./retries.js";
 
@@ -297,7 +306,9 @@ export class Carillon {
   }
 
   async #publishOne(event: CarillonEvent, call: Call): Promise<Ack> {
-    return this.#acknowledge(event, await this.#call(eventsRequest([this.#withDefault(event)]), call));
+    const result = await this.#retries.sendEvent(JSON.stringify(event.target), this.#withDefault(event), call);
+    if (isFailure(result)) throw result;
+    return this.#acknowledge(event, result);
   }
 
   #withDefault(event: CarillonEvent): CarillonEvent {
@@ -359,11 +370,6 @@ function keyPath(target: Target): string {
 
 function keyOf(target: Target): { activity: string } | { channel: string } {
   return typeof target === "string" ? { activity: target } : { channel: target.channel };
-}
-
-function eventsRequest(batch: readonly CarillonEvent[]): Request {
-  const echoes = batch.map(({ id }) => ({ id }));
-  return { method: "POST", path: "events", lines: batch.map(({ line }) => line), echoes };
 }
 
 function isFailure(result: Result): result is Failure {

@@ -38,6 +38,11 @@ export class UnavailableError extends CarillonError {
 /** The name can hold no more events until its app is resumed. Other names are not affected. */
 export class PausedError extends UnavailableError {}
 
+/** The producer sends faster than its limits allow. */
+export class ThrottledError extends UnavailableError {}
+
+const RATE_LIMITS: readonly string[] = ["requests_per_second", "http_requests", "http_work", "batch_lines"];
+
 export type Failure = RefusedError | UnavailableError;
 
 /** Some items of a batch failed, and the others were stored. `errors` and `acks` are keyed by the item's index. */
@@ -81,6 +86,8 @@ export function readError(problem: Problem, retryAfterSeconds?: number): Failure
   if (slug === "draining") return new UnavailableError(message, slug);
   const seconds = problem.retry_ms === undefined ? retryAfterSeconds : problem.retry_ms / 1000;
   if (seconds === undefined) return new RefusedError(message, slug, problem.field, findings);
+  const isThrottled = slug === "producer-limit" && RATE_LIMITS.includes(problem.field ?? "");
+  if (isThrottled) return new ThrottledError(message, slug, seconds);
   const isPaused = slug === "overloaded" && problem.field === "app";
   return new (isPaused ? PausedError : UnavailableError)(message, slug, seconds);
 }

@@ -11,6 +11,8 @@ export interface Request {
   echoes?: readonly Echo[];
 }
 
+export type EventLine = { id: string; line: string };
+
 type Echo = { id?: string; activity?: string; channel?: string; topic?: string; user?: string };
 
 export type ExtraHeaders = Readonly<Record<string, string>> | Iterable<readonly [string, string]>;
@@ -111,6 +113,11 @@ function checkHeader([name, value]: readonly [string, string]): [string, string]
     throw new TypeError(`The header ${name} must be one line of ASCII text, and not empty`);
   }
   return [name, value.trim()];
+}
+
+export function eventsRequest(batch: readonly EventLine[]): Request {
+  const echoes = batch.map(({ id }) => ({ id }));
+  return { method: "POST", path: "events", lines: batch.map(({ line }) => line), echoes };
 }
 
 export function segment(name: string, value: string): string {

@@ -1,6 +1,7 @@
 import { type Call, toMilliseconds } from "./calls.js";
-import { PausedError, UnavailableError } from "./errors.js";
-import type { Endpoint, Request, Result } from "./http.js";
+import { PausedError, ThrottledError, UnavailableError } from "./errors.js";
+import { type Endpoint, type EventLine, eventsRequest, type Request, type Result } from "./http.js";
+import { type Exchange, Outbox, Seat } from "./outbox.js";
 import { type Ticket, Turns } from "./turns.js";
 
 /** A healthy node responds within 5 s, if only with no-answer. */
@@ -14,6 +15,10 @@ const FAILOVER_MS = 3500;
 const FAILOVER_BACKOFF_MS = 250;
 const SHORTEST_ATTEMPT_MS = 250;
 const AVOID_MS = 15_000;
+/** The longest that a slow request delays the calls behind it. */
+const GATHER_MS = 25;
+/** How often a waiting call looks for dropped ones. */
+const SWEEP_MS = 1000;
 /** A node takes 256 concurrent requests of one token by default. */
 const TURNS = 64;
 
@@ -23,11 +28,27 @@ interface Node {
 }
 
 /** What the attempts of one call have met so far. */
-interface History {
-  silences: number;
+class Course {
+  deadline: number;
+  backoff = 50;
+  silences = 0;
   /** Until then, the refusals of a failover do not move the client on. */
-  stayUntil?: number;
-  isStaying: boolean;
+  stayUntil = 0;
+
+  constructor(
+    readonly call: Call,
+    timeoutMs: number,
+  ) {
+    this.deadline = call.deadline ?? performance.now() + timeoutMs;
+  }
+
+  /** Returns how long the attempt may take. */
+  beginAttempt(now: number): number {
+    const left = Math.max(this.deadline - now, SHORTEST_ATTEMPT_MS);
+    // A node that is cut off refuses alike, so some time is kept for another.
+    this.stayUntil ||= now + Math.min(FAILOVER_MS, 0.7 * left);
+    return left;
+  }
 }
 
 /** Queues requests, and retries them across nodes. It stays with one node until that fails. */
@@ -37,6 +58,7 @@ export class Retries {
   #isShuffled = false;
   readonly #timeoutMs: number;
   readonly #turns = new Turns(TURNS);
+  readonly #outbox = new Outbox<EventLine, Node>();
   #progressAt = 0;
   #lastFailure = "";
 
@@ -56,23 +78,17 @@ export class Retries {
   ): Promise<Map<Item, Result>> {
     const results = new Map<Item, Result>();
     const ticket: Ticket = { endsBy: () => 0 };
-    let deadline = call.deadline ?? performance.now() + this.#timeoutMs;
+    const course = new Course(call, this.#timeoutMs);
     let waiting = items;
-    const history: History = { silences: 0, isStaying: false };
     try {
-      for (let backoff = 50; waiting.length > 0; backoff = Math.min(2 * backoff, 1000)) {
-        deadline = await this.#queue(ticket, deadline, call);
-        if (deadline <= performance.now()) break;
-        const received = await this.#attempt(request(waiting), deadline, call, history);
-        if (history.isStaying) backoff = Math.min(backoff, FAILOVER_BACKOFF_MS);
-        const pause = backoff * (0.5 + Math.random() / 2);
+      while (waiting.length > 0 && (await this.#awaitTurn(ticket, course))) {
+        const exchange = await this.#attempt(request(waiting), course);
+        const pauses = this.#review(exchange, course);
         const retries = waiting.flatMap((item, index) => {
-          const result = received[index] as Result;
+          const [result, waitMs] = [exchange.results[index] as Result, pauses[index]];
           results.set(item, result);
-          if (!(result instanceof UnavailableError)) return [];
-          if (result instanceof PausedError && !awaitsResume) return [];
-          const waitMs = Math.max(pause, 1000 * result.retry_after_s);
-          return performance.now() + waitMs < deadline ? [{ item, waitMs, error: result }] : [];
+          const isSetAside = result instanceof PausedError && !awaitsResume;
+          return waitMs === undefined || isSetAside ? [] : [{ item, waitMs, error: result as UnavailableError }];
         });
         waiting = retries.map(({ item }) => item);
         if (!retries.some(({ error }) => affectsEveryCall(error))) this.#turns.leave(ticket);
@@ -86,43 +102,123 @@ export class Retries {
     return new Map(items.map((item) => [item, error]));
   }
 
+  /** Like `send` for one event, which shares its requests with the events of other calls. */
+  async sendEvent(name: string, event: EventLine, call: Call): Promise<Result> {
+    const course = new Course(call, this.#timeoutMs);
+    const seat = new Seat<EventLine, Node>(name, event);
+    let result: Result | undefined;
+    call.throwIfAborted();
+    try {
+      for (;;) {
+        const exchange = await this.#shareAttempt(seat, course);
+        if (!exchange) break;
+        result = exchange.results[0] as Result;
+        // A rate limit that lets other events through is a queue that moves.
+        if (result instanceof ThrottledError && call.deadline === undefined) {
+          course.deadline = Math.max(course.deadline, this.#progressAt + this.#timeoutMs);
+        }
+        const [waitMs] = this.#review(exchange, course);
+        if (waitMs === undefined) return result;
+        seat.expectWithin(waitMs);
+        await call.sleep(waitMs);
+      }
+    } finally {
+      this.#outbox.leave(seat);
+    }
+    const progress = Number.isFinite(seat.sentAt) ? "while it waited for the response" : "before it was sent";
+    return result ?? new UnavailableError(`The call timed out ${progress}.${this.#lastFailure}`);
+  }
+
   /**
-   * Waits for a turn, and returns the new deadline, which has passed if there was none.
+   * The deadline of a call that has waited in a queue.
    * Time in a queue that moves does not count, so a burst of any size succeeds, and an outage fails it all at once.
    */
-  async #queue(ticket: Ticket, deadline: number, call: Call): Promise<number> {
+  #extended({ call, deadline }: Course, joinedAt: number, leftAt: number = Number.POSITIVE_INFINITY): number {
+    return call.deadline ?? deadline + Math.max(0, Math.min(this.#progressAt, leftAt) - joinedAt);
+  }
+
+  /** Returns false if the deadline has passed. */
+  async #awaitTurn(ticket: Ticket, course: Course): Promise<boolean> {
     const joinedAt = performance.now();
-    const extended = (): number => call.deadline ?? deadline + Math.max(0, this.#progressAt - joinedAt);
-    ticket.endsBy = () => extended() + ATTEMPT_MS;
-    call.throwIfAborted();
+    ticket.endsBy = () => this.#extended(course, joinedAt) + ATTEMPT_MS;
+    course.call.throwIfAborted();
     this.#turns.join(ticket);
     for (;;) {
-      const limit = extended();
+      const limit = this.#extended(course, joinedAt);
       const left = limit - performance.now();
-      if (this.#turns.has(ticket) || left <= 0) return limit;
-      await call.sleep(left, (wake) => {
+      if (this.#turns.has(ticket) || left <= 0) {
+        course.deadline = limit;
+        return left > 0;
+      }
+      await course.call.sleep(left, (wake) => {
         ticket.wake = wake;
       });
     }
   }
 
-  async #attempt(request: Request, deadline: number, call: Call, history: History): Promise<Result[]> {
+  /** Waits until another call has sent the seat's event, or sends it as the leader. Undefined if time has run out. */
+  async #shareAttempt(seat: Seat<EventLine, Node>, course: Course): Promise<Exchange<Node> | undefined> {
+    const [outbox, joinedAt] = [this.#outbox, performance.now()];
+    let gatherUntil: number | undefined;
+    outbox.join(seat, course.deadline);
+    await undefined; // The calls that are made in the same tick join first.
+    while (!seat.answer) {
+      if (seat.stage === "left") outbox.join(seat, course.deadline);
+      const now = performance.now();
+      let until = this.#extended(course, joinedAt, seat.sentAt);
+      if (until <= now) return undefined;
+      if (outbox.isLeader(seat)) {
+        gatherUntil ??= Math.min(now + GATHER_MS, (now + until) / 2);
+        if (!outbox.isCrowded || gatherUntil <= now) break;
+        until = gatherUntil;
+      }
+      const waitMs = Math.min(until - now, SWEEP_MS);
+      seat.expectWithin(waitMs);
+      await course.call.sleep(waitMs, (wake) => {
+        seat.wake = wake;
+      });
+      outbox.sweepFor(seat, Math.min(now + waitMs, performance.now()));
+    }
+    course.deadline = this.#extended(course, joinedAt, seat.sentAt);
+    if (seat.answer) {
+      course.beginAttempt(seat.sentAt);
+      return seat.answer;
+    }
+    seat.expectWithin(ATTEMPT_MS);
+    const isShort = course.deadline < performance.now() + ATTEMPT_MS;
+    const events = outbox.depart(seat, isShort ? course.deadline + SHORTEST_ATTEMPT_MS : Number.POSITIVE_INFINITY);
+    return outbox.arrive(seat, await this.#attempt(eventsRequest(events), course));
+  }
+
+  async #attempt(request: Request, course: Course): Promise<Exchange<Node>> {
     const node = this.#current();
-    const left = Math.max(deadline - performance.now(), SHORTEST_ATTEMPT_MS);
-    // A node that is cut off refuses alike, so some time is kept for another.
-    history.stayUntil ??= performance.now() + Math.min(FAILOVER_MS, 0.7 * left);
-    const hurries = history.silences < QUICK_DEPARTURES && this.#mayHurry(request);
-    const timeoutMs = Math.min(hurries ? SILENCE_MS : ATTEMPT_MS, left);
-    const results = await node.endpoint.send(request, timeoutMs, call);
+    const left = course.beginAttempt(performance.now());
+    const hurries = course.silences < QUICK_DEPARTURES && this.#mayHurry(request);
+    const results = await node.endpoint.send(request, Math.min(hurries ? SILENCE_MS : ATTEMPT_MS, left), course.call);
+    return { node, results, jitter: 0.5 + Math.random() / 2 };
+  }
+
+  /** Moves on if the node has failed. Returns a pause for each result that is a failure and can be retried in time. */
+  #review({ node, results, jitter }: Exchange<Node>, course: Course): (number | undefined)[] {
+    const now = performance.now();
     const failures = results.filter((result): result is UnavailableError => result instanceof UnavailableError);
-    if (failures.length < results.length) this.#progressAt = performance.now();
+    if (failures.length < results.length) this.#progressAt = now;
     this.#lastFailure = failures[0] ? ` The client's last failure: ${failures[0].message}` : "";
-    history.isStaying = performance.now() < history.stayUntil && failures.every(awaitsFailover);
-    if (failures.length === 0 || history.isStaying) return results;
-    const responded = failures.some(({ slug }) => slug !== "");
-    if (!responded) history.silences += 1;
-    this.#leave(node, responded);
-    return results;
+    if (failures.length === 0) return [];
+    if (now < course.stayUntil && failures.every(awaitsFailover)) {
+      course.backoff = Math.min(course.backoff, FAILOVER_BACKOFF_MS);
+    } else {
+      const responded = failures.some(({ slug }) => slug !== "");
+      if (!responded) course.silences += 1;
+      this.#leave(node, responded);
+    }
+    const pause = course.backoff * jitter;
+    course.backoff = Math.min(2 * course.backoff, 1000);
+    return results.map((result) => {
+      if (!(result instanceof UnavailableError)) return undefined;
+      const waitMs = Math.max(pause, 1000 * result.retry_after_s);
+      return now + waitMs < course.deadline ? waitMs : undefined;
+    });
   }
 
   /** Whether the request is small, and another node could take it. */
