@@ -3,14 +3,17 @@
 # `carillon-bench`, for example `goals`, `goals memory --scale 10` or `delivery -o json`. Without arguments all
 # benchmarks run, which takes more than half an hour, and the table of goals comes last.
 # `match-day`, `busy-day`, `growth`, `scale-out`, `transfer`, `android`, `timelines`, `polling`, `incident`, `apps`,
-# `single-requests` and `count` run only when named; see their --help. They use CARILLON_BINARY if it is set.
+# `single-requests`, `corners`, `audiences`, `wake-ups` and `count` run only when named; see their --help. They use
+# CARILLON_BINARY if it is set.
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
 
 scripts='match-day|busy-day|growth|scale-out|transfer|android|timelines|polling|incident|apps|single-requests|count'
+scripts+='|corners|audiences|wake-ups'
 if [[ ${1:-} =~ ^($scripts)$ ]]; then
     need_packages "${build_packages[@]}" gcc nghttp2-client openssl python3 time
     if [[ $1 == match-day ]]; then need_nginx; fi
-    if [[ $1 =~ growth|scale-out ]]; then
+    if [[ $1 == audiences ]]; then need_packages "${goal_packages[@]}"; fi
+    if [[ $1 =~ growth|scale-out|wake-ups ]]; then
         need_packages iproute2 nftables python3-venv
         need_python
         pip install --quiet --disable-pip-version-check httpx sniffio

@@ -19,17 +19,19 @@ import (
 )
 
 var (
-	directory  = flag.String("directory", "", "where Redis keeps its files")
-	production = flag.Bool("production", false, "use TLS, flush before each ack, look up tokens and check revisions")
-	servers    = flag.Int("servers", 3, "with more than one, an ack waits for a replica")
-	seconds    = flag.Int("seconds", 2, "how long to measure")
-	payload    = flag.String("payload", "{}", "the body of every event")
-	window     = flag.Int("window", 1, "acks: events in a batch")
-	rate       = flag.Int("rate", 1000, "push: events per second")
-	gather     = flag.Int("gather", 0, "push: least milliseconds between two batches")
-	apns       = flag.String("apns", "", "push: HOST:PORT of the stand-in for APNs")
-	authority  = flag.String("authority", "", "push: file with its certificate authority")
-	primary    = flag.String("primary", "", "worker: HOST:PORT of Redis")
+	directory   = flag.String("directory", "", "where Redis keeps its files")
+	production  = flag.Bool("production", false, "use TLS, flush before each ack, look up tokens and check revisions")
+	servers     = flag.Int("servers", 3, "with more than one, an ack waits for a replica")
+	seconds     = flag.Int("seconds", 2, "how long to measure")
+	payload     = flag.String("payload", "{}", "the body of every event")
+	window      = flag.Int("window", 1, "acks: events in a batch")
+	rate        = flag.Int("rate", 1000, "push: events per second")
+	gather      = flag.Int("gather", 0, "push: least milliseconds between two batches")
+	apns        = flag.String("apns", "", "push: HOST:PORT of the stand-in for APNs")
+	authority   = flag.String("authority", "", "push: file with its certificate authority")
+	tokenFile   = flag.String("tokens", "", "fan-out: file with one token on each line")
+	connections = flag.Int("connections", 8, "fan-out: connections to APNs")
+	primary     = flag.String("primary", "", "worker: HOST:PORT of Redis")
 )
 
 func main() {
@@ -41,10 +43,12 @@ func main() {
 		acks(startRedis())
 	case "push":
 		push(startRedis())
+	case "fan-out":
+		fanOut(startRedis())
 	case "worker":
 		work()
 	default:
-		log.Fatal("usage: redis-baseline [options] acks|push")
+		log.Fatal("usage: redis-baseline [options] acks|push|fan-out")
 	}
 }
 

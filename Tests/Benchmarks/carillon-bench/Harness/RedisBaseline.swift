@@ -35,7 +35,7 @@ final class RedisBaseline {
 
     init() throws(Fault) {
         guard missing.isEmpty else { return }
-        let files = ["apns", "main", "processes", "producer", "senders", "tls", "worker"].map {
+        let files = ["apns", "audience", "main", "processes", "producer", "senders", "tls", "worker"].map {
             "\(Bench.sources)/RedisBaseline/\($0).go"
         }
         let go = ["env", "GO111MODULE=off", "GOPATH=" + Self.libraries, "CGO_ENABLED=0", "go"]
