@@ -35,7 +35,7 @@ def failures(results):
 class Sharing(Case):
     @each(HTTP)
     def test_each_call_gets_its_own_result(self, variant):
-        names = [f"shared/{variant.name}/{number}" for number in range(300)]
+        names = [f"together/{variant.name}/{number}" for number in range(300)]
         calls = [(name, {"step": "wrong" if number == 7 else number}) for number, name in enumerate(names)]
         with Server(forward) as proxy:
             results = variant.burst(variant.connect(nodes=proxy.url), "put", calls)
