@@ -79,4 +79,14 @@ import Testing
         var world = World(seed: 179_956_717_801_411, options: options)
         #expect(world.live().violations.map(\.text) == [])
     }
+
+    /// A crash follows a token's registration before the card's record has it, and the token dies later.
+    @Test func aCardWhoseRecordHasMissedItsTokenIsReplacedWhenThatDies() {
+        let features = """
+            events topics batch get pauses admin-ends forget identify-cards default-dates priority-limit
+            repeat-priority-5 reserve-channels makes-channels ios17 ios18 android kit forwarded-tokens dead-tokens
+            app-starts rare-updates several-cards split-audiences
+            """
+        #expect(violations(179_958_251_124_682, nodes: 1, features) == [])
+    }
 }

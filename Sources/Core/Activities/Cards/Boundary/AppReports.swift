@@ -89,6 +89,10 @@ package struct AppReports {
             let plan = records[owner.keyState], plan.instance == owner.instance,
             let ordinal = plan.ledger.ordinal(of: device), records.policy(of: plan) != nil
         else { return }
+        // A record's page is written later than its token's row, and a crash may have come in between.
+        if ordinal >= plan.pages.firstOrdinal, plan.ledger.status(at: ordinal).awaitsToken {
+            editor.apply(.tokenRegistered(generation: nil, isCertain: false), at: ordinal, in: plan)
+        }
         editor.apply(.tokenDied, at: ordinal, in: plan)
     }
 
